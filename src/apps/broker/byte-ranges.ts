@@ -41,10 +41,18 @@ const RANGE_CHECKSUM_REQUEST = /^x-ms-(range-get-content-|structured-body$)/;
 /** Each range of a compressed body downloads all that precedes it. */
 const MAX_COMPRESSED_OFFSET_MIB = 128;
 
-/** `margin` is the longest possible match. @throws BrokerRefusal */
+interface Widening {
+  /** The longest possible match. */
+  readonly margin: number;
+  /** Whether a compressed body is searched, which requires its start. */
+  readonly decompresses: boolean;
+  readonly isRepeatable: boolean;
+}
+
+/** @throws BrokerRefusal */
 export async function sendWithWiderRange(
   head: RequestHead,
-  { margin, isRepeatable }: { readonly margin: number; readonly isRepeatable: boolean },
+  { margin, decompresses, isRepeatable }: Widening,
   send: (head: RequestHead) => Promise<WireResponse>,
 ): Promise<RangedResponse> {
   if (head.method === "HEAD") return { response: await send(head) };
@@ -54,7 +62,8 @@ export async function sendWithWiderRange(
   const margins = { before: margin, after: margin };
   const response = await send(withRange(head, wanted, margins));
   const part = partOf(response);
-  if (part === undefined || !isCompressed(response)) return cutOut(response, wanted, margins);
+  if (part === undefined || !decompresses || !isCompressed(response))
+    return cutOut(response, wanted, margins);
   const span = resolve(wanted, part.size);
   if (span.first > span.last) return unsatisfiable(response, part.size);
   if (!isRepeatable) throw rejected(response, "a range of a compressed body needs a GET without a body");

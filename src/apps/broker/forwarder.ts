@@ -175,9 +175,10 @@ export class Forwarder {
       return response;
     };
     const cleaner = new AnswerCleaner(formsOfAll(fillings), fillings.some(isSent));
-    if (!cleaner.wasSent || isS3Part(head, fillings)) return { response: await send(head), cleaner };
+    if (cleaner.isIdle || isS3Part(head, fillings)) return { response: await send(head), cleaner };
     const options = {
       margin: cleaner.maxMatchBytes,
+      decompresses: cleaner.wasSent,
       isRepeatable: head.method === "GET" && !hasBody(source),
     };
     return { ...(await sendWithWiderRange(head, options, send)), cleaner };

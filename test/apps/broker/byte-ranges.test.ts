@@ -121,3 +121,24 @@ test("a range far into a compressed object names the limit", async () => {
   });
   assert.match((await get(lab, { range: "bytes=200000000-" })).text, /within 128 MiB/);
 });
+
+// An S3 client can label any object as compressed, with response-content-encoding.
+for (const encoding of ["identity", "gzip", "snappy"])
+  test(`joined ranges do not contain a stored static AWS key: ${encoding}`, async () => {
+    await using lab = await BrokerLab.start({
+      api: serving(STORED, { "content-encoding": encoding }),
+      service: { place: "aws" },
+    });
+    lab.cluster.credentials.set("github", {
+      accessKeyId: "AKIA1",
+      secretAccessKey: SECRET,
+      sessionToken: undefined,
+    });
+    const scope = `${PLACEHOLDER}/20270101/us-east-1/s3/aws4_request`;
+    const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host;range, Signature=0`;
+    const at = FILLER.length + 10;
+    let joined = "";
+    for (const range of [`0-${at}`, `${at + 1}-`])
+      joined += (await get(lab, { authorization, range: `bytes=${range}` })).text;
+    assert.equal(joined, FILLER + "*".repeat(SECRET.length) + FILLER);
+  });
