@@ -8,6 +8,8 @@ export interface Item {
   readonly title: string;
   /** Values by name. What is empty is left out. */
   readonly values: Iterable<readonly [name: string, value: unknown]>;
+  /** Whether some of the values may be lines of one value. */
+  readonly isSplit?: boolean;
 }
 
 /** KeePass resolves these to a field of another entry, so the text itself is not the value. */
@@ -17,29 +19,35 @@ export class FoundItems {
   readonly #format: string;
   readonly #secrets = new Map<string, FoundSecret>();
   readonly #leftOut: LeftOut[] = [];
+  readonly #splitPaths: string[] = [];
   readonly #lastNumbers = new Map<string, number>();
 
   constructor(format: string) {
     this.#format = format;
   }
 
-  add({ folder, title, values }: Item): void {
+  add({ folder, title, values, isSplit }: Item): void {
     const filled = [...values].filter(([, value]) => value !== undefined && value !== null && value !== "");
     const isReference = (value: unknown): boolean => KEEPASS_REFERENCE.test(textOf(value));
     const data = valuesByName(filled.filter(([, value]) => !isReference(value)));
     const name = segment(title) || segment(hostOf(data.url)) || segment(textOf(data.username)) || "secret";
     for (const [key, value] of filled)
       if (isReference(value)) this.leaveOut(`${name}: ${key}`, "not supported");
-    if (Object.keys(data).length === 0) this.leaveOut(name, "empty");
-    else this.addSecret(`${folder.replaceAll("\\", "/")}/${name}`, data);
+    if (Object.keys(data).length === 0) {
+      this.leaveOut(name, "empty");
+      return;
+    }
+    const path = this.addSecret(`${folder.replaceAll("\\", "/")}/${name}`, data);
+    if (isSplit) this.#splitPaths.push(path);
   }
 
-  /** @param data is kept as it is, also what is empty */
-  addSecret(path: string, data: FoundSecret["data"]): void {
+  /** @param data is kept as it is, also what is empty. @returns the path that the secret got */
+  addSecret(path: string, data: FoundSecret["data"]): string {
     checkLimit(path.length, LIMITS.path);
     const names = path.split("/").map(segment).filter(Boolean);
     const free = this.#freePath(names.join("/") || "secret", data);
     this.#secrets.set(free, { path: free, data });
+    return free;
   }
 
   leaveOut(name: string, why: LeftOut["why"]): void {
@@ -47,7 +55,12 @@ export class FoundItems {
   }
 
   get file(): SecretFile {
-    return { format: this.#format, secrets: [...this.#secrets.values()], leftOut: this.#leftOut };
+    return {
+      format: this.#format,
+      secrets: [...this.#secrets.values()],
+      leftOut: this.#leftOut,
+      splitPaths: this.#splitPaths,
+    };
   }
 
   /** Two logins at one site differ by their users. */

@@ -5,6 +5,8 @@ export interface SecretFile {
   readonly format: string;
   readonly secrets: readonly FoundSecret[];
   readonly leftOut: readonly LeftOut[];
+  /** Paths of secrets whose custom fields were split at line breaks, although they may be one value. */
+  readonly splitPaths: readonly string[];
 }
 
 export interface FoundSecret {

@@ -68,20 +68,23 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     );
     // All of KeePassXC's groups are in one that has the name of the database.
     const folder = isKeePass ? group.replace(/^[^/]*\/?/, "") : group;
+    const custom = customFields(cells[customAt] ?? "");
     // Custom fields come last, so that they cannot take the name of a standard column.
-    const values = [...cells.flatMap(pairsOf), ...customFields(cells[customAt] ?? "")];
+    const values = [...cells.flatMap(pairsOf), ...custom];
     if (isKeePass && RECYCLE_BIN.test(group)) found.leaveOut(title, "deleted");
-    else found.add({ folder, title, values });
+    else found.add({ folder, title, values, isSplit: custom.length > 1 });
   }
 }
 
 /**
- * Bitwarden writes them as lines like "name: value", without escaping. After a value of several lines, such a
- * line may still belong to that value, so the cell stays whole: names are displayed.
+ * Bitwarden writes them as lines like "name: value", without escaping, so such a line may also continue a
+ * value. If anything suggests that, the cell stays whole: names are displayed.
  */
 function customFields(text: string): readonly Pair[] {
   const fields = text.split(/\n(?=[^\n:]+: )/);
-  if (fields.slice(0, -1).some((field) => field.includes("\n"))) return [["fields", text]];
+  const followsMultiline = fields.slice(0, -1).some((field) => field.includes("\n"));
+  const isUnclear = (field: string): boolean => /^\s|\n[^\n]*: /.test(field);
+  if (followsMultiline || fields.some(isUnclear)) return [["fields", text]];
   return fields.map((line) => {
     const [, name = "fields", value = line] = /^([^:\n]*): ([\s\S]*)$/.exec(line) ?? [];
     return [name, value];

@@ -31,6 +31,18 @@ const READ: readonly (readonly [string, string, string, object, ReadOptions?])[]
     `${BITWARDEN},,login,a,,"config: a\nb\nsecret: c",0,,,real,`,
     { a: { password: "real", fields: "config: a\nb\nsecret: c" } },
   ],
+  [
+    "a Bitwarden custom field with an indented line",
+    "a.csv",
+    `${BITWARDEN},,login,a,,"config: db:\n  secret: c",0,,,real,`,
+    { a: { password: "real", fields: "config: db:\n  secret: c" } },
+  ],
+  [
+    "a Bitwarden custom field with a colon in its name",
+    "a.csv",
+    `${BITWARDEN},,login,a,,"pin: 1\nhost:port: db:5432",0,,,real,`,
+    { a: { password: "real", fields: "pin: 1\nhost:port: db:5432" } },
+  ],
   ["a quoted cell after a space", "a.csv", 'key, value\nP, "ab,cd"', { a: { P: "ab,cd" } }],
   [
     "two columns of one role",

@@ -242,3 +242,14 @@ test("import names the flag that decides an ambiguous file, and obeys it", async
   });
   assert.match(values.stdout, /^shop +Key, Name, Created$/m);
 });
+
+test("import warns about Bitwarden custom fields that it split, and names the exact format", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+  const file = join(folder.path, "export.csv");
+  await writeFile(file, 'name,fields,login_uri,login_password\ndb,"dsn: a\nport: 1",,p\nweb,pin: 2,,p\n');
+  await using vault = await FakeVault.start(withMounts(() => ({ json: { data: METADATA } })));
+  const { stderr } = await runCommand(`kv import -plan ${file} secret/team`, {
+    environment: environmentOf(vault),
+  });
+  assert.match(stderr, /Warning: .*JSON export.*: db$/m);
+});

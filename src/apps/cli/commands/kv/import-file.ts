@@ -36,6 +36,10 @@ const ADVICE: Partial<Record<Fault, string>> = {
   "encrypted with Argon2": "export it again as JSON without encryption",
 };
 
+const SPLIT_WARNING =
+  "Warning: Bitwarden's CSV does not mark where a custom field ends, so each line became a key. Import the " +
+  "JSON export instead if a custom field has several lines in these secrets";
+
 const FLAG_OF_OPTION: Readonly<Record<AmbiguousFile["option"], keyof typeof flags>> = {
   delimiter: "delimiter",
   firstColumn: "first-column",
@@ -73,11 +77,12 @@ export const importFile = defineCommand({
   async run(call) {
     const { yes, plan, replace } = call.flags;
     requireSomebody(call, { yes, plan });
-    const { secrets, leftOut } = await readGiven(call, call.argument(0), optionsOf(call.flags));
+    const { secrets, leftOut, splitPaths } = await readGiven(call, call.argument(0), optionsOf(call.flags));
     const target = await findSecret(call, call.argument(1), call.flags.mount);
     const rows = secrets.map(({ path, data }) => [path, Object.keys(data).join(", ")]);
     printTable(call, [["Secret", "Keys"], ...rows]);
     for (const { name, why } of leftOut) call.warn(`Left out: ${name} (${why})`);
+    if (splitPaths.length > 0) call.warn(`${SPLIT_WARNING}: ${splitPaths.join(", ")}`);
     if (plan) return 0;
     const folder = target.apiPath("data");
     if (!yes && !(await isConfirmed(call, `Import these secrets under ${folder}/?`))) return 1;

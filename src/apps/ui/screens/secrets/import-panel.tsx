@@ -102,7 +102,7 @@ function Choices({ of, onChoice }: { of: AmbiguousFile; onChoice(choice: ReadOpt
 const MAX_SHOWN = 20;
 
 function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps & { plan: Plan }) {
-  const { secrets, leftOut, taken, format } = plan;
+  const { secrets, leftOut, splitPaths, taken, format } = plan;
   const [replaces, setReplaces] = useState(false);
   const [isWhole, setWhole] = useState(false);
   const [refused, setRefused] = useState<readonly Refused[] | undefined>(undefined);
@@ -126,6 +126,9 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       </ul>
       {!isWhole && secrets.length > MAX_SHOWN && (
         <ShowAll count={secrets.length} onShow={() => setWhole(true)} />
+      )}
+      {splitPaths.length > 0 && (
+        <Notice kind="plain">{fill(t.fileSplitFields, { paths: splitPaths.join(", ") })}</Notice>
       )}
       {leftOut.length > 0 && <NotTaken all={leftOut} />}
       {clashes.length > 0 && !isDone && (
