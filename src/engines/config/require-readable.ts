@@ -2,7 +2,7 @@
 import { VaultError } from "#base/vault-error.ts";
 import type { OtherPaths } from "#contract/other-paths.ts";
 import type { ReadCall } from "#contract/path.ts";
-import { DEFAULT_CLUSTER } from "./namespaces/definition.ts";
+import type { Layer } from "./effective/layers.ts";
 import type { PlaceNames } from "./place.ts";
 
 type Call = Pick<ReadCall, "request" | "otherPaths">;
@@ -23,17 +23,14 @@ export function requireReadable(
   if (field !== "data_center") others.giver();
 }
 
-/** A deny rule may be newer than `inherits`, or name a cluster that did not exist yet. @throws VaultError */
-export function requireNotDenied(
-  call: Call,
-  inherited: PlaceNames,
-  { isShared }: { readonly isShared: boolean },
-): void {
+/** A deny rule applies to every release that a read includes. @throws VaultError permission_denied */
+export function requireNotDenied(call: Call, layer: Layer): void {
   const others = call.otherPaths();
-  const path = dataPathOf(call, others, inherited);
+  const path = dataPathOf(call, others, layer);
   if (!others.denies(path, call.request.path)) return;
-  // Any application may inherit a public namespace, so only a rule that singles out the cluster counts.
-  if (isShared && others.denies(dataPathOf(call, others, { ...inherited, cluster: DEFAULT_CLUSTER }))) return;
+  // Any application may inherit a public namespace, so a rule for its whole application does not count.
+  const anyOfApplication = dataPathOf(call, others, { ...layer, cluster: "+", namespace: "+" });
+  if (layer.definition.isPublic && !others.denies(path, anyOfApplication)) return;
   throw new VaultError("permission_denied", `permission denied: the inherited ${path} is denied`);
 }
 

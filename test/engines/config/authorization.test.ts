@@ -16,6 +16,9 @@ const POLICIES = {
   "only-mine": { "config/data/shop/*": ["deny"], "config/data/shop/prod/mine": ["read"] },
   "mine-no-prod": { "config/data/mine/*": ["read"], "config/data/shop/prod/*": ["deny"] },
   "mine-no-shop": { "config/data/mine/*": ["read"], "config/data/shop/*": ["deny"] },
+  "no-default": { "config/data/shop/*": ["read"], "config/data/shop/default/*": ["deny"] },
+  "no-keys": { "config/data/*": ["read"], "config/data/shop/+/keys": ["deny"] },
+  "no-application": { "config/data/*": ["read"], "config/data/shop/+/application": ["deny"] },
   editor: { "config/namespaces/shop/*": ["create", "update"], [`${OPEN_API}/apps/*`]: ["create", "update"] },
   script: {
     [`${OPEN_API}/envs/+/apps/shop/*`]: ["read"],
@@ -94,7 +97,7 @@ test("a deny rule for an inherited namespace applies when its values are read", 
   assert.deepEqual([await read("no-prod"), await read("every"), await read("only-mine")], [403, 200, 200]);
 });
 
-test("only a deny rule for one cluster keeps a public namespace from its heirs' readers", async () => {
+test("a deny rule for one cluster of a public namespace applies, but not one for its application", async () => {
   const core = await aShopWithProd();
   await succeed(core, "namespaces/shop/keys", { public: true });
   await release(core, "shop/prod/keys", { key: "prod" });
@@ -103,6 +106,28 @@ test("only a deny rule for one cluster keeps a public namespace from its heirs' 
     (await core.get("config/data/mine/prod/keys", await tokenFor(core, policy))).status;
   assert.deepEqual([await read("mine-no-prod"), await read("mine-no-shop")], [403, 200]);
 });
+
+test("a deny rule for the default cluster applies to clusters that fall back to it", async () => {
+  const core = await aShopWithProd();
+  const token = await tokenFor(core, "no-default");
+  const read = async (cluster: string) =>
+    (await core.get(`config/data/shop/${cluster}/application`, token)).status;
+  assert.deepEqual([await read("unreleased"), await read("prod")], [403, 200]);
+});
+
+for (const [denied, ...policies] of [
+  ["the public namespace", "no-keys"],
+  ["the private namespace that it inherits", "no-application"],
+  ["two of its clusters", "mine-no-prod", "no-default"],
+] as const)
+  test(`another application's read of a public namespace fails if a policy denies ${denied}`, async () => {
+    const core = await aShopWithProd();
+    await succeed(core, "namespaces/shop/keys", { public: true, inherits: "application" });
+    await release(core, "shop/prod/keys", { key: "prod" });
+    const path = "config/data/mine/prod/keys";
+    assert.deepEqual((await core.get(path)).data.data, { host: "prod", key: "prod" });
+    assert.equal((await core.get(path, await tokenFor(core, ...policies))).status, 403);
+  });
 
 test("creating a public namespace requires no read", async () => {
   const core = await aShopWithProd();
@@ -136,6 +161,20 @@ test("the open API denies a namespace in any spelling", async () => {
   for (const name of ["PRIVATE", "Private.properties/items", "LISTED", "Application/items"])
     assert.equal((await core.get(`${NAMESPACES}/${name}`, script)).status, 403, name);
   assert.equal((await core.get(`${NAMESPACES}/Application`, script)).status, 200);
+});
+
+test("the open API applies parameter constraints to every spelling of a namespace", async () => {
+  const writer = `
+    path "${NAMESPACES}/*" { capabilities = ["update"] }
+    path "${NAMESPACES}/application/items" {
+      capabilities = ["update"]
+      denied_parameters = { key = ["db.url"] }
+    }`;
+  const core = await aShop({ policyTexts: { writer } });
+  const token = await tokenFor(core, "writer");
+  const write = async (key: string) =>
+    (await core.post(`${NAMESPACES}/Application.properties/items`, { key, value: "1" }, token)).status;
+  assert.deepEqual([await write("db.url"), await write("timeout")], [403, 200]);
 });
 
 test("a temporary grant allows neither inheriting a namespace nor making it public", async () => {

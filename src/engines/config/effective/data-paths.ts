@@ -13,7 +13,7 @@ import { applications } from "../applications/application.ts";
 import { type Item, valuesOf } from "../drafts/item.ts";
 import { DEFAULT_CLUSTER, listClusters, listDefinitions } from "../namespaces/definition.ts";
 import { type Format, formatOf } from "../namespaces/format.ts";
-import { type ConfigMount, namesIn, placeFields } from "../place.ts";
+import { type ConfigMount, namesIn, pathOf, placeFields } from "../place.ts";
 import { readItems } from "../releases/stored-release.ts";
 import { requireNotDenied, requireReadable } from "../require-readable.ts";
 import { type Layer, layersOf } from "./layers.ts";
@@ -87,11 +87,7 @@ async function readData(_mount: ConfigMount, call: Call): Promise<Reply | undefi
   // Apollo clients always send their data center, so it needs permission only if it contributes settings.
   const fallback = layers.find(({ cluster }) => cluster !== place.cluster && cluster !== DEFAULT_CLUSTER);
   if (fallback) requireReadable(call, "data_center", { ...place, cluster: fallback.cluster });
-  for (const layer of layers) {
-    const isOwnApplication = layer.application === place.application;
-    if (isOwnApplication && layer.namespace === place.namespace) continue;
-    requireNotDenied(call, layer, { isShared: layer.definition.isPublic || !isOwnApplication });
-  }
+  for (const layer of layers) if (pathOf(layer) !== pathOf(place)) requireNotDenied(call, layer);
   const paths = given.resolve === false ? undefined : () => call.otherPaths();
   const effective = await effectiveOf(storage, layers, paths);
   return {

@@ -161,9 +161,10 @@ export function placeOf(call: Given, given = call.fields.namespace ?? ""): Place
 
 /** Policies must allow the request under the stored name too, or another spelling would bypass its rules. */
 function requireStoredName(call: Given, given: string, namespace: string): void {
-  const { operation, path } = call.request;
+  const { operation, path, parameters } = call.request;
   const stored = namespacePathOf(call, namespace) + path.slice(namespacePathOf(call, given).length);
-  if (!call.otherPaths().may(operation, stored)) throw permissionDenied(`no ${operation} on ${stored}`);
+  if (!call.otherPaths().may(operation, stored, parameters))
+    throw permissionDenied(`no ${operation} on ${stored}`);
 }
 
 /** The policy path of a namespace in the cluster of the request. */
