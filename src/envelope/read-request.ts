@@ -71,15 +71,16 @@ function asksForHelp(query: ReadonlyMap<string, Parameter>): boolean {
   return help !== undefined && help !== "";
 }
 
-/** What a loaded snapshot is asked to give back: by headers, or as the earlier query parameter. */
+/** What a loaded snapshot is asked to give back: by headers or query parameters. */
 function recoveryOf(
   { recoverSnapshot, recoverSource }: PickedHeaders,
   query: ReadonlyMap<string, Parameter>,
 ): ReadonlyMap<string, Parameter> {
   const id = recoverSnapshot ?? query.get(SNAPSHOT_PARAMETERS.recover);
   if (id === undefined) return NO_PARAMETERS;
-  const source = recoverSource && ([[SNAPSHOT_PARAMETERS.source, recoverSource]] as const);
-  return new Map<string, Parameter>([[SNAPSHOT_PARAMETERS.recover, id], ...(source || [])]);
+  const source = recoverSource || query.get(SNAPSHOT_PARAMETERS.source);
+  const parameters = new Map<string, Parameter>([[SNAPSHOT_PARAMETERS.recover, id]]);
+  return source ? parameters.set(SNAPSHOT_PARAMETERS.source, source) : parameters;
 }
 
 const PREFIX = "/v1/";

@@ -155,6 +155,8 @@ test("the rights are those of today: to recover is neither to read nor to write,
     403,
     /permission denied/,
   );
+  const copy = `${path}?recover_snapshot_id=${id}&recover_source_path=old/other`;
+  assertRefused(await of(recovers).send({ method: "PUT", path: copy }), 403, /permission denied/);
   assert.equal(
     (await of(recovers).send({ method: "PUT", path: `${path}?recover_snapshot_id=${id}` })).status,
     204,
