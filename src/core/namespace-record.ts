@@ -2,6 +2,7 @@
 // changes, so requests, mounts and tokens keep a copy of it.
 import { utf8 } from "#base/bytes.ts";
 import { ROOT_NAMESPACE } from "#base/namespace.ts";
+import { VaultError } from "#base/vault-error.ts";
 import { jsonRecord } from "#contract/record.ts";
 import type { Request } from "#contract/request.ts";
 import { sha256Text } from "#crypto/sha256.ts";
@@ -49,18 +50,35 @@ export function namespacesDownTo(
   return found;
 }
 
-/** Ids of the namespace of a request and of all below it, in applied state. */
-export async function* idsFrom(
+/** The namespace of a request and all below it, in applied state. */
+export async function* namespacesFrom(
   transaction: Transaction,
   { namespace, namespacePath = "" }: Pick<Request, "namespace" | "namespacePath">,
-): AsyncGenerator<string> {
-  yield namespace;
+): AsyncGenerator<Required<Pick<Request, "namespace" | "namespacePath">>> {
+  yield { namespace, namespacePath };
   for await (const keys of transaction.allKeys(namespaceKey(namespacePath))) {
     for (const key of keys) {
       const found = transaction.peek(namespaceRecord, key);
-      if (found && found.id !== namespace) yield found.id;
+      if (found && found.id !== namespace) yield { namespace: found.id, namespacePath: found.path };
     }
   }
+}
+
+export async function* idsFrom(...from: Parameters<typeof namespacesFrom>): AsyncGenerator<string> {
+  for await (const { namespace } of namespacesFrom(...from)) yield namespace;
+}
+
+/** For a handler that reaches into another namespace than its request's. @throws VaultError */
+export function requireNamespaceUnlocked(transaction: Transaction, path = ""): void {
+  for (let end = path.indexOf("/") + 1; end > 0; end = path.indexOf("/", end) + 1) {
+    const found = transaction.read(namespaceRecord, namespaceKey(path.slice(0, end)));
+    if (found?.unlockKeyHash !== undefined) throw namespaceLocked(found.path);
+  }
+}
+
+export function namespaceLocked(path: string): VaultError {
+  const reason = `an administrator has locked the API of the namespace ${JSON.stringify(path)}`;
+  return new VaultError("namespace_locked", `not executed: ${reason}`);
 }
 
 /** Events and audit entries at its path from before this time belong to a deleted namespace. */

@@ -164,6 +164,61 @@ describe("namespaces", () => {
     (await ann.get("/v1/lime/kv/a")).expect(404);
   });
 
+  test("a parent namespace neither moves the mounts of a locked one nor unwraps its responses", async () => {
+    await aTeam("ice");
+    const headers = { "X-Vault-Wrap-TTL": "5m" };
+    const wrapped = await root.send({
+      method: "PUT",
+      path: "/v1/ice/sys/wrapping/wrap",
+      body: { a: "1" },
+      headers,
+    });
+    const unwrap = () => server.as(wrapped.json.wrap_info.token).put("/v1/sys/wrapping/unwrap");
+    (await root.put("/v1/sys/namespaces/api-lock/lock/ice")).expect(200);
+    (await root.put("/v1/sys/remount", { from: "ice/kv", to: "ice/moved" })).expect(503);
+    (await unwrap()).expect(503);
+    (await root.put("/v1/sys/namespaces/api-lock/unlock/ice")).expect(204);
+    assert.deepEqual((await unwrap()).expect(200).data, { a: "1" });
+  });
+
+  test("a deny rule for a namespace's own path applies to the same request in its parent", async () => {
+    await aTeam("ruby");
+    const policy = `
+      path "sys/*" { capabilities = ["read", "update", "delete", "sudo"] }
+      path "ruby/*" { capabilities = ["deny"] }`;
+    (await root.put("/v1/sys/policies/acl/not-ruby", { policy })).expect(204);
+    const { auth } = (await root.put("/v1/auth/token/create", { policies: ["not-ruby"] })).expect(200).json;
+    const operator = server.as(auth.client_token);
+    (await operator.put("/v1/sys/remount", { from: "ruby/kv", to: "ruby/moved" })).expect(403);
+  });
+
+  test("a mount that is moved from a parent namespace has a status there, and an event in its own", async () => {
+    await aTeam("onyx");
+    const events = "/v1/onyx/sys/events/subscribe/mount/move";
+    const { cursor } = (await root.get(`${events}?wait=0`)).expect(200).data;
+    const { data } = (await root.put("/v1/sys/remount", { from: "onyx/kv", to: "onyx/moved" })).expect(200);
+    const status = (await root.get(`/v1/sys/remount/status/${data.migration_id}`)).expect(200).data;
+    const info = { source_mount: "onyx/kv/", status: "success", target_mount: "onyx/moved/" };
+    assert.deepEqual(status.migration_info, info);
+    assert.match((await root.get(`${events}?cursor=${cursor}`)).text, /"target_mount":"moved\/"/);
+  });
+
+  test("revoking a lease in the wrong namespace names the right one to a caller who may revoke it", async () => {
+    await aTeam("mint");
+    await aTeam("sage");
+    (await root.put("/v1/mint/sys/mounts/ssh", { type: "ssh" })).expect(204);
+    const role = { key_type: "otp", default_user: "u", cidr_list: "127.0.0.0/8" };
+    (await root.put("/v1/mint/ssh/roles/box", role)).expect(204);
+    const { lease_id } = (await root.put("/v1/mint/ssh/creds/box", { ip: "127.0.0.1" })).expect(200).json;
+    const revoke = (client: HttpClient, at: string) => client.put(`/v1/${at}sys/leases/revoke`, { lease_id });
+    for (const at of ["", "sage/"])
+      assert.match((await revoke(root, at)).expect(400).text, /belongs to the namespace mint\//);
+    const policy = 'path "sys/leases/revoke" { capabilities = ["update"] }';
+    (await root.put("/v1/sys/policies/acl/revoker", { policy })).expect(204);
+    const { auth } = (await root.put("/v1/auth/token/create", { policies: ["revoker"] })).expect(200).json;
+    (await revoke(server.as(auth.client_token), "")).expect(204);
+  });
+
   test("a deleted namespace takes everything along, and its name can begin anew", async () => {
     const { ann } = await aTeam("rust");
     await aTeam("rust/below");

@@ -9,6 +9,7 @@ import type { Reply } from "#contract/reply.ts";
 import { requireStoredPath } from "../acl.ts";
 import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../lease.ts";
 import { namespaceKey } from "../namespace-record.ts";
+import { requireInNoNamespace } from "../other-namespaces.ts";
 import { foldLoginName } from "../revoked-paths.ts";
 import {
   type SystemReadCall,
@@ -151,7 +152,12 @@ class LeaseHandlers {
   /** A lease that does not exist counts as revoked. */
   async #revoke(call: IdCall): Promise<Reply | undefined> {
     const { transaction, request, fields } = call;
-    const found = this.#find(call, idOf(call));
+    const id = idOf(call);
+    const found = this.#find(call, id);
+    if (!found)
+      await requireInNoNamespace(call, "lease", (namespace) =>
+        this.#sources.some((source) => source.find(transaction, namespace, id)),
+      );
     const wait = await found?.source.revoke(transaction, request.namespace, found.lease.id);
     if (found) call.announce("lease/revoke", { metadata: { lease_id: found.lease.id } });
     if (fields.sync === false) return ACCEPTED;

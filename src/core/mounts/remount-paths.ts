@@ -1,11 +1,16 @@
 // sys/remount. The data of a mount is stored by its UUID, so a move is one write. It may have to wait until
 // the tokens and leases of the old path are revoked, so clients poll the status.
+import { assert } from "#base/assert.ts";
 import { refuse } from "#base/vault-error.ts";
 import { text } from "#contract/fields/scalars.ts";
 import type { AnyPath } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { Request } from "#contract/request.ts";
 import { randomUuid } from "#crypto/random-text.ts";
+import { requireNoneDenied } from "../acl.ts";
+import { eventOfRequest } from "../event-note.ts";
+import { requireNamespaceUnlocked } from "../namespace-record.ts";
+import { findNamespace } from "../other-namespaces.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -66,6 +71,9 @@ async function remount(
   const target = placeOf(request, `${call.fields.to ?? ""}/`);
   const { namespace } = source;
   if (namespace !== target.namespace) refuse("mounts cannot be moved to another namespace");
+  const below = source.namespacePath.slice(request.namespacePath?.length ?? 0);
+  requireNoneDenied(call, [below + request.path]);
+  requireNamespaceUnlocked(transaction, source.namespacePath);
   const from = movable(source.path);
   const to = movable(target.path);
   const entry = mounts.at(namespace, from);
@@ -81,7 +89,10 @@ async function remount(
   const migration = { source: from, target: to, startedAtMs: transaction.nowMs };
   transaction.write(migrationRecord, migrationKey(namespace, id), migration);
   const metadata = { source_mount: from, target_mount: to, type: entry.type };
-  call.announce(eventOfMount(entry.kind, "move"), { metadata });
+  // The event belongs to the mount's namespace, which may be below the request's.
+  const system = mounts.at(namespace, "sys/");
+  assert(system, "every namespace has a system mount");
+  transaction.announce(eventOfRequest(request, system, { type: eventOfMount(entry.kind, "move"), metadata }));
   return { data: { migration_id: id }, warnings: [QUEUED] };
 }
 
@@ -103,13 +114,23 @@ function movable(given: string | undefined): string {
   return isAuth ? `auth/${path}` : path;
 }
 
-function statusOf(move: MountMove, call: SystemReadCall<typeof STATUS>): Reply | undefined {
+/** A move that was requested in a parent namespace is stored in the namespace of its mount. */
+async function statusOf(move: MountMove, call: SystemReadCall<typeof STATUS>): Promise<Reply | undefined> {
+  const { transaction, request } = call;
   const id = call.fields.id ?? "";
-  const migration = call.transaction.read(migrationRecord, migrationKey(call.request.namespace, id));
+  const place = await findNamespace(transaction, request, (one) => transaction.has(migrationKey(one, id)));
+  const migration = place && transaction.read(migrationRecord, migrationKey(place.namespace, id));
   if (!migration) return undefined;
-  const { source: source_mount, target: target_mount, failure } = migration;
-  const isOver = !move.isInProgress(call.transaction, id);
+  const below = place.namespacePath.slice(request.namespacePath?.length ?? 0);
+  requireNoneDenied(call, [below + request.path]);
+  const { source, target, failure } = migration;
+  const isOver = !move.isInProgress(transaction, id);
   const status = isOver ? (failure === undefined ? "success" : "failure") : "in-progress";
-  const info = { source_mount, status, target_mount, ...(failure !== undefined && { error: failure }) };
+  const info = {
+    source_mount: below + source,
+    status,
+    target_mount: below + target,
+    ...(failure !== undefined && { error: failure }),
+  };
   return { data: { migration_id: id, migration_info: info } };
 }

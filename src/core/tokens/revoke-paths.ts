@@ -7,9 +7,8 @@ import { secretText, text } from "#contract/fields/scalars.ts";
 import type { AnyPath } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { Request } from "#contract/request.ts";
-import { timeSlices } from "#kit/time-slices.ts";
 import { revocationWait } from "../lease.ts";
-import { idsFrom } from "../namespace-record.ts";
+import { requireInNoNamespace, requireNotElsewhere } from "../other-namespaces.ts";
 import type { JobService } from "../services.ts";
 import { type SystemAccess, type SystemWriteCall, systemPath, systemWrites } from "../system-path.ts";
 import type { RevocationMode, TokenEntry } from "../token-entry.ts";
@@ -72,7 +71,11 @@ class RevokeHandlers {
     const entry = this.#find(call, call.fields.token);
     if (entry) await this.#revoke(call, entry, "tree");
     else
-      requireNotElsewhere(call, this.#options.finder.storedById(call.transaction, call.fields.token ?? ""));
+      requireNotElsewhere(
+        call,
+        "token",
+        this.#options.finder.storedById(call.transaction, call.fields.token ?? ""),
+      );
   }
 
   async self(call: SystemWriteCall): Promise<undefined> {
@@ -93,21 +96,15 @@ class RevokeHandlers {
     const { accessor } = call.fields;
     if (!accessor) throw badAccessor("missing accessor");
     const { transaction, request } = call;
-    const entry = this.#options.finder.storedByAccessor(transaction, request.namespace, accessor);
+    const findIn = (namespace: string) =>
+      this.#options.finder.storedByAccessor(transaction, namespace, accessor);
+    const entry = findIn(request.namespace);
     if (!entry) {
-      await this.#requireNotBelow(call, accessor);
+      await requireInNoNamespace(call, "token", (namespace) => findIn(namespace) !== undefined);
       return { warnings: ["No token found with this accessor"] };
     }
     await this.#revoke(call, entry, "tree");
     return undefined;
-  }
-
-  async #requireNotBelow(call: RevokeByAccessor, accessor: string): Promise<void> {
-    const pause = timeSlices();
-    for await (const namespace of idsFrom(call.transaction, call.request)) {
-      await pause();
-      requireNotElsewhere(call, this.#options.finder.storedByAccessor(call.transaction, namespace, accessor));
-    }
   }
 
   #find(call: SystemAccess & { request: Request }, id: string | undefined): TokenEntry | undefined {
@@ -120,18 +117,4 @@ class RevokeHandlers {
     const job = await this.#options.revocation.begin(call.transaction, entry, { mode });
     if (job !== undefined) call.afterCommit(() => revocationWait(this.#options.jobs, [job]));
   }
-}
-
-/** Success would suggest that the token is revoked. Only a caller who may revoke it learns where it is. */
-function requireNotElsewhere(
-  { request, requests }: SystemAccess & { request: Request },
-  entry: TokenEntry | undefined,
-): void {
-  if (!entry) return;
-  const { namespace, namespacePath = "" } = entry;
-  if (!requests.check({ operation: "update", path: request.path, namespace: { namespace, namespacePath } }))
-    return;
-  refuse(
-    `the token belongs to ${namespacePath ? `the namespace ${namespacePath}` : "the root namespace"}: revoke it there`,
-  );
 }

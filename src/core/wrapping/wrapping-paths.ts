@@ -6,6 +6,7 @@ import { secretText } from "#contract/fields/scalars.ts";
 import type { AnyPath } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import { objectOf } from "#kit/json/body-object.ts";
+import { requireNamespaceUnlocked } from "../namespace-record.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -123,6 +124,7 @@ class WrappingHandlers {
     const id = given.split(".").length === 3 ? await jwt.idOf(transaction, given) : given;
     const entry = id === undefined ? undefined : tokens.find(transaction, { id, caller: call.token });
     if (!entry) refuse("wrapping token is not valid or does not exist");
+    requireNamespaceUnlocked(transaction, entry.namespacePath);
     return entry;
   }
 }
