@@ -9,12 +9,17 @@ import { decodeBase64, encodeBase64, replaceText } from "./functions/texts.ts";
 import { Budget } from "./language/budget.ts";
 import { execute } from "./language/execution.ts";
 import { parseTemplate, type Templates } from "./language/parser.ts";
+import { TemplateError } from "./language/template-error.ts";
 import { fromBytes, ofBuffer, toBuffer, toBytes } from "./text/byte-text.ts";
 import { toLower, toUpper } from "./text/letters.ts";
 import { formatMs } from "./values/instant.ts";
-import { Struct } from "./values/value.ts";
+import { integerOf } from "./values/kinds.ts";
+import { Struct, type Value } from "./values/value.ts";
 
 const LIMITS = { textBytes: 64 * 1024, steps: 10_000, depth: 10 };
+const MAX_SOURCE_BYTES = 64 * 1024;
+/** Total of one rendering. Steps count only results, and a function may do much work for a short one. */
+const MAX_ARGUMENT_BYTES = 256 * 1024;
 const MAX_NAME_BYTES = 4096;
 const MAX_RANDOM = 1024;
 const HASH_LENGTH = 8;
@@ -24,12 +29,16 @@ export type NameFacts = Readonly<Record<string, string>>;
 
 export class NameTemplate {
   #nowMs = 0;
+  #argumentBytes = 0;
   readonly #functions: ReadonlyMap<string, Functions[string]>;
   readonly #templates: Templates;
 
   /** @throws TemplateError */
   constructor(text: string) {
-    this.#functions = new Map(Object.entries({ ...BUILTINS, ...NAMES, ...times(() => this.#nowMs) }));
+    if (Buffer.byteLength(text) > MAX_SOURCE_BYTES)
+      throw new TemplateError(`the template is longer than ${MAX_SOURCE_BYTES} bytes`, { line: 1 });
+    const functions = Object.entries({ ...BUILTINS, ...NAMES, ...times(() => this.#nowMs) });
+    this.#functions = new Map(functions.map(([name, called]) => [name, this.#metered(name, called)]));
     this.#templates = parseTemplate(toBytes(text), {
       name: "template",
       delimiters: { left: "{{", right: "}}" },
@@ -40,6 +49,7 @@ export class NameTemplate {
   /** @param nowMs the current time. @throws TemplateError */
   render(facts: NameFacts, nowMs: number, maxBytes = MAX_NAME_BYTES): string {
     this.#nowMs = nowMs;
+    this.#argumentBytes = 0;
     const fields = Object.fromEntries(Object.entries(facts).map(([name, fact]) => [name, toBytes(fact)]));
     const rendered = execute(
       {
@@ -54,6 +64,37 @@ export class NameTemplate {
     );
     return fromBytes(rendered);
   }
+
+  #metered(name: string, called: Functions[string]): Functions[string] {
+    const call = (...values: Value[]): Value => {
+      this.#argumentBytes += bytesRead(name, values);
+      if (this.#argumentBytes <= MAX_ARGUMENT_BYTES) return called.call(...values);
+      throw new FunctionError(`the template passes more than ${MAX_ARGUMENT_BYTES} bytes to functions`);
+    };
+    return { ...called, call };
+  }
+}
+
+function bytesRead(name: string, values: readonly Value[]): number {
+  const bytes = values.reduce<number>(
+    (sum, value) => sum + (typeof value === "string" ? value.length : 0),
+    0,
+  );
+  if (name !== "printf") return bytes;
+  const format = String(values[0]);
+  // With `%[1]s`, every directive can read the same argument again.
+  return bytes * format.split("[").length + paddingOf(format, values);
+}
+
+/** An upper bound of the widths and precisions in a format. */
+function paddingOf(format: string, values: readonly Value[]): number {
+  const largest = values.reduce<number>(
+    (max, one) => Math.max(max, Math.abs(Number(integerOf(one) ?? 0))),
+    0,
+  );
+  const directives = (format.match(/%[-+# .*\d[\]]*/g) ?? []).join("");
+  const widths = directives.match(/\d+|\*/g) ?? [];
+  return widths.reduce((sum, width) => sum + (width === "*" ? largest : Number(width)), 0);
 }
 
 const hex = (text: string): string => toBuffer(text).toString("hex");

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NameTemplate } from "#templates/name-template.ts";
+import { processorMs } from "#test/check-time.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5, 678);
 const FACTS = { DisplayName: "token-Ann", RoleName: "reader" };
@@ -49,4 +50,26 @@ test("what a template cannot do is said with its place", () => {
   assert.throws(() => new NameTemplate("{{env `HOME`}}"), /function "env" not defined/);
   assert.throws(() => render("{{.Password}}"), /Password/);
   assert.throws(() => render("{{random 0}}"), /random takes a length from 1 to 1024/);
+});
+
+const LONG = '{{$a := printf "%10000s" ""}}';
+const TOO_MANY_BYTES = /passes more than 262144 bytes to functions/;
+const TOO_MANY_STEPS = /more than 10000 steps/;
+const loop = (body: string): string => `{{range 4000}}${body}{{end}}`;
+
+for (const [what, text, error] of [
+  ["a long source", "{{.RoleName}}".repeat(6000), /longer than 65536 bytes/],
+  ["long arguments with short results", LONG + loop('{{replace " " "" $a}}'), TOO_MANY_BYTES],
+  ["one argument many times", `${LONG}{{urlquery ${"$a ".repeat(1500)}}}`, TOO_MANY_BYTES],
+  ["a format that rereads its argument", `${LONG}{{printf "${"%[1]q".repeat(1500)}" $a}}`, TOO_MANY_BYTES],
+  ["a large precision", '{{printf "%.999999f" 1.5}}', TOO_MANY_BYTES],
+  ["a large precision in an argument", '{{printf "%.*f" 999999 1.5}}', TOO_MANY_BYTES],
+  ["many operands", loop(`{{$b := and ${"1 ".repeat(10_000)}}}`), TOO_MANY_STEPS],
+  ["many variables", "{{$a := 1}}".repeat(3000) + loop(`{{$b := and ${"$ ".repeat(8)}}}`), TOO_MANY_STEPS],
+  ["a regular expression", '{{regexMatch "a" "a"}}', /"regexMatch" not defined/],
+] as const)
+  test(`a template with ${what} is rejected`, () => assert.throws(() => render(text), error));
+
+test("trimming before an action takes linear time", () => {
+  assert.ok(processorMs(() => new NameTemplate(`${" ".repeat(65_000)}a{{- 1}}`)) < 250);
 });

@@ -23,6 +23,7 @@ export const DEFAULT_LIMITS: Limits = {
 
 /** Characters or items that cost as much as one step. */
 const SIZE_OF_STEP = 64;
+const OPERANDS_PER_STEP = 8;
 
 export class Budget {
   readonly #limits: Limits;
@@ -40,6 +41,11 @@ export class Budget {
     if (this.#steps > this.#limits.steps) {
       throw new FunctionError(`the template takes more than ${this.#limits.steps} steps`);
     }
+  }
+
+  /** Each operand of a command may have to search all variables. */
+  operands(count: number, variables: number): void {
+    this.step((count * (1 + variables / SIZE_OF_STEP)) / OPERANDS_PER_STEP);
   }
 
   /** Counts the steps that creating a value took. */

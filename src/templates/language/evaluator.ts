@@ -98,6 +98,9 @@ export class Evaluator {
     this.at(node);
     let piped: Piped = ABSENT;
     for (const command of node.commands) {
+      this.#guarded(
+        () => void this.#options.budget.operands(command.operands.length, this.#variables.length),
+      );
       const value: Value = this.#command(dot, command, piped);
       piped = value === null ? undefined : value;
     }

@@ -11,6 +11,8 @@ export interface Delimiters {
 
 const SPACE = /[ \t\r\n]/;
 const SPACES = /[ \t\r\n]*/y;
+/** The lookbehind keeps the search linear. */
+const TRAILING_SPACES = /(?<![ \t\r\n])[ \t\r\n]+$/;
 const SIGNS: Readonly<Record<string, TokenType>> = { "=": "assign", "|": "pipe" };
 /** Matches everything that looks like a number. It is validated when its value is read. */
 const NUMBER =
@@ -21,6 +23,8 @@ export class Lexer {
   readonly #delimiters: Delimiters;
   #at = 0;
   #line = 1;
+  /** Searching from every token would take quadratic time on a long line. */
+  #nextNewline: number;
   #isInAction = false;
   #openParentheses = 0;
   #hasFailed = false;
@@ -29,6 +33,7 @@ export class Lexer {
   constructor(text: string, delimiters: Delimiters) {
     this.#text = text;
     this.#delimiters = delimiters;
+    this.#nextNewline = text.indexOf("\n");
   }
 
   next(): Token {
@@ -57,7 +62,7 @@ export class Lexer {
   /** Without the white space that a following `{{- ` trims. */
   #textBefore(end: number, isBeforeAction: boolean): Token | undefined {
     const text = this.#text.slice(this.#at, end);
-    const kept = isBeforeAction && this.#trimsLeft(end) ? text.replace(/[ \t\r\n]+$/, "") : text;
+    const kept = isBeforeAction && this.#trimsLeft(end) ? text.replace(TRAILING_SPACES, "") : text;
     const token = this.#token("text", this.#at + kept.length);
     this.#moveTo(end);
     return kept === "" ? undefined : token;
@@ -224,12 +229,9 @@ export class Lexer {
   }
 
   #moveTo(end: number): void {
-    for (
-      let at = this.#text.indexOf("\n", this.#at);
-      at >= 0 && at < end;
-      at = this.#text.indexOf("\n", at + 1)
-    ) {
+    while (this.#nextNewline >= 0 && this.#nextNewline < end) {
       this.#line++;
+      this.#nextNewline = this.#text.indexOf("\n", this.#nextNewline + 1);
     }
     this.#at = end;
   }
