@@ -1,9 +1,12 @@
 // The stored data of a Vault, decrypted entry by entry.
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { EMPTY_BYTES, sameBytes, utf8Text } from "#base/bytes.ts";
 import { type ChangedEntry, changedEntries } from "./changed-entries.ts";
 import { decompressed } from "./compression.ts";
 import { type EntryStore, entriesBelow } from "./entry-store.ts";
 import type { VaultBarrier, VaultRotation } from "./vault-barrier.ts";
+
+const LARGE_RECORD_BYTES = 16 * 1024;
 
 /** The JSON of a stored record. */
 // biome-ignore lint/suspicious/noExplicitAny: each converter knows the members of its own records
@@ -95,8 +98,7 @@ export class StoredVault {
   /** Entries below `prefix`, at any depth, decrypted and decompressed. */
   async *entries(prefix: string): AsyncGenerator<readonly [name: string, value: Uint8Array]> {
     for await (const page of this.#entries.rawPages(prefix))
-      for (const [key, stored] of page)
-        yield [key.slice(prefix.length), decompressed(this.#open(key, stored))];
+      for (const [key, stored] of page) yield [key.slice(prefix.length), await this.#content(key, stored)];
   }
 
   /** Names below `prefix` of entries changed since the earlier time; all of them if there is none. */
@@ -109,7 +111,7 @@ export class StoredVault {
   async *changedEntries(prefix: string): AsyncGenerator<ChangedName & { readonly value: Uint8Array }> {
     for await (const page of this.#changed(prefix)) {
       for (const { key, value, isGone } of page)
-        yield { name: key.slice(prefix.length), isGone, value: decompressed(this.#open(key, value)) };
+        yield { name: key.slice(prefix.length), isGone, value: await this.#content(key, value) };
     }
   }
 
@@ -136,6 +138,13 @@ export class StoredVault {
     }
     for await (const page of this.#entries.rawPages(prefix))
       yield page.map(([key, value]) => ({ key, value, isGone: false }));
+  }
+
+  /** A page of large records would otherwise be decompressed and parsed without serving other requests. */
+  async #content(key: string, stored: Uint8Array): Promise<Uint8Array> {
+    const content = decompressed(this.#open(key, stored));
+    if (content.length > LARGE_RECORD_BYTES) await nextTurn();
+    return content;
   }
 
   #open(shortKey: string, stored: Uint8Array): Uint8Array {
