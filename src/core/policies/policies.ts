@@ -87,6 +87,7 @@ export class Policies {
     const pause = timeSlices();
     const set = new PolicySet(namespace, this.#options.logTimeMs());
     for (const name of names) {
+      await this.#library.load(namespace, name);
       set.add(name, this.#library.find(namespace, name));
       if (set.problem) break;
       await pause();

@@ -4,7 +4,7 @@ import { VaultError } from "#base/vault-error.ts";
 import type { StoredValue } from "#storage/kv-store.ts";
 import type { CoreThread } from "../core-thread.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
-import { type ParsedPolicy, parsePolicy } from "./document/parse-policy.ts";
+import { type ParsedPolicy, parsePolicy, parsePolicyInSlices } from "./document/parse-policy.ts";
 import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";
 
 export type LibraryOptions = Pick<CoreThread, "store" | "barrier" | "logger">;
@@ -31,6 +31,7 @@ export class PolicyLibrary {
   readonly #known = new Map<string, LibraryEntry>();
   readonly #fixed = new Map<string, LibraryEntry>();
   #weight = 0;
+  #clears = 0;
 
   constructor(options: LibraryOptions) {
     this.#options = options;
@@ -47,6 +48,19 @@ export class PolicyLibrary {
     return known?.version === stored.version ? known : this.#read(key, stored);
   }
 
+  /** Caches the policy for `find`, without blocking the thread. @throws as `find` */
+  async load(namespace: string, name: string): Promise<void> {
+    const key = policyKey(namespace, name);
+    const stored = fixedPolicy(name) ? undefined : this.#options.store.get(key);
+    if (!stored || this.#known.get(key)?.version === stored.version) return;
+    const clears = this.#clears;
+    const record = this.#decode(key, stored);
+    const parsed = await parsePolicyInSlices(record.text, record).catch((error) =>
+      this.#unparsable(record, error),
+    );
+    if (clears === this.#clears) this.#keep(key, stored, record, parsed);
+  }
+
   /** Whether these policies together are larger than `bytes`. Parses none of them. */
   areLargerThan(bytes: number, namespace: string, names: readonly string[]): boolean {
     let total = 0;
@@ -58,6 +72,7 @@ export class PolicyLibrary {
 
   /** Clears the cache, since the barrier may have been sealed. */
   clear(): void {
+    this.#clears++;
     this.#known.clear();
     this.#weight = 0;
   }
@@ -76,8 +91,20 @@ export class PolicyLibrary {
   }
 
   #read(key: string, stored: StoredValue): LibraryEntry {
-    const record = policyRecord.decode(this.#options.barrier.decrypt(key, stored.value));
-    const parsed = this.#parse(record);
+    const record = this.#decode(key, stored);
+    return this.#keep(key, stored, record, this.#parse(record));
+  }
+
+  #decode(key: string, stored: StoredValue): PolicyRecord {
+    return policyRecord.decode(this.#options.barrier.decrypt(key, stored.value));
+  }
+
+  #keep(
+    key: string,
+    stored: StoredValue,
+    record: PolicyRecord,
+    parsed: ParsedPolicy | undefined,
+  ): LibraryEntry {
     const entry = {
       version: stored.version,
       bytes: stored.value.length,
@@ -101,20 +128,24 @@ export class PolicyLibrary {
     this.#known.delete(key);
   }
 
-  /** The text was valid when it was stored, but an older version may have accepted more. */
   #parse(record: PolicyRecord): ParsedPolicy | undefined {
     try {
       return parsePolicy(record.text, record);
     } catch (error) {
-      if (!(error instanceof VaultError)) throw error;
-      this.#options.logger.error(
-        "cannot parse a stored policy: denying all requests from tokens that have it",
-        {
-          policy: record.name,
-          reason: error.message,
-        },
-      );
-      return undefined;
+      return this.#unparsable(record, error);
     }
+  }
+
+  /** The text was valid when it was stored, but an older version may have accepted more. */
+  #unparsable(record: PolicyRecord, error: unknown): undefined {
+    if (!(error instanceof VaultError)) throw error;
+    this.#options.logger.error(
+      "cannot parse a stored policy: denying all requests from tokens that have it",
+      {
+        policy: record.name,
+        reason: error.message,
+      },
+    );
+    return undefined;
   }
 }

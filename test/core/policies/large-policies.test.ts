@@ -5,6 +5,7 @@ import { matchesAtEnds } from "#base/glob.ts";
 import { MatchBudget } from "#base/match-budget.ts";
 import { ROOT_NAMESPACE } from "#base/namespace.ts";
 import { Secret } from "#base/secret.ts";
+import { parsePolicy, parsePolicyInSlices } from "#core/policies/document/parse-policy.ts";
 import { TextPatterns } from "#core/policies/matching/text-patterns.ts";
 import { policyKey } from "#core/policies/policy-record.ts";
 import { sweepExpiredPolicies, writePolicy } from "#core/policies/policy-store.ts";
@@ -43,6 +44,17 @@ test("a caller that can wait loads large policies first, and small ones at once"
   assert.throws(() => aclFor("large"), PoliciesLoading);
   await harness.policies.load({ namespace: ROOT_NAMESPACE, policies: ["large"] });
   assert.equal(may(aclFor("large"), "read", SELF), true);
+});
+
+test("one policy with the most paths is parsed in slices, with the same result", async () => {
+  const text = range(10_000, (at) => `path "${at}" { allowed_parameters = { a = [1] } }`).join("\n");
+  let hasYielded = false;
+  setImmediate(() => {
+    hasYielded = true;
+  });
+  const { rules } = await parsePolicyInSlices(text);
+  assert.equal(hasYielded, true);
+  assert.deepEqual(rules.at(-1), parsePolicy(text).rules[9999]);
 });
 
 test("a policy that changes while its set loads applies in its new version", async () => {

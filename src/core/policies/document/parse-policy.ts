@@ -1,10 +1,11 @@
 // Parses the text of a policy into rules. Anything unknown is refused, because a misread rule might grant
 // what it should deny.
 import { HclError } from "#base/hcl/ast.ts";
-import { HclReader } from "#base/hcl/hcl-block.ts";
+import { type HclBlock, HclReader } from "#base/hcl/hcl-block.ts";
 import { parseHcl } from "#base/hcl/parse-hcl.ts";
 import { refuse, VaultError } from "#base/vault-error.ts";
-import { parseRule } from "./parse-rule.ts";
+import { mapInSlices } from "#kit/time-slices.ts";
+import { parseRule, type ReadRule } from "./parse-rule.ts";
 import type { PathPattern } from "./path-pattern.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
 import { quoted, refusePolicy, refusing } from "./refuse-policy.ts";
@@ -24,7 +25,16 @@ const MAX_WARNINGS = 20;
 type PolicyOptions = Pick<PathPattern, "allowsSlashes">;
 
 /** @param text HCL or JSON; not base64. @throws VaultError invalid_request, too_large */
-export function parsePolicy(text: string, { allowsSlashes = false }: PolicyOptions = {}): ParsedPolicy {
+export function parsePolicy(text: string, options: PolicyOptions = {}): ParsedPolicy {
+  return policyOf(pathBlocks(text).map(parseRule), options);
+}
+
+/** Like `parsePolicy`, but a large policy lets the thread serve other requests in between. */
+export async function parsePolicyInSlices(text: string, options: PolicyOptions = {}): Promise<ParsedPolicy> {
+  return policyOf(await mapInSlices(pathBlocks(text), parseRule), options);
+}
+
+function pathBlocks(text: string): readonly HclBlock[] {
   const reader = new HclReader(parseDocument(text));
   refusing("name", () => reader.text("name"));
   const blocks = refusing("path", () => reader.blocks("path", 1));
@@ -36,7 +46,10 @@ export function parsePolicy(text: string, { allowsSlashes = false }: PolicyOptio
   if (blocks.length > POLICY_LIMITS.maxRules) {
     throw new VaultError("too_large", `failed to parse policy: more than ${POLICY_LIMITS.maxRules} paths`);
   }
-  const read = blocks.map(parseRule);
+  return blocks;
+}
+
+function policyOf(read: readonly ReadRule[], { allowsSlashes = false }: PolicyOptions): ParsedPolicy {
   const rules = read.map(({ rule }) =>
     allowsSlashes ? { ...rule, pattern: { ...rule.pattern, allowsSlashes } } : rule,
   );

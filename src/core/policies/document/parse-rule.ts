@@ -8,7 +8,7 @@ import { parsePathPattern } from "./path-pattern.ts";
 import { quoted, refusePolicy, refusing } from "./refuse-policy.ts";
 import type { Constraints, ParameterValue, ParameterValues, Rule } from "./rule.ts";
 
-interface ReadRule {
+export interface ReadRule {
   rule: Rule;
   warnings: string[];
 }

@@ -6,7 +6,7 @@ import { type Field, type FieldValues, givesAnyRight, narrowing } from "#contrac
 import { boolean, integer, jsonOf, seconds, text } from "#contract/fields/scalars.ts";
 import { DEFAULT_POLICY } from "#contract/policy-names.ts";
 import { decodePolicyText } from "../document/decode-policy.ts";
-import { parsePolicy } from "../document/parse-policy.ts";
+import { parsePolicyInSlices } from "../document/parse-policy.ts";
 import type { PolicyRecord } from "../policy-record.ts";
 
 const UNIX_SECONDS = /^\d{1,11}$/;
@@ -60,7 +60,7 @@ interface ChangeInput {
 }
 
 /** Replaces the policy. @throws VaultError invalid_request, too_large */
-export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): PolicyChange {
+export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): Promise<PolicyChange> {
   const isCasRequired = sent.cas_required ?? false;
   checkVersion(stored, sent.cas, isCasRequired || stored?.casRequired === true);
   return changed(
@@ -74,7 +74,7 @@ export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): Polic
 }
 
 /** Changes only the given fields. @throws VaultError invalid_request, too_large */
-export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): PolicyChange {
+export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): Promise<PolicyChange> {
   if (!stored) refuse("policy not found");
   // A patch is applied to the record that the transaction read, so it needs no `cas`.
   checkVersion(stored, sent.cas, false);
@@ -90,10 +90,10 @@ export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): PolicyC
   );
 }
 
-function changed(
+async function changed(
   { name, stored, sent, nowMs }: ChangeInput,
   content: Pick<PolicyRecord, "text" | "casRequired" | "expiresAtMs" | "allowsSlashes">,
-): PolicyChange {
+): Promise<PolicyChange> {
   if (sent.allow_wildcards_in_identity_templates) {
     refuse(
       "allow_wildcards_in_identity_templates cannot be true: users could widen a rule by their choice of name",
@@ -101,7 +101,7 @@ function changed(
   }
   if (content.text === "") refuse("'policy' parameter not supplied or empty");
   const text = decodePolicyText(content.text);
-  const { warnings, isTemplated } = parsePolicy(text);
+  const { warnings, isTemplated } = await parsePolicyInSlices(text);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
   if (expiresAtMs !== undefined) refuseEnd(name, expiresAtMs, nowMs);
   const record = {

@@ -61,7 +61,7 @@ function newPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
         read: systemReads((call) => handlers.read(call, ROUTE)),
         update: systemWrites((call) => handlers.write(call, ROUTE, replacePolicy)),
         // As in OpenBao, a merge patch is always answered with a body.
-        patch: systemWrites((call) => handlers.write(call, ROUTE, patchPolicy) ?? {}),
+        patch: systemWrites(async (call) => (await handlers.write(call, ROUTE, patchPolicy)) ?? {}),
         delete: systemWrites((call) => handlers.remove(call, ROUTE)),
         list,
       },
@@ -102,11 +102,14 @@ function oldPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
 }
 
 /** The old parameter `rules` is used when `policy` is missing. */
-function writeOld(handlers: PolicyHandlers, call: SystemWriteCall): ReturnType<PolicyHandlers["write"]> {
+async function writeOld(
+  handlers: PolicyHandlers,
+  call: SystemWriteCall,
+): ReturnType<PolicyHandlers["write"]> {
   const { policy, rules } = call.fields;
   if (policy || typeof rules !== "string" || rules === "")
-    return handlers.write(call, OLD_ROUTE, replacePolicy);
-  const reply = handlers.write(call, OLD_ROUTE, (input) =>
+    return await handlers.write(call, OLD_ROUTE, replacePolicy);
+  const reply = await handlers.write(call, OLD_ROUTE, (input) =>
     replacePolicy({ ...input, sent: { ...input.sent, policy: rules } }),
   );
   return { warnings: ["'rules' is deprecated, please use 'policy' instead", ...(reply?.warnings ?? [])] };
@@ -177,11 +180,11 @@ class PolicyHandlers {
   }
 
   /** @returns undefined when there are no warnings */
-  write(
+  async write(
     call: SystemWriteCall,
     route: PolicyRoute,
-    change: (input: WriteInput) => PolicyChange,
-  ): Reply | undefined {
+    change: (input: WriteInput) => Promise<PolicyChange>,
+  ): Promise<Reply | undefined> {
     const given = nameIn(call) ?? "";
     const name = policyNameOf(call, route.stem, given);
     if (isFixed(name)) refuse(`cannot update "${name}" policy`);
@@ -189,7 +192,7 @@ class PolicyHandlers {
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
     const sent = call.request.recovery ? { ...call.fields, cas: stored?.version ?? 0 } : call.fields;
-    const { record, warnings } = change({ name, stored, sent, nowMs: call.nowMs });
+    const { record, warnings } = await change({ name, stored, sent, nowMs: call.nowMs });
     writePolicy(call.transaction, namespace, record);
     call.announce("policy/write", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,
