@@ -35,7 +35,7 @@ export const messagePath = definePath<KmipMount>()(fields, {
     update: writes(
       async (mount, call) => {
         const { reply, save } = await serve(mount, call);
-        save?.(call);
+        await save?.(call);
         return reply;
       },
       { summary: "Process a message and commit its changes in one transaction." },
@@ -46,7 +46,7 @@ export const messagePath = definePath<KmipMount>()(fields, {
 interface Served {
   readonly reply: Reply;
   /** Absent: nothing has changed. */
-  readonly save?: (call: Pick<WriteCall, "storage">) => void;
+  readonly save?: (call: Pick<WriteCall, "storage">) => Promise<void>;
 }
 
 const UNKNOWN_CLIENT = new KmipRefusal(

@@ -46,6 +46,11 @@ export function encodedLength(header: Uint8Array): number {
   return HEADER_BYTES + padded(uint32At(header, 4));
 }
 
+/** With headers and padding. */
+export function encodedSize(content: Content): number {
+  return content.reduce((sum, item) => sum + (item ? HEADER_BYTES + padded(item.value.length) : 0), 0);
+}
+
 function padded(length: number): number {
   return Math.ceil(length / 8) * 8;
 }
@@ -85,8 +90,7 @@ export function encodeItem(item: Item): Uint8Array {
 }
 
 function encodeItems(items: readonly Item[]): Uint8Array {
-  const length = items.reduce((sum, { value }) => sum + HEADER_BYTES + padded(value.length), 0);
-  const bytes = new Uint8Array(length);
+  const bytes = new Uint8Array(encodedSize(items));
   let at = 0;
   for (const { tag, type, value } of items) {
     setUint32At(bytes, at, tag * 256 + type);

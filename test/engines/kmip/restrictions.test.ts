@@ -16,6 +16,7 @@ import {
   ask,
   attribute,
   type Client,
+  custom,
   dated,
   done,
   enumerated,
@@ -114,6 +115,26 @@ test("the response and the key pairs of one message are limited", async () => {
   await sendBatch(client, 40, OPERATION.get, [id(object)]);
   await assert.rejects(sendBatch(client, 1000, OPERATION.get, [id(object)]), /exceeds 4 MiB/);
   await assert.rejects(sendBatch(client, 5, OPERATION.createKeyPair, []), /at most 4 key pairs/);
+});
+
+const aLargeKey = (client: Client): Promise<string> =>
+  aKey(client, ...Array.from({ length: 880 }, (_, at) => custom(`x-${at}`, "")));
+
+test("the attributes that one message copies are limited, and a rejected message changes nothing", async () => {
+  const client = await aClient();
+  const key = await aLargeKey(client);
+  const refusal = /at most 20000 attributes in total/;
+  await assert.rejects(sendBatch(client, 100, OPERATION.rekey, [id(key)]), refusal);
+  assert.deepEqual(await located(client), [key]);
+  // One object counts once, however often it changes.
+  await sendBatch(client, 100, OPERATION.modifyAttribute, [id(key), custom("x-1", "new")]);
+  assert.deepEqual(await located(client, custom("x-1", "new")), [key]);
+});
+
+test("the response limit includes the headers of small items", async () => {
+  const client = await aClient();
+  const key = id(await aLargeKey(client));
+  await assert.rejects(sendBatch(client, 400, OPERATION.getAttributeList, [key]), /exceeds 4 MiB/);
 });
 
 test("a Message Extension is rejected if it is critical", async () => {

@@ -5,6 +5,7 @@ import { refuse } from "#base/vault-error.ts";
 import { bytesRecord } from "#contract/record.ts";
 import type { ReadView, View } from "#contract/view.ts";
 import { sha256Prefix } from "#crypto/sha256.ts";
+import { timeSlices } from "#kit/time-slices.ts";
 import { refuseKmip } from "#kmip/message/refusal.ts";
 import { encodeItem, sameValue, TYPE } from "#kmip/message/ttlv.ts";
 import { type Attribute, type Attributes, isCustom, sizeOf, withDate } from "./attributes.ts";
@@ -22,8 +23,8 @@ const MAX_ID = 256;
 /** Limits for one message. A single search may examine the whole scope. */
 const MAX_EXAMINED = 10_000;
 const MAX_CHANGED_MIB = 8;
-/** In bytes decoded or compared: some milliseconds of work. */
-const WORK_PER_TURN = 256 * 1024;
+/** Each may need an index entry, and Re-key and templates copy hundreds in one short operation. */
+const MAX_CHANGED_ATTRIBUTES = 20_000;
 
 export interface Times {
   /** Log time, in milliseconds. */
@@ -44,7 +45,11 @@ export class ObjectStore {
   readonly #changed = new Map<string, ManagedObject>();
   #examined = 0;
   #changedBytes = 0;
-  #work = 0;
+  /** For each changed object, the most attributes that it has had. */
+  readonly #attributeCounts = new Map<string, number>();
+  #changedAttributes = 0;
+  /** Lets other requests of this thread run during a long message. */
+  readonly yieldIfBusy = timeSlices();
 
   /** @param storage of the scope alone */
   constructor(storage: ReadView, times: Times) {
@@ -61,19 +66,11 @@ export class ObjectStore {
     return Math.floor(this.nowMs / 1000);
   }
 
-  /** Lets other requests of this thread run during a long message. */
-  async yieldIfBusy(): Promise<void> {
-    if (this.#work < WORK_PER_TURN) return;
-    this.#work = 0;
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-
   find(id: string): ManagedObject | undefined {
     if (id === "" || id.length > MAX_ID) return undefined;
     const changed = this.#changed.get(id);
-    const stored = changed ?? this.#storage.read(objectRecord, objectKey(id));
-    if (stored) this.#work += sizeOf(stored.attributes) + (stored.body?.value.length ?? 0);
     if (changed) return changed;
+    const stored = this.#storage.read(objectRecord, objectKey(id));
     if (!stored) return undefined;
     return { ...stored, attributes: settled(stored.attributes, this.nowFor(stored)) };
   }
@@ -85,18 +82,31 @@ export class ObjectStore {
 
   put({ id, attributes, body }: Omit<ManagedObject, "aheadSeconds">): ManagedObject {
     const { nowSeconds } = this;
-    this.#changedBytes += sizeOf(attributes) + (body?.value.length ?? 0);
-    // Not a KmipRefusal: the operation may be half done, so nothing of the message may be kept.
-    if (this.#changedBytes > MAX_CHANGED_MIB * 2 ** 20)
-      refuse(`a message can change at most ${MAX_CHANGED_MIB} MiB of objects: split the batch`);
     const changed = {
       id,
       attributes: withDate(settled(attributes, nowSeconds), "Last Change Date", nowSeconds),
       body,
       aheadSeconds: nowSeconds - Math.floor(this.#times.logMs / 1000),
     };
+    this.#requireWithinLimits(changed);
     this.#changed.set(id, changed);
     return changed;
+  }
+
+  /** Throws no KmipRefusal: the operation may be half done, so nothing of the message may be kept. */
+  #requireWithinLimits({ id, attributes, body }: ManagedObject): void {
+    this.#changedBytes += sizeOf(attributes) + (body?.value.length ?? 0);
+    if (this.#changedBytes > MAX_CHANGED_MIB * 2 ** 20)
+      refuse(`a message can change at most ${MAX_CHANGED_MIB} MiB of objects: split the batch`);
+    const counted = this.#attributeCounts.get(id);
+    // Import can replace a large object with a small one, which deletes the old index entries.
+    const count = Math.max(attributes.length, counted ?? this.find(id)?.attributes.length ?? 0);
+    this.#attributeCounts.set(id, count);
+    this.#changedAttributes += count - (counted ?? 0);
+    if (this.#changedAttributes > MAX_CHANGED_ATTRIBUTES)
+      refuse(
+        `the objects that a message changes can have at most ${MAX_CHANGED_ATTRIBUTES} attributes in total: split the batch`,
+      );
   }
 
   /** Their IDs, the newest first. Destroyed objects are found only by their state. */
@@ -116,7 +126,6 @@ export class ObjectStore {
     for (const id of candidates) {
       await this.yieldIfBusy();
       const object = this.find(id);
-      this.#work += criteria.length * (object?.attributes.length ?? 0);
       const isGone = object === undefined || (!asksForState && stateOf(object) >= STATE.destroyed);
       if (isGone || !matches(asksForDerived ? searchedAttributes(object) : object.attributes)) continue;
       if (toSkip-- > 0) continue;
@@ -140,7 +149,6 @@ export class ObjectStore {
 
   async #candidates(criteria: Attributes): Promise<string[]> {
     const indexed = criteria.find((one) => isIndexed(one) && isExact(one));
-    this.#work += this.#changedBytes;
     await this.yieldIfBusy();
     const stored = await this.#storage.list(indexed ? indexFolder(indexed) : OBJECTS);
     const changed = [...this.#changed.values()].filter(
@@ -154,8 +162,9 @@ export class ObjectStore {
   }
 
   /** Writes what has changed. @param storage the same, open for writes */
-  save(storage: View): void {
+  async save(storage: View): Promise<void> {
     for (const [id, object] of this.#changed) {
+      await this.yieldIfBusy();
       const before = storage.read(objectRecord, objectKey(id));
       const now = new Set(indexKeys(object));
       for (const key of before ? indexKeys(before) : []) if (!now.delete(key)) storage.delete(key);

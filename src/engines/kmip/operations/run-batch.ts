@@ -2,7 +2,7 @@
 import type { MaybePromise } from "#base/maybe-promise.ts";
 import type { KmipRequest, Operation, Result } from "#kmip/message/messages.ts";
 import { KmipRefusal, refuseKmip } from "#kmip/message/refusal.ts";
-import type { Content } from "#kmip/message/ttlv.ts";
+import { type Content, encodedSize } from "#kmip/message/ttlv.ts";
 import { OPERATION, type OperationName, operationName, wordsOf } from "#kmip/message/vocabulary.ts";
 import { mayUse, type Role } from "../scopes/role.ts";
 import {
@@ -94,7 +94,7 @@ export async function runBatch(
   for (const operation of operations) {
     await batch.objects.yieldIfBusy();
     const result = await resultOf(operation, batch, role);
-    if ("content" in result) for (const one of result.content) bytes += one?.value.length ?? 0;
+    if ("content" in result) bytes += encodedSize(result.content);
     if (bytes > MAX_RESPONSE_MIB * 2 ** 20) return allRejected(operations, TOO_LARGE);
     results.push(result);
     if ("refusal" in result && afterFailure === "undo")
