@@ -6,6 +6,8 @@ export interface Row {
   readonly cells: readonly string[];
   /** Whether an unquoted cell starts with a space after a delimiter. */
   readonly isPadded: boolean;
+  /** Whether a cell starts with a quote that does not enclose it. Such a cell is read as unquoted. */
+  readonly isMisquoted: boolean;
 }
 
 export interface Dialect {
@@ -26,18 +28,20 @@ export function* csvRows(text: string, dialect: Dialect): Generator<Row> {
     const start = at;
     const cells: string[] = [];
     let isPadded = false;
+    let isMisquoted = false;
     for (;;) {
       checkLimit(++count, LIMITS.values);
       const quoted = quotedAt(text, at, dialect);
       const { value, end } = quoted ?? plainAt(text, at, dialect);
       isPadded ||= !quoted && cells.length > 0 && value.startsWith(" ");
+      isMisquoted ||= !quoted && /^ *"/.test(value);
       cells.push(value);
       at = end;
       if (!text.startsWith(dialect.delimiter, at)) break;
       at += dialect.delimiter.length;
     }
     at += text.startsWith("\r\n", at) ? 2 : 1;
-    if (cells.some((cell) => cell.trim() !== "")) yield { line, cells, isPadded };
+    if (cells.some((cell) => cell.trim() !== "")) yield { line, cells, isPadded, isMisquoted };
     line += text.slice(start, at).split("\n").length - 1;
   }
 }
@@ -54,7 +58,7 @@ function plainAt(text: string, start: number, dialect: Dialect): Cell {
   return { value: text.slice(start, end), end };
 }
 
-/** @returns undefined unless quotes enclose the whole cell; other quotes are part of the value */
+/** @returns undefined unless quotes enclose the whole cell */
 function quotedAt(text: string, start: number, dialect: Dialect): Cell | undefined {
   let open = start;
   while (text[open] === " " && !endsCell(text, open, dialect)) open++;

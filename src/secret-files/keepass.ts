@@ -38,7 +38,10 @@ export function readKeePass(text: string): SecretFile {
 
 function addEntry(found: FoundItems, folder: string, entry: XmlElement): void {
   const title = titleOf(entry);
-  const values = valuesOf(entry).filter(([name]) => name !== "Title");
+  // Standard fields come first, so that no custom field takes their names.
+  const values = valuesOf(entry)
+    .filter(([name]) => name !== "Title")
+    .sort(([a], [b]) => Number(NAMES.has(b)) - Number(NAMES.has(a)));
   found.add({ folder, title, values: values.map(([name, value]) => [NAMES.get(name) ?? name, value]) });
   for (const file of childrenOf(entry, "Binary"))
     found.leaveOut(`${title}: ${textOf(file, "Key")}`, "attachment");

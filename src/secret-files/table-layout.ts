@@ -28,6 +28,9 @@ export function parseTable(source: string, options: ReadOptions): Table {
   const start = startOf(all);
   const first = all[start];
   if (!first) throw new UnreadableFile("unknown");
+  // The quote may be part of a password, or start a value with other escapes, such as `"ab\"cd"`.
+  const misquoted = all.slice(start).find((row) => row.isMisquoted);
+  if (misquoted) throw new UnreadableFile("needs quotes", `line ${misquoted.line}`);
   const header =
     (options.header ?? hasHeader(first, all.slice(start + 1, start + SAMPLE_ROWS))) ? first.cells : undefined;
   const rows = all.slice(header ? start + 1 : start);

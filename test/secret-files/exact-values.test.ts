@@ -43,6 +43,21 @@ const READ: readonly (readonly [string, string, string, object, ReadOptions?])[]
     `${BITWARDEN},,login,a,,"pin: 1\nhost:port: db:5432",0,,,real,`,
     { a: { password: "real", fields: "pin: 1\nhost:port: db:5432" } },
   ],
+  [
+    "a KeePass custom field with the name of a standard one",
+    "a.xml",
+    keePassXml(
+      `<Entry>${[
+        ["Title", "a"],
+        ["password", "custom"],
+        ["Password", "real"],
+      ]
+        .map(([key, value]) => `<String><Key>${key}</Key><Value>${value}</Value></String>`)
+        .join("")}</Entry>`,
+    ),
+    { a: { password: "real", "password 2": "custom" } },
+  ],
+  ["a quote within an unquoted cell", "a.csv", 'key,value\nP,ab"cd"', { a: { P: 'ab"cd"' } }],
   ["a quoted cell after a space", "a.csv", 'key, value\nP, "ab,cd"', { a: { P: "ab,cd" } }],
   [
     "two columns of one role",
@@ -202,6 +217,14 @@ const TOO_DEEP = "exceeds a limit: 64 levels of nesting";
 
 const REJECTED: readonly (readonly [string, string, string, string])[] = [
   ["more cells than columns", "a.csv", "key,value\nP,ab,cd", "needs quotes: line 2"],
+  ["a quote escaped with a backslash", "a.csv", 'key,value\nP,"ab\\"cd"', "needs quotes: line 2"],
+  [
+    "unescaped quotes in a multiline cell",
+    "a.csv",
+    'name,user,notes\nA,u,"a "b"\nsecret,c"',
+    "needs quotes: line 2",
+  ],
+  ["a file that ends within quotes", "a.csv", 'key,value\nA,b\nP,"ab\nsecret,c', "needs quotes: line 3"],
   ["more cells than columns in a login", "a.csv", "name,password\n\nP,ab,cd", "needs quotes: line 3"],
   ["a value that ends in the delimiter", "a.csv", "key,value\nP,ab,\nX,y", "needs quotes: line 2"],
   ["an only value that ends in the delimiter", "a.csv", "name,password\nP,ab,", "needs quotes: line 2"],

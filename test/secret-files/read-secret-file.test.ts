@@ -35,10 +35,8 @@ shop.example,https://shop.example/,bob,other,
   const saved = `sep=;\n${chrome.replace('"a,b""c"', '"a;b""c"').replaceAll(",", ";").replaceAll("\n", "\r\n")}`;
   const utf16 = Buffer.concat([Buffer.from([0xff, 0xfe]), Buffer.from(saved, "utf16le")]);
   assert.deepEqual(Object.keys(await secretsOf("Chrome Passwords.csv", utf16)), Object.keys(expected));
-  const password = `"${"x".repeat(50_000)}`;
-  assert.deepEqual(await secretsOf("cut.csv", `name;url;password\nsite;;${password}`), {
-    site: { password },
-  });
+  const cut = `name;url;password\nsite;;"${"x".repeat(50_000)}`;
+  await assert.rejects(secretsOf("cut.csv", cut), /needs quotes: line 2/);
   const firefox = `"url","username","password","httpRealm","formActionOrigin","guid","timeCreated"
 "https://mail.example.org","ann","pw",,"https://mail.example.org","{a1}","1700000000000"
 `;

@@ -26,7 +26,8 @@ import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 /** What to do about it; without an entry, the fault says enough. */
 const ADVICE: Partial<Record<Fault, string>> = {
   "KeePass database": "export its entries as XML, or from KeePassXC as CSV",
-  "needs quotes": "put the whole value in quotes (single quotes in .env and YAML, double quotes in CSV)",
+  "needs quotes":
+    "put the whole value in quotes (single quotes in .env and YAML, double quotes in CSV, where a quote inside the value is doubled)",
   "duplicate key": "rename or remove one of the two",
   "has sections": "INI and TOML files are not supported; convert the file to JSON or YAML",
   list: "the top level must be an object that maps names to values",
