@@ -57,6 +57,9 @@ interface Answered extends RangedResponse {
   readonly cleaner: AnswerCleaner;
 }
 
+/** Not gRPC-Web, which exists for hosts without HTTP/2. */
+const NEEDS_HTTP2 = /^application\/grpc(?!-web)/;
+
 export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #waiting = new WaitingBodies();
@@ -167,7 +170,7 @@ export class Forwarder {
       socketPath: undefined,
       basePath: "",
     };
-    const isGrpc = head.headers["content-type"]?.startsWith("application/grpc") ?? false;
+    const isGrpc = NEEDS_HTTP2.test(head.headers["content-type"] ?? "");
     const send = async (sent: RequestHead): Promise<WireResponse> => {
       const filled = await fillIn(sent, fillings, { source, origin });
       const response = await origins.send({ method: head.method, address, signal, ...filled }, owner, isGrpc);

@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { connect, type IncomingHttpHeaders } from "node:http2";
+import {
+  connect,
+  constants,
+  type Http2ServerRequest,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from "node:http2";
 import { request } from "node:https";
 import { test } from "node:test";
 import { WebSocket, WebSocketServer } from "ws";
@@ -145,6 +151,35 @@ test("a gRPC error before the first message keeps its status and metadata", asyn
     [trailers["grpc-status"], trailers["grpc-message"], trailers["x-reason"]],
     ["5", `Bearer ${PLACEHOLDER}`, "gone"],
   );
+});
+
+const INTERRUPTIONS: Readonly<Record<string, (stream: ServerHttp2Stream) => void>> = {
+  "cancels it": (stream) => stream.close(constants.NGHTTP2_CANCEL),
+  "drops the connection": (stream) => stream.session?.destroy(),
+  "drops the connection after a message": (stream) => {
+    stream.respond({ "content-type": "application/grpc" });
+    stream.write(Buffer.alloc(5), () => stream.session?.destroy());
+  },
+};
+
+for (const [what, interrupt] of Object.entries(INTERRUPTIONS))
+  test(`a gRPC call is UNAVAILABLE if the host ${what}`, async () => {
+    const api: Api = (incoming) => interrupt((incoming as unknown as Http2ServerRequest).stream);
+    await using lab = await BrokerLab.start({ api });
+    const socket = await lab.tunnel({ protocol: "h2" });
+    const session = connect(`https://localhost:${lab.apiPort}`, { createConnection: () => socket });
+    const headers = { ":method": "POST", ":path": "/a/b", "content-type": "application/grpc", authorization };
+    const [trailers] = await once(session.request(headers).end().resume(), "trailers");
+    session.close();
+    assert.equal(trailers["grpc-status"], "14");
+  });
+
+test("gRPC-Web needs no HTTP/2", async () => {
+  await using lab = await BrokerLab.start({
+    api: ({ httpVersion }, outgoing) => void outgoing.setHeader("content-length", 3).end(httpVersion),
+  });
+  const headers = { authorization, "content-type": "application/grpc-web+proto" };
+  assert.equal((await lab.request({ method: "POST", headers, body: "x" })).text, "1.1");
 });
 
 test("a rejected gRPC call has its status in the trailers", async () => {

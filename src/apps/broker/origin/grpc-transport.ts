@@ -114,12 +114,22 @@ export class GrpcTransport implements Transport {
   }
 }
 
+/** UNAVAILABLE, which clients also report when their own connection drops. */
+const INTERRUPTED = {
+  "grpc-status": "14",
+  "grpc-message": encodeURIComponent("Coffer broker: the host closed the call without a status"),
+};
+
 function answerOf(stream: ClientHttp2Stream): Promise<WireResponse> {
   return new Promise((resolve, reject) => {
     stream.once("error", reject);
+    // Node emits no error for a lost connection, or a reset with CANCEL or NO_ERROR.
+    stream.once("close", () => reject(new Error("the stream was closed")));
     stream.once("trailers", (trailers: IncomingHttpHeaders) => Object.assign(stream, { trailers }));
-    stream.once("response", ({ ":status": status = 0, ...headers }) =>
-      resolve({ status, headers, body: stream }),
-    );
+    stream.once("response", ({ ":status": status = 0, ...headers }) => {
+      const needsTrailers = status === 200 && headers["grpc-status"] === undefined;
+      if (needsTrailers) Object.assign(stream, { trailers: INTERRUPTED });
+      resolve({ status, headers, body: stream });
+    });
   });
 }
