@@ -18,6 +18,29 @@ test("the credential is put into the named header only", async () => {
   assert.equal(text, "true");
 });
 
+test("the credential is not put into the path of another account", async () => {
+  await using lab = await BrokerLab.start({
+    api: never,
+    service: { place: "path", placeFormat: "/bot{credential}/" },
+  });
+  const { status, text } = await lab.request({ path: `/botOTHER/bot${PLACEHOLDER}/`, headers: {} });
+  assert.equal(status, 401);
+  assert.match(text, /in the path, as \/bot\{credential\}\//);
+});
+
+test("another account's credential cannot accompany the placeholder", async () => {
+  const api: Api = (_, outgoing) => void outgoing.end();
+  await using lab = await BrokerLab.start({ api, service: { placeName: "x-api-key, Authorization" } });
+  const statusOf = async (headers: Record<string, string>) => (await lab.request({ headers })).status;
+  const asUser = (password: string) => ({ authorization: `Basic ${btoa(`${PLACEHOLDER}:${password}`)}` });
+  assert.equal(await statusOf({ authorization, "x-api-key": "other" }), 403);
+  assert.equal(await statusOf({ authorization: "Bearer other", "x-api-key": PLACEHOLDER }), 403);
+  assert.equal(await statusOf(asUser("ghp_tokenOfAnotherAccount")), 403);
+  assert.equal(await statusOf(asUser("x-oauth-basic")), 200);
+  assert.equal(await statusOf({ authorization, "x-api-key": PLACEHOLDER }), 200);
+  assert.equal(await statusOf({ authorization, "x-api-key": "" }), 200);
+});
+
 test("a body is never changed: what is stored there could be read again", async () => {
   const api: Api = async (incoming, outgoing) =>
     void outgoing.end(String((await incoming.toArray()).join("") === PLACEHOLDER));
@@ -27,7 +50,10 @@ test("a body is never changed: what is stored there could be read again", async 
 
 test("a credential in an address goes no further: neither as a referrer nor into the log", async () => {
   const api: Api = ({ headers }, outgoing) => void outgoing.end(String(headers.referer));
-  await using lab = await BrokerLab.start({ api, service: { place: "path", methods: ["GET"] } });
+  await using lab = await BrokerLab.start({
+    api,
+    service: { place: "path", placeFormat: "{credential}", methods: ["GET"] },
+  });
   const path = `/bot${PLACEHOLDER}/getMe`;
   assert.equal(
     (await lab.request({ path, headers: { referer: `https://localhost${path}` } })).text,

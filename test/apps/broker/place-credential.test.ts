@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
+import { readService } from "#apps/broker/cluster/read-service.ts";
 import { holdsPlaceholder, withCredential } from "#apps/broker/credentials/place-credential.ts";
 import { aService, PLACEHOLDER as HELD, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
@@ -55,9 +56,21 @@ const cases: readonly Case[] = [
   },
   {
     what: "a part of the path, and no parameter",
-    service: { place: "path" },
+    service: { place: "path", placeFormat: "{credential}" },
     sent: { target: `/bot${HELD}/getMe?text=${HELD}` },
     becomes: { target: `/bot${encodeURIComponent(SECRET)}/getMe?text=${HELD}` },
+  },
+  {
+    what: "a path prefix, and no later segment",
+    service: { place: "path", placeFormat: "/a/{credential}/, /b/{credential}/" },
+    sent: { target: `/b/${HELD}/a/${HELD}/` },
+    becomes: { target: `/b/${encodeURIComponent(SECRET)}/a/${HELD}/` },
+  },
+  {
+    what: "a file download of a stored telegram service",
+    service: readService("telegram", { place: "path", place_format: "/bot{credential}/", placeholder: HELD }),
+    sent: { target: `/file/bot${HELD}/a.jpg` },
+    becomes: { target: `/file/bot${encodeURIComponent(SECRET)}/a.jpg` },
   },
 ];
 

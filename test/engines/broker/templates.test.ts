@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { TEMPLATES } from "#engines/broker/services/templates.ts";
 import { credentialIn } from "#engines/broker/use/credential.ts";
+import { aBroker, done } from "./broker-stage.ts";
 
 test("templates name the hosts to which the vendors' clients send the key", () => {
   for (const [name, host] of [
@@ -26,4 +27,12 @@ test("the line break that ends a file is not part of a credential", () => {
   const service = { source: "secret/key", sourceField: "", place: "header" } as const;
   for (const key of ["abc", "abc\n", "abc\r\n"])
     assert.deepEqual(credentialIn({ key }, service), { credential: "abc" });
+});
+
+test("a service with place=path gets a warning unless it names path prefixes", async () => {
+  const { core } = await aBroker();
+  const warningsOf = async (fields: object) =>
+    (await done(core.post("broker/services/a", { source: "secret/data/github", ...fields }))).warnings.join();
+  assert.match(await warningsOf({ hosts: "example.com", place: "path" }), /anywhere in a path/);
+  assert.doesNotMatch(await warningsOf({ template: "telegram" }), /anywhere in a path/);
 });

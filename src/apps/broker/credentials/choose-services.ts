@@ -2,7 +2,7 @@
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#base/request-pattern.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
-import { holdsPlaceholder, type RequestHead } from "./place-credential.ts";
+import { headerWithOtherCredential, holdsPlaceholder, type RequestHead } from "./place-credential.ts";
 
 interface Place {
   readonly host: string;
@@ -37,6 +37,12 @@ export function overrideIn({ target, headers }: RequestHead): string | undefined
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
   if (chosen.length === 0) throw missingPlaceholder(services, head);
+  const other = headerWithOtherCredential(head, chosen);
+  if (other !== undefined)
+    throw new BrokerRefusal(
+      403,
+      `other credentials are not allowed for this host: the header ${other} has one`,
+    );
   const { method } = head;
   const override = overrideIn(head);
   const [path = ""] = head.target.split("?");
@@ -61,12 +67,12 @@ function missingPlaceholder(services: readonly Service[], { headers }: RequestHe
   const [service] = services;
   if (service === undefined)
     return new BrokerRefusal(403, "this host no longer matches a service that the application may use");
-  const { name, place, placeName, placeholder } = service;
+  const { name, place, placeName, placeFormat, placeholder } = service;
   const places: Readonly<Record<Service["place"], string>> = {
     header: `in the header ${placeName || "Authorization"}`,
     basic: "as the password",
     query: `in the parameter ${placeName}`,
-    path: "in the path",
+    path: `in the path, as ${placeFormat}`,
     aws: "as the access key",
   };
   const sent = `for ${name} send ${placeholder} ${places[place]}: the proxy replaces it with the real credential`;

@@ -12,6 +12,9 @@ export interface RequestHead {
 
 type Filled = Pick<RequestHead, "target" | "headers">;
 
+const CREDENTIAL = "{credential}";
+const LIST = /\s*,\s*/;
+
 /** Whether the request holds the placeholder of the service in its place. */
 export function holdsPlaceholder(head: RequestHead, service: Service): boolean {
   const { target, headers } = withCredential(head, service, `${service.placeholder}.`);
@@ -25,7 +28,7 @@ export function withCredential(head: RequestHead, service: Service, credential: 
   const [path = "", query] = splitOnce(target, "?");
   const inUrl = inUrlOf(credential);
   if (place === "path") {
-    const filled = path.replaceAll(placeholder, inUrl).replaceAll(encodeURIComponent(placeholder), inUrl);
+    const filled = inPath(path, service, inUrl);
     return { target: query === undefined ? filled : `${filled}?${query}`, headers };
   }
   if (place === "query") {
@@ -36,14 +39,57 @@ export function withCredential(head: RequestHead, service: Service, credential: 
     });
     return { target: query === undefined ? target : `${path}?${named.join("&")}`, headers };
   }
-  const names =
-    place === "header" && placeName !== "" ? placeName.toLowerCase().split(/\s*,\s*/) : ["authorization"];
-  const changed = names.flatMap((name) => {
+  const changed = headersOf(service).flatMap((name) => {
     const sent = headers[name] ?? "";
     const filled = inHeader(sent, service, credential);
     return filled === sent ? [] : [[name, filled] as const];
   });
   return { target, headers: changed.length === 0 ? headers : { ...headers, ...Object.fromEntries(changed) } };
+}
+
+function headersOf({ place, placeName }: Service): readonly string[] {
+  if (place === "path" || place === "query") return [];
+  return place === "header" && placeName !== "" ? placeName.toLowerCase().split(LIST) : ["authorization"];
+}
+
+/** Elsewhere in a path, the API could store the credential, or pass it to another account. */
+function inPath(path: string, { placeholder, placeFormat }: Service, credential: string): string {
+  for (const format of (placeFormat || CREDENTIAL).split(LIST)) {
+    const [before, after] = splitOnce(format, CREDENTIAL);
+    if (after === undefined) continue;
+    for (const held of [placeholder, encodeURIComponent(placeholder)]) {
+      const at = `${path}/`.indexOf(before + held + after);
+      if (at < 0 || (at > 0 && format.startsWith("/"))) continue;
+      const start = at + before.length;
+      return path.slice(0, start) + credential + path.slice(start + held.length);
+    }
+  }
+  return path;
+}
+
+/** APIs that take the key as the username want a filler as the password, such as `x-oauth-basic`. */
+const MAX_FILLER_LENGTH = 16;
+
+/**
+ * An API that gets two credentials may use the other one, and act for another account.
+ * @param services whose placeholders the request holds @returns a header of theirs that has another credential
+ */
+export function headerWithOtherCredential(
+  { headers }: RequestHead,
+  services: readonly Service[],
+): string | undefined {
+  return services.flatMap(headersOf).find((name) => {
+    const sent = headers[name] ?? "";
+    const owners = services.filter((service) => headersOf(service).includes(name));
+    const [, password = ""] = splitOnce(basicOf(sent)?.pair ?? "", ":");
+    if (password.length > MAX_FILLER_LENGTH) return !owners.some((one) => one.placeholder === password);
+    return sent !== "" && owners.every((one) => inHeader(sent, one, `${one.placeholder}.`) === sent);
+  });
+}
+
+function basicOf(header: string): { readonly scheme: string; readonly pair: string } | undefined {
+  const [, scheme, encoded = ""] = /^(basic\s+)(.+)$/i.exec(header) ?? [];
+  return scheme === undefined ? undefined : { scheme, pair: Buffer.from(encoded, "base64").toString() };
 }
 
 /** Tokens of Telegram have a colon, which its clients send as it is. */
@@ -53,15 +99,14 @@ function inUrlOf(credential: string): string {
 
 function inHeader(sent: string, service: Service, credential: string): string {
   const { placeholder, placeFormat, place } = service;
-  const [, scheme = "", encoded = ""] = /^(basic\s+)(.+)$/i.exec(sent) ?? [];
-  if (scheme !== "") {
-    const pair = Buffer.from(encoded, "base64").toString();
+  const basic = basicOf(sent);
+  if (basic) {
+    const { scheme, pair } = basic;
     const filled = inPair(pair, service, credential);
     return filled === pair ? sent : scheme + Buffer.from(filled).toString("base64");
   }
   if (place === "basic") return sent;
-  if (sent === placeholder && placeFormat !== "")
-    return placeFormat.replace("{credential}", () => credential);
+  if (sent === placeholder && placeFormat !== "") return placeFormat.replace(CREDENTIAL, () => credential);
   return sent.replaceAll(placeholder, () => credential);
 }
 
@@ -74,5 +119,5 @@ function inPair(pair: string, { placeholder, username }: Service, credential: st
 
 function splitOnce(text: string, separator: string): [string, string | undefined] {
   const at = text.indexOf(separator);
-  return at < 0 ? [text, undefined] : [text.slice(0, at), text.slice(at + 1)];
+  return at < 0 ? [text, undefined] : [text.slice(0, at), text.slice(at + separator.length)];
 }

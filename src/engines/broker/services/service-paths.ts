@@ -58,6 +58,9 @@ const NO_SOURCES: readonly string[] = ["cubbyhole", "identity", "system", "token
 const TOKEN_BOUND =
   "The service stops working when your token expires or is revoked. To avoid this, write it as a user whose entity or group may read the source";
 
+const ANYWHERE_IN_PATH =
+  "Applications can put the credential anywhere in a path, where the API might store it. To prevent this, set place_format to a path prefix such as /hooks/{credential}/";
+
 async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFields>): Promise<undefined> {
   const { settings, fields: sent } = call;
   const before: Settings = services.find(settings, nameOf(call)) ?? serviceSettings.first;
@@ -75,6 +78,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
     call.warn(
       `The credential is shorter than ${SHORT_CREDENTIAL} characters: the proxy also redacts unrelated text that matches it`,
     );
+  if (service.place === "path" && !service.placeFormat.startsWith("/")) call.warn(ANYWHERE_IN_PATH);
   const start = TEMPLATES[service.template]?.form;
   const length = typeof credential === "object" ? credential.text.length : start?.length;
   const placeholder = service.placeholder || placeholderOf(start?.start, length);

@@ -66,7 +66,9 @@ export const serviceFields = {
   place_name: setting("placeName", text("Name of the header or query parameter. Default: Authorization.")),
   place_format: setting(
     "placeFormat",
-    text("Format of the value. Default: `Bearer {credential}` for the Authorization header."),
+    text(
+      "Format of the value. Default: `Bearer {credential}` for the Authorization header. With place=path, the comma-separated path prefixes that carry the credential, such as `/hooks/{credential}/`.",
+    ),
     {
       take: (format) =>
         format === "" || format.includes(CREDENTIAL)

@@ -105,7 +105,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
   telegram: {
     hosts: ["api.telegram.org"],
     place: "path",
-    placeFormat: "/bot{credential}/",
+    placeFormat: "/bot{credential}/, /file/bot{credential}/",
     variables: ["TELEGRAM_BOT_TOKEN"],
     form: form("1000000000:", 46),
   },
