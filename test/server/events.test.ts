@@ -97,6 +97,34 @@ describe("events", () => {
     assert.deepEqual([namespace, event_type, event?.metadata.modified], ["", "kv-v2/data-write", "true"]);
   });
 
+  test("a cursor replays no events of a namespace while it or its parent is locked", async () => {
+    const put = async (path: string, body = {}) =>
+      (await server.root.put(`/v1/${path}`, body)).expect(200, 204);
+    await put("sys/namespaces/outer");
+    await put("outer/sys/namespaces/inner");
+    await put("outer/inner/sys/mounts/kv", { type: "kv" });
+    const poll = async (query: string) =>
+      (await server.root.get(`/v1/sys/events/subscribe/kv*?namespaces=*&${query}`)).expect(200).data;
+    // Other subscribers keep the filtered events in the cache of their request threads.
+    const others = await Promise.all(
+      [1, 2, 3, 4].map(async () => new EventClient(server, "kv*", await newToken()).open()),
+    );
+    const { cursor } = await poll("wait=0");
+    await put("outer/inner/kv/db", { a: "1" });
+    await write("app/in-root");
+    await Promise.all(others.map((client) => client.has(1)));
+    const replayed = async () =>
+      (await poll(`wait=5&cursor=${cursor}`)).events.map(({ data }: Received) => data.namespace);
+    assert.deepEqual(await replayed(), ["outer/inner/", ""]);
+    for (const path of ["outer/inner", "outer"]) {
+      await put(`sys/namespaces/api-lock/lock/${path}`);
+      assert.deepEqual(await replayed(), [""], path);
+      await put(`sys/namespaces/api-lock/unlock/${path}`);
+      assert.deepEqual(await replayed(), ["outer/inner/", ""], path);
+    }
+    for (const client of others) client.close();
+  });
+
   test("a reconnecting client gets what it missed, and 410 for a cursor from before", async () => {
     const token = await newToken();
     const client = await new EventClient(server, "*", token).open();

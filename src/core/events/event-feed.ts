@@ -116,6 +116,11 @@ export class EventFeed {
     };
   }
 
+  /** Call when `isHidden` may decide differently: pages cache its results. */
+  forgetPages(): void {
+    this.#pages.clear();
+  }
+
   /** Ends all subscriptions: the node is sealed, or stops. */
   close(error: unknown): void {
     for (const following of [...this.#all]) this.#end(following, error);

@@ -64,13 +64,19 @@ export function inItsNamespace(cache: StateCache, request: Request): Request | u
 /** Unlocks the namespace in which it is asked. */
 const UNLOCK = "sys/namespaces/api-lock/unlock";
 
-/** A lock also covers the namespaces below. @throws VaultError namespace_locked */
+/** A lock also covers the namespaces below. @returns the path of the namespace whose lock covers `path` */
+export function findLock(cache: StateCache, path: string): string | undefined {
+  for (const one of pathAndAbove(path))
+    if (namespaceAt(cache, one, "")?.unlockKeyHash !== undefined) return one;
+  return undefined;
+}
+
+/** @throws VaultError namespace_locked */
 export function requireUnlocked(cache: StateCache, path: string): void {
-  for (const one of pathAndAbove(path)) {
-    if (namespaceAt(cache, one, "")?.unlockKeyHash === undefined) continue;
-    const reason = `an administrator has locked the API of the namespace ${JSON.stringify(one)}`;
-    throw new VaultError("namespace_locked", `not executed: ${reason}`);
-  }
+  const locked = findLock(cache, path);
+  if (locked === undefined) return;
+  const reason = `an administrator has locked the API of the namespace ${JSON.stringify(locked)}`;
+  throw new VaultError("namespace_locked", `not executed: ${reason}`);
 }
 
 const LEASES = "sys/leases";

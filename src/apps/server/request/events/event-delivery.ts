@@ -54,6 +54,8 @@ export class EventDelivery {
       origin: () => ({ source: `vault://${members.ids?.clusterId ?? ""}`, lineage: this.#lineage }),
       isHidden: (message, acl) => isHiddenToday(thread, message, acl),
     });
+    for (const area of ["namespace", "mount"] as const)
+      thread.cache.onChange(area, () => this.#feed.forgetPages());
   }
 
   /** The response to a long poll. @param outcome the leader's. @throws VaultError */

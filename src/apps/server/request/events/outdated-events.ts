@@ -1,20 +1,22 @@
-// A cursor can reach events whose path means something else today, so current policies would misjudge them.
+// A cursor can reach events whose path means something else today, or that a namespace lock now covers.
 import { ROOT_NAMESPACE } from "#base/namespace.ts";
 import type { Acl } from "#core/acl.ts";
 import { type EventNote, namespacePath } from "#core/event-note.ts";
 import type { EventMessage } from "#core/events/event-message.ts";
 import { mountKey, mountRecord } from "#core/mount-entry.ts";
+import { findLock } from "#core/mounts/namespaces/locate.ts";
 import { mountAccessorKey, mountAccessorRecord } from "#core/mounts/write-mount.ts";
 import { namespaceKey, namespaceRecord } from "#core/namespace-record.ts";
 import { Transaction } from "#core/transaction.ts";
 import type { ThreadResources } from "../thread-resources.ts";
 
 /**
- * Whether it belongs to a deleted namespace whose name was reused, or to a mount that has moved to a denied
- * path.
+ * Whether it belongs to a locked namespace, to a deleted one whose name was reused, or to a mount that has
+ * moved to a denied path.
  */
 export function isHiddenToday(thread: ThreadResources, { note, logTimeMs }: EventMessage, acl: Acl): boolean {
   const path = namespacePath(note.namespace);
+  if (path !== "" && findLock(thread.cache, path) !== undefined) return true;
   const namespace =
     path === ""
       ? { id: ROOT_NAMESPACE, createdAtMs: 0 }
