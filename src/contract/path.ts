@@ -156,6 +156,11 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   recoversAsNewVersion?: true;
   /** An update enables the mount named by the captured `path`, so `recover` restores that mount. */
   enablesMount?: "secret" | "auth";
+  /**
+   * The paths of an item in the `key_info` of a list, its main one first. A deny rule on any of them hides the
+   * item's details (core/denied-details.ts). Default: the key below the path of the list.
+   */
+  itemPaths?: (item: ListedItem) => readonly string[];
   /** Defaults of a new record, by the names of fields. Forms and documentation show it. */
   defaults?: JsonObject;
   /** Default "token". */
@@ -260,6 +265,13 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   loginRole?: LoginRole<keyof F & string>;
   summary: string;
   description?: string;
+}
+
+export interface ListedItem {
+  readonly key: string;
+  readonly info: JsonObject;
+  /** Path of the mount, with trailing slash. */
+  readonly mount: string;
 }
 
 /** How a login says which role it asks for. */

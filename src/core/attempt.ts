@@ -2,7 +2,7 @@
 import type { Barrier } from "#barrier/barrier.ts";
 import type { Logger } from "#base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#base/maybe-promise.ts";
-import { isReadOperation, type Operation } from "#contract/operation.ts";
+import { isListOperation, isReadOperation, type Operation } from "#contract/operation.ts";
 import type { Effect } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { Request } from "#contract/request.ts";
@@ -10,6 +10,7 @@ import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { Answer, GrantedLease, SettleEffect } from "./answer.ts";
 import { actingPrincipal } from "./authorize.ts";
 import { type Decision, decide } from "./decide.ts";
+import { withoutDeniedDetails } from "./denied-details.ts";
 import { codesOfHeader } from "./factor-codes.ts";
 import { requireGivable } from "./given-policies.ts";
 import { CoreCall, HandlerCall, type HandlerCallParts } from "./handler-call.ts";
@@ -242,7 +243,7 @@ export class Attempt {
   /** @param made lease of the account that was created on another server */
   #complete(call: HandlerCall, returned: Reply | undefined, made?: GrantedLease): MaybePromise<Answer> {
     this.#routed.guards?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
-    const reply = this.#replyOf(returned);
+    const reply = this.#replyOf(returned?.data?.key_info ? this.#allowedDetails(call, returned) : returned);
     const answer = this.#newAnswer(call, reply);
     if (!reply?.auth) return this.#finish(answer, made);
     const issuing = this.#dependencies.tokens.issueLogin(this.transaction, reply.auth, this.#loginOrigin);
@@ -286,6 +287,14 @@ export class Attempt {
     wrapped.newLease = answer.newLease;
     this.#requireAuthority(answer);
     return wrapped;
+  }
+
+  #allowedDetails(call: HandlerCall, reply: Reply): Reply {
+    if (!this.#routed.principal || !isListOperation(this.operation)) return reply;
+    const { namespace, path } = this.request;
+    const { route } = this.#decided;
+    const findRoute = (one: string) => (route.snapshot ?? this.#dependencies).findRoute(namespace, one);
+    return withoutDeniedDetails(reply, { path, route, caller: call.otherPaths(), findRoute });
   }
 
   /** The reply as the client may see it. */

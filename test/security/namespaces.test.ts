@@ -90,6 +90,17 @@ describe("between namespaces", () => {
     assert.equal(await isListed(), false);
   });
 
+  test("a deny rule on a namespace hides its details in lists, but not its name", async () => {
+    for (const path of ["sys/namespaces/listed", "listed/sys/namespaces/a", "listed/sys/namespaces/b"])
+      (await root.put(`/v1/${path}`, {})).expect(200);
+    const policy = `path "sys/namespaces" { capabilities = ["list"] }
+      path "sys/namespaces/a" { capabilities = ["deny"] }`;
+    (await root.put("/v1/listed/sys/policies/acl/lister", { policy })).expect(204);
+    const { client_token: token } = await newToken("listed", ["lister"]);
+    const { data } = (await server.as(token).get("/v1/listed/sys/namespaces?list=true")).expect(200);
+    assert.deepEqual([data.keys, Object.keys(data.key_info)], [["a/", "b/"], ["b/"]]);
+  });
+
   async function newToken(namespace: string, policies: string[]) {
     return (await root.put(`/v1/${namespace}/auth/token/create`, { policies })).expect(200).json.auth;
   }

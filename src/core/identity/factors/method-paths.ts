@@ -59,6 +59,10 @@ export function methodPaths(identity: Identity): AnyPath<unknown>[] {
       systemPath(methodFields, {
         pattern,
         takesBounds: true,
+        itemPaths: ({ key, info, mount }) => {
+          const folders = new Set([pattern, "mfa/method", `mfa/method/${info.type}`]);
+          return [...folders].map((folder) => `${mount}${folder}/${key}`);
+        },
         summary: "MFA methods.",
         operations: {
           list: systemReads((call) => listMethods(call, pattern.endsWith("totp")), {

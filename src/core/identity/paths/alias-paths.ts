@@ -30,8 +30,10 @@ const FIELDS = {
 type WriteAlias = SystemWriteCall<typeof FIELDS>;
 type ReadAlias = SystemReadCall<typeof FIELDS>;
 
+const STEMS = ["entity-alias", "alias", "persona"];
+
 export function aliasPaths(identity: Identity): AnyPath<unknown>[] {
-  return ["entity-alias", "alias", "persona"].flatMap((stem) => pathsBelow(stem, identity));
+  return STEMS.flatMap((stem) => pathsBelow(stem, identity));
 }
 
 function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
@@ -45,6 +47,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath({
       pattern: `${stem}/id`,
+      itemPaths: ({ key, mount }) => [...new Set([stem, ...STEMS])].map((one) => `${mount}${one}/id/${key}`),
       summary: "List the IDs of all aliases.",
       operations: { list: systemReads((call) => list(identity, call)) },
     }),

@@ -20,7 +20,15 @@ import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";
 import { mergeEntities } from "../merge-entities.ts";
 import { policiesOf, requireMetadata, requireName } from "../metadata.ts";
-import { describeAlias, listing, mountsOf, recordsOf, summarizeAlias, times } from "./identity-call.ts";
+import {
+  describeAlias,
+  listing,
+  mountsOf,
+  pathsByIdAndName,
+  recordsOf,
+  summarizeAlias,
+  times,
+} from "./identity-call.ts";
 
 const FIELDS = {
   id: text("ID of the entity."),
@@ -124,6 +132,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
   return [
     systemPath({
       pattern: "entity/id",
+      itemPaths: pathsByIdAndName("entity", "id"),
       summary: "List the IDs of all entities.",
       operations: { list: systemReads((call) => list(identity, call, "id")) },
     }),
@@ -135,6 +144,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath({
       pattern: "entity/name",
+      itemPaths: pathsByIdAndName("entity", "name"),
       summary: "List the names of all entities.",
       operations: { list: systemReads((call) => list(identity, call, "name")) },
     }),

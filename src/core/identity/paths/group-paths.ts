@@ -20,7 +20,15 @@ import { GROUP_REMOVAL, removeSomeMembers, setMembers, withMemberGroups } from "
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";
 import { policiesOf, requireMetadata, requireName } from "../metadata.ts";
-import { describeAlias, listing, mountsOf, recordsOf, summarizeAlias, times } from "./identity-call.ts";
+import {
+  describeAlias,
+  listing,
+  mountsOf,
+  pathsByIdAndName,
+  recordsOf,
+  summarizeAlias,
+  times,
+} from "./identity-call.ts";
 
 const FIELDS = {
   id: text("ID of the group."),
@@ -78,6 +86,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
     }),
     systemPath({
       pattern: "group/id",
+      itemPaths: pathsByIdAndName("group", "id"),
       summary: "List the IDs of all groups.",
       operations: { list: systemReads((call) => list(identity, call, "id")) },
     }),
@@ -89,6 +98,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
     }),
     systemPath({
       pattern: "group/name",
+      itemPaths: pathsByIdAndName("group", "name"),
       summary: "List the names of all groups.",
       operations: { list: systemReads((call) => list(identity, call, "name")) },
     }),

@@ -1,6 +1,7 @@
 // Shared by the handlers below `identity/`: records of the request's namespace, and answers about mounts.
 import type { JsonObject } from "#base/json/raw-json.ts";
 import { formatRfc3339 } from "#base/rfc3339.ts";
+import type { ListedItem } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { SystemReadCall, SystemWriteCall } from "../../system-path.ts";
 import type { Alias } from "../entity.ts";
@@ -56,6 +57,16 @@ export function summarizeAlias({ id, name, mountAccessor }: Alias, describeMount
 
 export function times({ createdAtMs, updatedAtMs }: Pick<Alias, "createdAtMs" | "updatedAtMs">): JsonObject {
   return { creation_time: formatRfc3339(createdAtMs), last_update_time: formatRfc3339(updatedAtMs) };
+}
+
+/** For `itemPaths`: an entity or a group is read by ID, and by its name, which ignores case. */
+export function pathsByIdAndName(kind: "entity" | "group", listed: "id" | "name") {
+  return ({ key, info, mount }: ListedItem): string[] => {
+    const name = String(info.name);
+    const byId = `${mount}${kind}/id/${key}`;
+    const byName = [...new Set([name, name.toLowerCase()])].map((one) => `${mount}${kind}/name/${one}`);
+    return listed === "id" ? [byId, ...byName] : [...byName, byId];
+  };
 }
 
 /** `undefined` (404) when there is nothing to list. */

@@ -6,7 +6,7 @@ import { withoutSlashes } from "#base/slashes.ts";
 import { refuse } from "#base/vault-error.ts";
 import { object } from "#contract/fields/collections.ts";
 import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
+import type { AnyPath, ListedItem } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { Request } from "#contract/request.ts";
 import { randomBase62 } from "#crypto/random-text.ts";
@@ -59,6 +59,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
   return [
     systemPath({
       pattern: "namespaces",
+      itemPaths: pathsOfListed,
       summary: "List child namespaces, or all descendants with SCAN.",
       operations: {
         list: systemReads((call) => list(call, false)),
@@ -95,6 +96,15 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
       }),
     ]),
   ];
+}
+
+/** A nested namespace is also read from each namespace above it. */
+function pathsOfListed({ key }: ListedItem): string[] {
+  const names = withoutSlashes(key).split("/");
+  return names.flatMap((_name, at) => {
+    const path = [...names.slice(0, at), "sys/namespaces", ...names.slice(at)].join("/");
+    return [path, `${path}/`];
+  });
 }
 
 /** As the root namespace sees it, with trailing slash. */

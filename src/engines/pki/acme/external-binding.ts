@@ -36,6 +36,7 @@ const makePaths = PREFIXES.map((prefix) =>
 
 const listPath = definePath<PkiMount>()(listFields, {
   pattern: "eab",
+  itemPaths: ({ key, mount }) => [`${mount}eab/${key}`],
   summary: "List unused EAB keys.",
   operations: {
     list: reads(async (_mount, { storage, fields }) => {

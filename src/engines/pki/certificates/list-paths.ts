@@ -2,7 +2,7 @@
 import type { JsonObject } from "#base/json/raw-json.ts";
 import { formatRfc3339 } from "#base/rfc3339.ts";
 import { integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
+import { definePath, type ListedItem, type ReadCall, reads } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { ListOptions } from "#contract/view.ts";
 import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
@@ -39,14 +39,23 @@ const certificatesPath = namesPath<PkiMount>({
   list: async ({ storage, fields }) => (await listCertificates(storage, pageFrom(fields))).map(serialOfKey),
 });
 
+const itemPaths = ({ key, mount }: ListedItem): string[] =>
+  [key, key.replaceAll(":", "-")].map((serial) => `${mount}cert/${serial}`);
+
 const detailedPath = definePath<PkiMount>()(listFields, {
   pattern: "certs/detailed",
+  itemPaths,
   summary: "All certificates with their names and times.",
   operations: { list: reads(listDetailed) },
 });
 
 const expiringPath = (pattern: string, summary: string) =>
-  definePath<PkiMount>()(endingFields, { pattern, summary, operations: { list: reads(listSoonEnding) } });
+  definePath<PkiMount>()(endingFields, {
+    pattern,
+    summary,
+    itemPaths,
+    operations: { list: reads(listSoonEnding) },
+  });
 
 export const listPaths = [
   certificatesPath,

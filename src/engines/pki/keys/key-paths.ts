@@ -38,6 +38,8 @@ const defaultField = { default: text("ID or name of the key that becomes the def
 
 const keysPath = definePath<PkiMount>()(listFields, {
   pattern: "keys",
+  itemPaths: ({ key, info, mount }) =>
+    [key, info.key_name].filter(Boolean).map((ref) => `${mount}key/${ref}`),
   summary: "All keys.",
   operations: { list: reads(listKeys, { summary: "List IDs and names of all keys." }) },
 });

@@ -71,6 +71,8 @@ const importPaths = ["issuers/import", "issuers/import/:issuer_name"].map((patte
 
 const issuersPath = definePath<SshMount>()(listFields, {
   pattern: "issuers",
+  itemPaths: ({ key, info, mount }) =>
+    [key, info.issuer_name].filter(Boolean).map((ref) => `${mount}issuer/${ref}`),
   summary: "All issuers.",
   operations: { list: reads(listAll, { summary: "List IDs, names and public keys of all issuers." }) },
 });

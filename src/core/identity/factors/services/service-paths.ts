@@ -78,6 +78,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
     systemPath(fields, {
       pattern: `mfa/method/${type}`,
       takesBounds: true,
+      itemPaths: ({ key, mount }) => [`${mount}mfa/method/${type}/${key}`, `${mount}mfa/method/${key}`],
       summary: "Manage the MFA methods of an external provider.",
       operations: {
         list: systemReads(({ transaction, request }) => {
