@@ -95,8 +95,9 @@ function errorCodeOf({ error, error_code }: Members): string {
   return textOf(error_code) || (textOf(error).includes("permission denied") ? "permission_denied" : "failed");
 }
 
-/** A 404 is no error in the audit log. KV version 2 returns only metadata for a deleted version. */
+/** A 404 is not an error in the audit log. KV version 2 returns only metadata for a deleted version. */
 function foundNoSecret({ operation, mount_type }: Members, { data, wrap_info }: Members): boolean {
+  if (membersOf(data).http_status_code === 404) return true;
   if (operation !== "read" || !isKvType(textOf(mount_type)) || wrap_info !== undefined) return false;
   const { data: value, metadata } = membersOf(data);
   return data === undefined || (value === null && "deletion_time" in membersOf(metadata));

@@ -70,7 +70,8 @@ export class AuditEntry {
     const auth = isLogin && answer.auth ? this.#auth.minted(answer.auth) : this.#auth.of(subject, isAllowed);
     const request = this.#request(subject, subject.operation);
     const response = kind === "response" ? `,"response":${this.#response.of(subject, outcome)}` : "";
-    const failure = error === undefined ? "" : `,${errorMembers(error)}`;
+    const failed = error === undefined ? errorOfStatus(answer?.reply?.status) : error;
+    const failure = failed === undefined ? "" : `,${errorMembers(failed)}`;
     return `${this.#options.prefix}{"time":"${time}","type":"${kind}","auth":${auth},"request":${request}${response}${failure}}\n`;
   }
 
@@ -148,6 +149,16 @@ const PHRASES: Partial<Record<ErrorCode, string>> = {
 
 function errorCode(error: unknown): ErrorCode {
   return error instanceof VaultError ? error.code : "internal";
+}
+
+/**
+ * Handlers of other protocols, such as Apollo, ACME and OIDC, return their errors as replies. As in Vault, a
+ * 404 is not an error.
+ */
+function errorOfStatus(status = 200): VaultError | undefined {
+  if (status < 400 || status === 404) return undefined;
+  if (status === 401 || status === 403) return new VaultError("permission_denied", "");
+  return new VaultError(status < 500 ? "invalid_request" : "internal", "");
 }
 
 /** Members that describe the failure: `"error":…,"error_code":…`, and the reason of a refusal. */

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { utf8 } from "#base/bytes.ts";
 import { RawJson } from "#base/json/raw-json.ts";
 import { VaultError } from "#base/vault-error.ts";
+import { readEvent } from "#core/activity/activity-event.ts";
 import { CLEAR_VALUES } from "#core/audit/entry/value-text.ts";
 import type { AuditSubject } from "#core/audit-log.ts";
 import { aStrangersSubject, aSubject, SUBJECT_ACCESSOR, SUBJECT_TOKEN } from "../stage/a-subject.ts";
@@ -214,4 +215,21 @@ test("keys of the seal stay hashed, whatever the device and its mount leave in c
   assert.deepEqual(entryOfKeys.response.data, { keys: [hash("a new share")] });
   const another = made("response", aSubject({ parameters }), { answer }, inClear);
   assert.deepEqual(another.request.data, { key: "a share" });
+});
+
+test("an error response of another protocol, such as a rejected Apollo signature, is a failed request", () => {
+  const raw = { contentType: "application/json", body: utf8("{}") };
+  const codeOf = (status: number) => {
+    const entry = made("response", aStrangersSubject(), { answer: anAnswer({ reply: { status, raw } }) });
+    return readEvent(JSON.stringify(entry))?.event.errorCode;
+  };
+  assert.deepEqual([200, 304, 400, 401, 403, 404, 500].map(codeOf), [
+    "",
+    "",
+    "invalid_request",
+    "permission_denied",
+    "permission_denied",
+    "not_found",
+    "internal",
+  ]);
 });
