@@ -69,6 +69,7 @@ export function decide({ request, route, principal, isSealed, exists }: DecideIn
     captured,
     isPatch: operation === "patch",
     anyCase: path.anyCase,
+    printable: path.printable,
     keepsOthers: path.keepsOthers,
     takesBounds: path.takesBounds === true && !isReadOperation(operation) && operation !== "delete",
   });

@@ -6,6 +6,7 @@ import { refuse } from "#base/vault-error.ts";
 import { declaredName, type Field, type Fields } from "#contract/fields/field.ts";
 import { jsonOf } from "#contract/fields/scalars.ts";
 import type { Parameter } from "#contract/request.ts";
+import { printableName } from "./printable-name.ts";
 import { isEmpty, refuseBound } from "./unknown-parameter.ts";
 
 interface ReadFields {
@@ -31,6 +32,8 @@ interface GivenFields {
   /** Whether names are case-insensitive. */
   anyCase?: true | undefined;
   takesBounds?: boolean;
+  /** Names that follow the rule of the path if they come as parameters. */
+  printable?: readonly string[] | undefined;
   /** Whether the path also accepts unknown parameters. */
   keepsOthers?: ((values: Record<string, unknown>) => boolean) | undefined;
 }
@@ -53,9 +56,18 @@ export function readFields(given: GivenFields): ReadFields {
   const unknown = keepsOthers?.(values) ? [] : [...others.keys()];
   limitNames(unknown);
   if (takesBounds) refuseBounds(unknown, fields);
+  normalizeNames(values, given.printable);
   for (const [name, text] of captured) values[name] = parse(fields, name, text);
   const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
+}
+
+function normalizeNames(values: Record<string, unknown>, names: readonly string[] | undefined): void {
+  if (!names) return;
+  for (const name of names) {
+    const value = values[name];
+    if (typeof value === "string") values[name] = printableName(name, value);
+  }
 }
 
 /**

@@ -2,6 +2,7 @@
 // Literal segments take precedence over captured ones, longer patterns over shorter ones.
 import { assert } from "#base/assert.ts";
 import type { AnyPath } from "#contract/path.ts";
+import { PRINTABLE_NAME } from "../printable-name.ts";
 
 interface Segment {
   literal: string | undefined;
@@ -29,9 +30,6 @@ interface PathMatch<E> {
 /** Names that need no escaping in URLs, storage keys and policies. */
 const NAME = /^\w[\w.@-]*$/;
 const NAME_WITH_COLONS = /^\w[\w.@:-]*$/;
-/** Letters, digits and symbols of all alphabets, between single spaces or slashes; nothing invisible. */
-const PRINTABLE_NAME =
-  /^(?!\p{M}|.*\p{DI})[\p{L}\p{M}\p{N}\p{P}\p{S}]+(?: [\p{L}\p{M}\p{N}\p{P}\p{S}]+)*(?<!\/)$/u;
 const ANY = /^/;
 
 export class PathMatcher<E> {
@@ -73,8 +71,10 @@ function normalized<E>(
 ): PathMatch<E> {
   const { caseless = [], printable = [] } = path;
   if (caseless.length === 0 && printable.length === 0) return { path, captured };
-  for (const name of printable) captured.set(name, captured.get(name)?.normalize() ?? "");
-  for (const name of caseless) captured.set(name, captured.get(name)?.toLowerCase() ?? "");
+  for (const [name, given] of captured) {
+    const composed = printable.includes(name) ? given.normalize() : given;
+    captured.set(name, caseless.includes(name) ? composed.toLowerCase() : composed);
+  }
   const words = segments.slice(0, declared.length);
   const normalizedPath = [
     ...words.map((word, at) => captured.get(declared[at]?.capture ?? "") ?? word),

@@ -56,6 +56,27 @@ test("who has no entry logs in too, for the rights of their groups", { skip }, a
   assert.equal((await core.post("auth/token/renew-self", {}, auth.client_token)).status, 200);
 });
 
+const loginWithBody = (core: TestCore, username: string) =>
+  core.request({
+    method: "POST",
+    path: "auth/radius/login",
+    body: { username, password: "correct horse" },
+    token: null,
+  });
+
+test("the username can be in the body", { skip }, async () => {
+  const core = await configured();
+  await core.post("auth/radius/users/ann", { policies: "dev" });
+  const { auth, errors } = await loginWithBody(core, "Ann");
+  assert.deepEqual(auth?.policies, ["default", "dev"], errors.join());
+});
+
+test("a username in the body cannot have a spelling that the path rejects", { skip }, async () => {
+  const core = await configured();
+  for (const username of ["Ann ", " Ann", "A\u200bnn", "Ann\0"])
+    assert.match((await loginWithBody(core, username)).errors.join(), /^username must be printable/);
+});
+
 test("wrong passwords and foreign addresses are refused", { skip }, async () => {
   const core = await configured({ token_bound_cidrs: "10.0.0.0/8" });
   const from = "10.1.2.3";
