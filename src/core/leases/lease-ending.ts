@@ -5,7 +5,7 @@ import type { Credentials } from "#contract/effects/credentials.ts";
 import type { StoredSecret } from "#contract/effects/leased-secret.ts";
 import type { CoreThread } from "../core-thread.ts";
 import { viewsOfMount } from "../mount-view.ts";
-import { announceWork, type FindMountOf } from "../outside-work.ts";
+import { type ActRunner, announceWork, type FindMountOf } from "../outside-work.ts";
 import type { OpenMount } from "../route.ts";
 import type { Transaction } from "../transaction.ts";
 import { changeLease, removeLease, type StoredLease } from "./lease-records.ts";
@@ -16,11 +16,12 @@ const RARELY_MS = 24 * 3_600_000;
 
 export interface LeaseEndingOptions extends Pick<CoreThread, "cache" | "logger"> {
   findMount: FindMountOf;
+  acts: ActRunner;
   credentialsOf(transaction: Transaction, mount: OpenMount): Credentials;
 }
 
 export interface EndingOptions {
-  /** Delete the lease after one attempt, even if that fails. */
+  /** Delete the lease after one attempt, even if that fails. On hold, there is no attempt. */
   isForced?: boolean;
 }
 
@@ -41,6 +42,7 @@ export class LeaseEnding {
   ): Promise<void> {
     const { entry } = lease;
     if (!entry.server) return this.#endStored(transaction, lease, isForced);
+    if (isForced && this.#options.acts.holdReason() !== undefined) return this.#discard(transaction, lease);
     if (entry.state === "ending" && !isForced) return;
     changeLease(transaction, lease, {
       ...entry,
@@ -52,6 +54,14 @@ export class LeaseEnding {
       ...(isForced && { isForced }),
     });
     announceWork(transaction);
+  }
+
+  /** The account may belong to the original cluster, so no task is left to drop it after a release. */
+  #discard(transaction: Transaction, lease: StoredLease): void {
+    const { connection, account } = lease.entry.server ?? {};
+    const what = "a lease was removed by force while the cluster is on hold: its account was not revoked";
+    this.#options.logger.warn(what, { lease: lease.id, connection, account });
+    removeLease(transaction, lease);
   }
 
   async #endStored(transaction: Transaction, lease: StoredLease, isForced: boolean): Promise<void> {

@@ -56,6 +56,20 @@ test("a lease whose maximum has passed cannot have been renewed, and ends", asyn
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
+for (const target of ["a prefix", "one lease"])
+  test(`on hold, revoke-force of ${target} deletes the lease and keeps the account`, async () => {
+    const { core, server, lease_id } = await restoredAfter(0, "new");
+    const { status, errors } = await core.post(
+      `sys/leases/revoke-force/${target === "a prefix" ? "app" : lease_id}`,
+    );
+    assert.equal(status, 204, errors.join());
+    assert.deepEqual((await core.post("sys/leases/lookup", { lease_id })).errors, ["invalid lease"]);
+    await core.post("sys/leases/release");
+    await passes(core, 2 * HOUR);
+    assert.equal(server.accounts.size, 1);
+    await core.node.turns.during(core.stopLeaderTasks());
+  });
+
 test("in another cluster leases cannot be renewed before the release, and none runs out until then", async () => {
   const { core, server, lease_id } = await restoredAfter(700, "new");
   await passes(core, 700);
