@@ -163,6 +163,23 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     assert.match((await server.root.put(`/v1/sys/import/${id}`, {})).expect(400).text, /import again/);
   });
 
+  for (const change of ["created", "changed", "deleted"])
+    test(`an -only plan is rejected once a policy of its users is ${change}`, async (t) => {
+      const path = "/v1/sys/policies/acl/of-ada";
+      const write = async (policy: string) => (await server.root.put(path, { policy })).expect(204);
+      const remove = () => server.root.send({ method: "DELETE", path });
+      t.after(remove);
+      const vault = await OldVault.open();
+      vault.put("sys/policy/of-ada", { Raw: READER });
+      vault.mount("core/auth", "radius", { "user/ada": { Policies: ["of-ada"] } }, "staff");
+      if (change !== "created") await write(READER);
+      const { id, obstacles } = await planOf(vault, { only: ["auth/staff/"] });
+      assert.deepEqual(obstacles, []);
+      await (change === "deleted" ? remove() : write('path "*" { capabilities = ["read"] }'));
+      const { text } = (await server.root.put(`/v1/sys/import/${id}`, {})).expect(400);
+      assert.match(text, /\(policy records\) has changed/);
+    });
+
   test("-only works under traffic, and a second one replaces the mount only on request", async () => {
     const vault = await OldVault.open();
     vault.mount("core/mounts", "kv", { kept: { a: "1" }, gone: { a: "1" } }, "phased");
