@@ -4,6 +4,7 @@ import { after, before, describe, test } from "node:test";
 import { encodeHex, utf8 } from "#base/bytes.ts";
 import { hmacSha256 } from "#crypto/sha256.ts";
 import { ChangingVault } from "#test/changing-vault.ts";
+import { anEntity } from "#test/in-process-import.ts";
 import { archivesMissing, bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
@@ -61,6 +62,61 @@ describe("import -since", { skip: archivesMissing }, () => {
     assert.equal((await importChanges()).deleted.length, paths.length);
     for (const path of paths) assert.equal(await statusOf(path), 404, path);
     assert.equal(await statusOf("auth/staff/users/eve"), 200);
+  });
+
+  test("test logins: a merged alias is kept, and a user who is disabled there loses access", async () => {
+    const { mounts, auth } = writtenTo(NEWEST);
+    const put = async (path: string, body: object) =>
+      (await server.root.put(`/v1/${path}`, body)).expect(200, 204);
+    const logIn = async (name: string, mount = "userpass") => {
+      await put(`auth/${mount}/users/${name}`, { password: "pw" });
+      return (await server.anybody.put(`/v1/auth/${mount}/login/${name}`, { password: "pw" })).expect(200)
+        .json.auth;
+    };
+    const addThere = (name: string, isDisabled = false) => {
+      const [bucket] = Object.values(anEntity(name, auth["userpass/"].accessor, { isDisabled }));
+      vault.putBytes(`logical/${mounts["identity/"].uuid}/packer/buckets/${name}`, bucket as Uint8Array);
+    };
+    const statusWith = async ({ client_token: token }: { client_token: string }) =>
+      (await server.as(token).get("/v1/auth/token/lookup-self")).status;
+    await put("sys/auth/local", { type: "userpass" });
+    const [merged, early, late] = [await logIn("robert", "local"), await logIn("early"), await logIn("late")];
+    addThere("target");
+    addThere("early", true);
+    addThere("late");
+    await importChanges();
+    assert.deepEqual([await statusWith(early), await statusWith(late)], [403, 200]);
+    await put("identity/entity/merge", { to_entity_id: "target", from_entity_ids: [merged.entity_id] });
+    addThere("late", true);
+    await importChanges();
+    await importChanges();
+    assert.deepEqual(
+      [await statusWith(early), await statusWith(late), await statusWith(merged)],
+      [403, 403, 200],
+    );
+    assert.equal((await logIn("robert", "local")).entity_id, "target");
+  });
+
+  test("an entity of this cluster that gave up one alias keeps its others through later imports", async () => {
+    const { mounts, auth } = writtenTo(NEWEST);
+    const { id } = (await server.root.put("/v1/identity/entity", { name: "both" })).expect(200).data;
+    const local = (await server.root.get("/v1/sys/auth/local")).expect(200).data.accessor;
+    for (const mount_accessor of [local, auth["userpass/"].accessor])
+      (
+        await server.root.put("/v1/identity/entity-alias", {
+          name: "twice",
+          canonical_id: id,
+          mount_accessor,
+        })
+      ).expect(200);
+    const [bucket] = Object.values(anEntity("twice", auth["userpass/"].accessor));
+    vault.putBytes(`logical/${mounts["identity/"].uuid}/packer/buckets/twice`, bucket as Uint8Array);
+    await importChanges();
+    await importChanges();
+    (await server.root.put(`/v1/identity/entity/id/${id}`, { policies: ["default"] })).expect(204);
+    assert.equal(String((await importChanges()).overwritten).includes("both"), false);
+    const { aliases } = (await server.root.get("/v1/identity/entity/name/both")).expect(200).data;
+    assert.equal(aliases.length, 1);
   });
 
   test("a used single-use secret ID stays invalid, and an unused one works", async () => {

@@ -1,7 +1,7 @@
 // The parts of an import that its converters need: a core in this process, and an unencrypted old server.
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import type { ImportPart } from "#apps/server/request/import/content/import-part.ts";
-import { utf8 } from "#base/bytes.ts";
+import { concatBytes, utf8 } from "#base/bytes.ts";
 import { ROOT_NAMESPACE } from "#base/namespace.ts";
 import { IdentityRecords } from "#core/identity/identity-records.ts";
 import type { Transaction } from "#core/transaction.ts";
@@ -21,6 +21,7 @@ export async function aStagedCore(policyTexts: Record<string, string> = {}): Pro
     parts: { identity: { records } },
     replace: () => {},
     dependOn: () => {},
+    isChangedHere: () => true,
     takeOverwritten: () => false,
     run: (work: Parameters<typeof thread.transactor.run>[0]) =>
       node.turns.during(thread.transactor.run(work)),
@@ -60,9 +61,11 @@ function bucket(type: string, content: Uint8Array): Uint8Array {
 }
 
 /** Its name and the name of its alias are its ID. */
-export function anEntity(id: string, accessor: string): Entries {
+export function anEntity(id: string, accessor: string, { isDisabled = false } = {}): Entries {
   const alias = message([1, `alias-${id}`], [4, accessor], [7, id]);
-  return { [`logical/id/packer/${id}`]: bucket("identity.Entity", message([1, alias], [2, id], [3, id])) };
+  const disabled = new BinaryWriter().tag(11, WireType.Varint).bool(isDisabled).finish();
+  const entity = concatBytes(message([1, alias], [2, id], [3, id]), disabled);
+  return { [`logical/id/packer/${id}`]: bucket("identity.Entity", entity) };
 }
 
 export function aGroup(

@@ -1,6 +1,6 @@
 // Entities and groups of an old server.
-import type { Alias, Entity } from "#core/identity/entity.ts";
-import type { Group } from "#core/identity/group.ts";
+import { type Alias, type Entity, entityKey } from "#core/identity/entity.ts";
+import { type Group, groupKey } from "#core/identity/group.ts";
 import type { MountEntry } from "#core/mount-entry.ts";
 import type { Transaction } from "#core/transaction.ts";
 import { storageKey } from "#storage/key-areas.ts";
@@ -16,7 +16,15 @@ import {
 } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
 import { ENFORCEMENTS, storedEnforcements } from "./imported-factors.ts";
-import { dropChangedIdentities, relinkOwnGroups, yieldToGroup } from "./local-identities.ts";
+import { type LocalAliases, localAliases, withLocalAliases } from "./local-aliases.ts";
+import {
+  dropChangedIdentities,
+  type IdentityKind,
+  protectOwnIdentities,
+  relinkOwnGroups,
+  yieldToEntity,
+  yieldToGroup,
+} from "./local-identities.ts";
 
 export interface IdentityImportOptions extends ImportPart {
   /** The imported mounts by their old accessor. */
@@ -48,9 +56,7 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
     else report.left(`the ${kind} ${stored.name}`, "it was deleted in this cluster");
     return isChanged;
   };
-  core.replace(
-    ...(["identity", "identity-index"] as const).map((area) => storageKey(area, core.namespace, "")),
-  );
+  const local = await addedAliases(options);
   const own = await ownIdentities(options);
   const groups = allGroups.filter(({ group }) => admits("group", group));
   const groupIds = new Set(groups.map(({ group }) => group.id));
@@ -70,31 +76,58 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
   }
   await relinkOwnGroups(options, own.groups);
   const groupsOf = idsBy(groups, ({ members }) => members);
-  await importEntities(options, groupsOf, (entity) => admits("entity", entity), own.entities);
+  await importEntities(options, groupsOf, (entity) => admits("entity", entity), { own: own.entities, local });
 }
 
-/** Deletes the entities and groups that the import replaces. @returns IDs of the remaining ones */
+async function addedAliases(options: IdentityImportOptions): Promise<LocalAliases> {
+  const { before } = options.vault;
+  if (!before) return new Map();
+  return await localAliases(options, {
+    before: () => storedIdentities({ ...options, vault: before }),
+    now: () => storedIdentities(options),
+  });
+}
+
+/** Removes the entities and groups that the import replaces. @returns IDs of the remaining ones */
 async function ownIdentities(
   options: IdentityImportOptions,
 ): Promise<Record<"entities" | "groups", ReadonlySet<string>>> {
   const { core, vault } = options;
   const sources = [options, ...(vault.before ? [{ ...options, vault: vault.before }] : [])];
   const recordsIn = (transaction: Transaction) => core.parts.identity.records(transaction, core.namespace);
-  const groups = await dropChangedIdentities(options, {
+  const groups: IdentityKind<Group> = {
     title: "group",
     recordsIn: (transaction) => recordsIn(transaction).groups,
     async *imported() {
       for (const source of sources) for (const { group } of await storedGroups(source)) yield group;
     },
-  });
-  const entities = await dropChangedIdentities(options, {
+  };
+  const entities: IdentityKind<Entity> = {
     title: "entity",
     recordsIn: (transaction) => recordsIn(transaction).entities,
     async *imported() {
       for (const source of sources) yield* storedIdentities(source);
     },
-  });
-  return { entities, groups };
+  };
+  // Without the last import's data, its records cannot be told from this cluster's.
+  const restores = vault.before
+    ? [
+        await protectOwnIdentities(options, groups, { keyOf: (id) => groupKey(core.namespace, id) }),
+        await protectOwnIdentities(options, entities, {
+          keyOf: (id) => entityKey(core.namespace, id),
+          // One that gave up its last alias holds only test tokens, whose user may be disabled by now.
+          isKept: ({ aliases }) => aliases.length > 0,
+        }),
+      ]
+    : [];
+  core.replace(
+    ...(["identity", "identity-index"] as const).map((area) => storageKey(area, core.namespace, "")),
+  );
+  for (const restore of restores) await restore();
+  return {
+    groups: await dropChangedIdentities(options, groups),
+    entities: await dropChangedIdentities(options, entities),
+  };
 }
 
 /** @param groupsOf IDs of groups by the IDs of their entities @param own this cluster's entities */
@@ -102,23 +135,19 @@ async function importEntities(
   options: IdentityImportOptions,
   groupsOf: ReadonlyMap<string, string[]>,
   admits: (entity: Entity) => boolean,
-  own: ReadonlySet<string>,
+  { own, local }: { readonly own: ReadonlySet<string>; readonly local: LocalAliases },
 ): Promise<void> {
   const { core, report } = options;
   const { identity } = core.parts;
   for await (const stored of storedIdentities(options)) {
     if (!admits(stored)) continue;
-    const entity = { ...stored, groupIds: groupsOf.get(stored.id) ?? [] };
+    const entity = { ...withLocalAliases(stored, local), groupIds: groupsOf.get(stored.id) ?? [] };
     await core.run((transaction) => {
       const records = identity.records(transaction, core.namespace);
       for (const { mountUuid, name } of entity.aliases) {
         const other = records.entityByAlias(mountUuid, name);
-        if (other && own.has(other.id)) {
-          // The user's first login happened on both servers.
-          const aliases = other.aliases.filter((alias) => alias.mountUuid !== mountUuid);
-          records.entities.save(other, { ...other, aliases });
-          report.overwritten(`the alias of the entity ${other.name}, which now belongs to ${entity.name}`);
-        } else if (other && other.id !== entity.id)
+        if (other && own.has(other.id)) yieldToEntity(records, { holder: other, mountUuid }, entity, report);
+        else if (other && other.id !== entity.id)
           report.restrictionLost(
             `the alias ${name} of the entity ${entity.name}`,
             `the entity ${other.name} has the same alias, ignoring case`,

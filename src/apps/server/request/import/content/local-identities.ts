@@ -1,5 +1,6 @@
 // Separates this cluster's own entities and groups from those of an earlier import that it has changed, as a
 // login does. The changed ones are deleted, so that the import writes them again with all of their indexes.
+import type { Entity } from "#core/identity/entity.ts";
 import type { Group } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import type { IndexedRecords } from "#core/identity/indexed-records.ts";
@@ -16,6 +17,38 @@ export interface IdentityKind<T extends Named> {
   readonly recordsIn: (transaction: Transaction) => IndexedRecords<T>;
   /** Those that the old server has, or had at the last import. */
   readonly imported: () => AsyncIterable<Named>;
+}
+
+/**
+ * This cluster's own entities and groups that an import has rewritten, as to move an alias, have its version,
+ * so they are hidden with its records. Call before that. @returns a function that writes them again
+ */
+export async function protectOwnIdentities<T extends Named>(
+  { core }: ImportPart,
+  { recordsIn, imported }: IdentityKind<T>,
+  { keyOf, isKept = () => true }: { keyOf(id: string): string; isKept?(value: T): boolean },
+): Promise<() => Promise<void>> {
+  const own = new Set<string>();
+  await core.run(async (transaction) => {
+    for await (const { id } of recordsIn(transaction).all()) own.add(id);
+  });
+  if (own.size > 0) for await (const { id } of imported()) own.delete(id);
+  const rewritten = new Map<string, T>();
+  for (const id of own) {
+    if (core.isChangedHere(keyOf(id))) continue;
+    const { result } = await core.run((transaction) => recordsIn(transaction).byId(id));
+    if (result && isKept(result)) rewritten.set(id, result);
+  }
+  return async () => {
+    for (const id of own)
+      await core.run((transaction) => {
+        const records = recordsIn(transaction);
+        const present = records.byId(id);
+        if (!present || !records.isIndexed(present)) records.save(undefined, present ?? rewritten.get(id));
+      });
+    // Their content is unchanged.
+    core.takeOverwritten();
+  };
 }
 
 /** Call once the unchanged records of the earlier import are hidden. @returns IDs of this cluster's own */
@@ -43,6 +76,23 @@ export async function dropChangedIdentities<T extends Named>(
     if (core.takeOverwritten()) report.overwritten(`the ${title} ${name}`);
   }
   return own;
+}
+
+/**
+ * The user's first login happened on both servers, so this cluster's entity gives up the alias. It is disabled
+ * with the imported one, since the tokens of that login still belong to it.
+ */
+export function yieldToEntity(
+  { entities }: IdentityRecords,
+  { holder, mountUuid }: { readonly holder: Entity; readonly mountUuid: string },
+  imported: Entity,
+  report: ImportPart["report"],
+): void {
+  const aliases = holder.aliases.filter((alias) => alias.mountUuid !== mountUuid);
+  entities.save(holder, { ...holder, aliases, isDisabled: holder.isDisabled || imported.isDisabled });
+  report.overwritten(`the alias of the entity ${holder.name}, which now belongs to ${imported.name}`);
+  if (imported.isDisabled && !holder.isDisabled)
+    report.overwritten(`the entity ${holder.name}, which is now disabled like ${imported.name}`);
 }
 
 /** This cluster's own groups give up the name and the alias of an imported group. */

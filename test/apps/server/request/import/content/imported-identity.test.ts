@@ -10,8 +10,8 @@ import { aGroup, anEnforcement, anEntity, aStagedCore, aVault } from "#test/in-p
 const FIRST = { ...anEntity("ada", "a"), ...anEntity("bob", "b"), ...aGroup("team", { members: ["bob"] }) };
 const UNRELATED = anEntity("carol", "a");
 
-/** @returns the groups of bob's login after `-since`; `undefined`: it has no entity */
-async function groupsAfter(changeHere: (records: IdentityRecords) => void, changesThere: object) {
+/** Imports `FIRST`, changes this cluster, and runs `-since` for each state of the old server. */
+async function importAgain(changeHere: (records: IdentityRecords) => void, ...changesThere: object[]) {
   const core = await aStagedCore();
   const mounts = new Map(["a", "b"].map((id) => [id, { accessor: id, uuid: id } as MountEntry]));
   const common = { core, mounts, prefix: "logical/id/", report: new ImportReport() };
@@ -19,8 +19,19 @@ async function groupsAfter(changeHere: (records: IdentityRecords) => void, chang
     core.run((transaction) => work(core.parts.identity.records(transaction, core.namespace)));
   await importIdentity({ ...common, vault: aVault(FIRST) });
   await run(changeHere);
-  await importIdentity({ ...common, vault: aVault({ ...FIRST, ...changesThere }, FIRST) });
-  return (await run((records) => records.entityByAlias("b", "bob")?.groupIds)).result;
+  let before = FIRST;
+  for (const changes of changesThere) {
+    const now = { ...FIRST, ...changes };
+    await importIdentity({ ...common, vault: aVault(now, before) });
+    before = now;
+  }
+  return async <T>(read: (records: IdentityRecords) => T) => (await run(read)).result;
+}
+
+/** @returns the groups of bob's login after `-since`; `undefined`: it has no entity */
+async function groupsAfter(changeHere: (records: IdentityRecords) => void, changesThere: object) {
+  const read = await importAgain(changeHere, changesThere);
+  return read((records) => records.entityByAlias("b", "bob")?.groupIds);
 }
 
 const deleteBob = ({ entities }: IdentityRecords) => entities.save(entities.byId("bob"), undefined);
@@ -59,3 +70,38 @@ test("-since restores a deleted group that gains members through a subgroup", as
   const interns = aGroup("interns", { members: ["ada"], parents: ["team"] });
   assert.deepEqual(await groupsAfter(deleteTeam, interns), ["team"]);
 });
+
+/** Creates the entity `local`, as a first login in this cluster does. */
+function logIn({ entities }: IdentityRecords, mount: string, name: string): void {
+  const ada = entities.byId("ada");
+  const [like] = ada?.aliases ?? [];
+  assert.ok(ada && like);
+  const alias = { ...like, id: "local-alias", name, mountAccessor: mount, mountUuid: mount };
+  entities.save(undefined, { ...ada, id: "local", name: "local", aliases: [alias] });
+}
+
+const mergeLocal = (records: IdentityRecords) => {
+  logIn(records, "a", "robert");
+  mergeEntities(records, { into: "bob", from: ["local"], aliasesToKeep: [] });
+};
+
+test("each -since keeps an alias of this cluster that was merged into an imported entity", async () => {
+  const read = await importAgain(mergeLocal, UNRELATED, anEntity("dave", "a"));
+  const entity = await read((records) => records.entityByAlias("a", "robert"));
+  assert.deepEqual([entity?.id, entity?.groupIds, entity?.mergedIds], ["bob", ["team"], ["local"]]);
+});
+
+test("a merged alias of this cluster yields to the old server's alias of the same name", async () => {
+  const read = await importAgain(mergeLocal, anEntity("robert", "a"));
+  assert.equal(await read((records) => records.entityByAlias("a", "robert")?.id), "robert");
+  assert.equal(await read(({ entities }) => entities.byId("bob")?.aliases.length), 1);
+});
+
+for (const isDisabled of [true, false])
+  test(`the entity of a test login is ${isDisabled ? "disabled" : "enabled"} like the old server's`, async () => {
+    const read = await importAgain(
+      (records) => logIn(records, "a", "carol"),
+      anEntity("carol", "a", { isDisabled }),
+    );
+    assert.equal(await read(({ entities }) => entities.byId("local")?.isDisabled), isDisabled);
+  });
