@@ -252,3 +252,12 @@ test("restore checks the file first, sends it to the leader a standby names, and
   assert.equal(damaged.code, 2);
   assert.equal(leader.requests.length, 1);
 });
+
+test("a load that times out is not reported as a restore", async (t) => {
+  const file = join(await aDirectory(t), "backup.snap");
+  await writeFile(file, archiveOf(snapshotFiles()));
+  await using vault = await FakeVault.start(() => undefined);
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "t", VAULT_CLIENT_TIMEOUT: "50ms" };
+  const { stderr } = await runCommand(["operator", "raft", "snapshot", "load", file], { environment });
+  assert.match(stderr, /^Error loading the snapshot: .*no response within the time limit/s);
+});

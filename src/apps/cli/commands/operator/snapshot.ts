@@ -129,7 +129,7 @@ const restore = defineCommand({
     if (!found.isFile()) throw new CliError(`Error opening snapshot file: ${path} is not a file`, 2);
     await checkFile(call, path, found.size);
     const to = `sys/storage/raft/snapshot${call.flags.force ? "-force" : ""}`;
-    await upload(call, path, { size: found.size, to });
+    await upload(call, path, { size: found.size, to, action: "installing" });
     call.say(`Success! Restored the snapshot: ${path}`);
     // The server cannot be asked: it may be sealed now, and the token may not exist in the restored data.
     if (call.flags.force) call.warn(RELEASE_NOTICE);
@@ -149,7 +149,11 @@ const load = defineCommand({
   async run(call) {
     const path = call.argument(0);
     const { size } = await findFile(path, 2);
-    const { bytes } = await upload(call, path, { size, to: "sys/storage/raft/snapshot-load" });
+    const { bytes } = await upload(call, path, {
+      size,
+      to: "sys/storage/raft/snapshot-load",
+      action: "loading",
+    });
     const { data } = parseJson(new TextDecoder().decode(bytes)) as { readonly data: JsonObject };
     return await printData(call, data);
   },
@@ -173,17 +177,19 @@ const unload = defineCommand({
 interface Upload {
   readonly size: number;
   readonly to: string;
+  /** Installing replaces the data of the cluster, and loading does not. */
+  readonly action: "installing" | "loading";
 }
 
-async function upload(call: Call<FlagSet>, path: string, { size, to }: Upload): Promise<ApiAnswer> {
+async function upload(call: Call<FlagSet>, path: string, { size, to, action }: Upload): Promise<ApiAnswer> {
   let file: ReadStream | undefined;
   using _progress = new Progress(call.terminal, () => {
     const sentBytes = file?.bytesRead ?? 0;
-    if (sentBytes === size) return "The server is installing the snapshot";
+    if (sentBytes === size) return `The server is ${action} the snapshot`;
     return `Sending the snapshot: ${megabytes(sentBytes)} of ${megabytes(size)}`;
   });
   const hasTimeout = setting(call.terminal.environment, "CLIENT_TIMEOUT") !== undefined;
-  return await call.request("Error installing the snapshot", (client) =>
+  return await call.request(`Error ${action} the snapshot`, (client) =>
     (hasTimeout ? client : client.with({ timeoutMs: RESTORE_TIMEOUT_MS })).call({
       method: "POST",
       path: to,

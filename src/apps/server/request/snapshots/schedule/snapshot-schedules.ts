@@ -66,6 +66,12 @@ const HOUR_MS = 3_600_000;
 const RUN_LIMITS_MS = { least: HOUR_MS, most: 6 * HOUR_MS };
 const CHECK_MS = 15_000;
 const CLEANUP_MS = 2000;
+const LOAD_TIMED_OUT = "the snapshot was stored, but loading it timed out";
+
+interface RunProgress {
+  status: ScheduleStatus;
+  isLoading?: boolean;
+}
 
 export class SnapshotSchedules {
   readonly task: PeriodicLeaderTask;
@@ -166,13 +172,15 @@ export class SnapshotSchedules {
     const { name, schedule, status } = one;
     const limitMs = Math.min(Math.max(schedule.interval * 1000, RUN_LIMITS_MS.least), RUN_LIMITS_MS.most);
     const signal = AbortSignal.any([leading, this.#timeout(limitMs)]);
-    const progress = {
+    const progress: RunProgress = {
       status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0 },
     };
     try {
       await this.#withStorage(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));
     } catch (error) {
-      const reason = leading.aborted ? "this node stopped taking snapshots" : messageOf(error);
+      const failure = progress.isLoading ? LOAD_TIMED_OUT : messageOf(error);
+      const reason = leading.aborted ? "this node stopped taking snapshots" : failure;
+      if (progress.isLoading) progress.status = { ...progress.status, loadingError: reason };
       const { kept } = progress.status;
       // Once the snapshot is stored, a retry would only store another one.
       if (kept !== status.kept) progress.status = { ...progress.status, kept: { ...kept, warning: reason } };
@@ -194,7 +202,7 @@ export class SnapshotSchedules {
   async #take(
     one: NamedSchedule,
     { storage, signal }: Pick<Run, "storage" | "signal">,
-    progress: { status: ScheduleStatus },
+    progress: RunProgress,
   ): Promise<void> {
     const { thread, meter, logger, nodeId: node } = this.#options;
     const { name, schedule } = one;
@@ -210,7 +218,11 @@ export class SnapshotSchedules {
     progress.status = { ...progress.status, kept };
     meter.saved(name, thread.monotonicMs() - begunMs);
     logger.info("took a scheduled snapshot", { name, url, bytes: taken.bytes });
+    progress.isLoading = schedule.autoload_enabled === true && !signal.aborted;
     const loadingError = await this.#load({ ...one, status: progress.status }, storage.open(run.newest));
+    // The timeout closes the storage, so the loading error would blame the storage or the file.
+    if (progress.isLoading) signal.throwIfAborted();
+    progress.isLoading = false;
     const warning = [taken.warning, ...(await this.#retain(one, run))].filter(Boolean).join("; ");
     const allBytes = await usedBytes(run);
     progress.status = { ...progress.status, loadingError, kept: { ...kept, warning, allBytes } };
