@@ -69,7 +69,6 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/events/": "filters each event for each subscriber, too often for routing",
       [`${REQUEST}events/event-delivery.ts`]: "filters each event for each subscriber, too often for routing",
       [`${REQUEST}events/outdated-events.ts`]: "withholds more events; never allows",
-      [`${REQUEST}large-bodies.ts`]: "denies early, before a large body is read; never allows",
       "membership/lineage/missing-writes-view.ts": "filters lost writes, whose mounts may be gone",
       "membership/paths/take-over-paths.ts": "filters lost writes, whose mounts may be gone",
     },

@@ -29,10 +29,14 @@ export interface AccessCheck {
 
 /** @throws VaultError permission_denied; invalid_request for a path of the root namespace in another one */
 export function authorize(check: AccessCheck): void {
+  if (!isAuthorized(check)) throw rejectionOf(check);
+}
+
+/** The error for a request that is not authorized. */
+export function rejectionOf(check: AccessCheck): VaultError {
   const denied = deniedPath(check);
-  if (denied !== undefined) throw denial(check, denied);
-  if (!isInItsNamespace(check))
-    throw new VaultError("invalid_request", "operation only available in the root namespace");
+  if (denied !== undefined) return denial(check, denied);
+  return new VaultError("invalid_request", "operation only available in the root namespace");
 }
 
 export function isAuthorized(check: AccessCheck): boolean {

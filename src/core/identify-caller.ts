@@ -2,7 +2,7 @@
 import { VaultError } from "#base/vault-error.ts";
 import { requireAwaited } from "#contract/awaited-request.ts";
 import type { Request } from "#contract/request.ts";
-import { PoliciesLoading, withoutBlocking, withPoliciesLoaded } from "./policies-loading.ts";
+import { nowOrAfterLoading } from "./policies-loading.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
 import type { TokenService } from "./services.ts";
@@ -33,12 +33,10 @@ export function identifyCaller(
   { request, route }: { readonly request: Request; readonly route: Route | undefined },
 ): Principal | undefined | (() => Promise<Principal>) {
   if (!identifiesCaller(route, request)) return undefined;
-  try {
-    return withoutBlocking(() => identify(dependencies, request));
-  } catch (error) {
-    if (error instanceof PoliciesLoading) return () => identifyAfterLoading(dependencies, request);
-    throw error;
-  }
+  return nowOrAfterLoading(
+    () => identify(dependencies, request),
+    () => identifyAfterLoading(dependencies, request),
+  );
 }
 
 /** For the audit entry of a request that is already rejected. */
@@ -55,13 +53,11 @@ export async function callerIfValid(
   }
 }
 
-function identifyAfterLoading(dependencies: Dependencies, request: Request): Promise<Principal> {
-  return withPoliciesLoaded(() => {
-    requireAwaited(request);
-    // The token or its policies may have changed in the meantime.
-    dependencies.cache.refresh();
-    return identify(dependencies, request);
-  });
+function identifyAfterLoading(dependencies: Dependencies, request: Request): Principal {
+  requireAwaited(request);
+  // The token or its policies may have changed in the meantime.
+  dependencies.cache.refresh();
+  return identify(dependencies, request);
 }
 
 function identify({ tokens, logTimeMs, clients, uses }: Dependencies, request: Request): Principal {

@@ -31,6 +31,19 @@ export function withoutBlocking<T>(work: () => T): T {
   }
 }
 
+/**
+ * Runs `work` now if its policies are loaded.
+ * @param again default: `work` @returns otherwise a function that loads them and runs `again`
+ */
+export function nowOrAfterLoading<T>(work: () => T, again = work): T | (() => Promise<T>) {
+  try {
+    return withoutBlocking(work);
+  } catch (error) {
+    if (error instanceof PoliciesLoading) return () => withPoliciesLoaded(again);
+    throw error;
+  }
+}
+
 /** Repeats `work` until all the policies that it needs are loaded. @param work as for `withoutBlocking` */
 export async function withPoliciesLoaded<T>(work: () => T): Promise<T> {
   for (const loaded = new Set<string>(); ; ) {

@@ -4,7 +4,12 @@ import { matchesGlob } from "#base/glob.ts";
 import { VaultError } from "#base/vault-error.ts";
 import { type EventNote, namespacePath } from "../event-note.ts";
 import type { EventMessage } from "./event-message.ts";
-import { compileFilter, type EventFields, type EventFilter, hasPatterns } from "./filter/event-filter.ts";
+import {
+  type CompiledFilter,
+  compileFilter,
+  type EventFields,
+  type EventFilter,
+} from "./filter/event-filter.ts";
 
 /** The subscription, as the leader authorized it. */
 export interface SubscriptionTerms {
@@ -25,10 +30,10 @@ export class Subscription {
   readonly #terms: SubscriptionTerms;
   readonly #filter: EventFilter | undefined;
 
-  private constructor(terms: SubscriptionTerms, filter: EventFilter | undefined) {
+  private constructor(terms: SubscriptionTerms, filter: CompiledFilter | undefined) {
     this.#terms = terms;
-    this.#filter = filter;
-    this.hasPatterns = hasPatterns(terms.filter);
+    this.#filter = filter?.selects;
+    this.hasPatterns = filter?.hasPatterns ?? false;
     this.name = JSON.stringify([terms.type, terms.namespace, terms.namespaces, terms.filter]);
   }
 

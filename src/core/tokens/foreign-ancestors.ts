@@ -1,6 +1,5 @@
 // A token that is created in a namespace below its parent's has no entity, since entities belong to one
 // namespace. It still acts for the user behind that parent.
-import type { IdentityService } from "../caller-identity.ts";
 import type { TokenEntry } from "../token-entry.ts";
 
 const MAX_DEPTH = 1000;
@@ -18,15 +17,4 @@ export function foreignAncestors(token: Descendant, find: FindToken): TokenEntry
     name = ancestor.parent;
   }
   return found;
-}
-
-/** Whether the entity of such an ancestor is disabled or deleted. */
-export function hasBarredAncestor(
-  token: Descendant,
-  find: FindToken,
-  identities: Pick<IdentityService, "find">,
-): boolean {
-  return foreignAncestors(token, find).some(
-    ({ namespace, entityId }) => identities.find(namespace, entityId)?.isDisabled ?? true,
-  );
 }

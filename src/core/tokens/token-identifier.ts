@@ -19,14 +19,13 @@ import type { CachedRecord } from "../state-cache.ts";
 import { parseTemplateExpression } from "../template-expression.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
 import type { Delegations } from "./delegations.ts";
-import { hasBarredAncestor } from "./foreign-ancestors.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import { readBatchToken } from "./read-batch-token.ts";
 import type { PolicyService } from "./services.ts";
 import { isParentOfBatch } from "./token-finder.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";
 import { MAX_TOKEN_BYTES } from "./token-ids.ts";
-import type { TokenLineage } from "./token-lineage.ts";
+import type { AncestorEntity, TokenLineage } from "./token-lineage.ts";
 import { tokenProblem } from "./token-records.ts";
 
 export interface TokenIdentifierOptions extends Pick<CoreThread, "cache" | "barrier"> {
@@ -51,6 +50,7 @@ interface Known {
   namespace: string | undefined;
   /** From `TokenLineage`, as of its epoch `lineageEpoch`. */
   lineageUntilMs: number;
+  foreignEntities: readonly AncestorEntity[];
   lineageEpoch: number;
   /** Valid while the rules and the guard in it are current. */
   identified: Principal | undefined;
@@ -145,6 +145,7 @@ export class TokenIdentifier {
     const { lineage } = this.#options;
     if (known.lineageEpoch !== lineage.epoch) {
       known.lineageUntilMs = lineage.validUntilMs(entry);
+      if (namespace !== undefined) known.foreignEntities = lineage.foreignEntities(entry);
       known.lineageEpoch = lineage.epoch;
     }
     if (nowMs >= known.lineageUntilMs) throw invalidToken("its path or an ancestor was revoked, or expired");
@@ -155,8 +156,9 @@ export class TokenIdentifier {
     // Its tokens are revoked one after the other, which can take long.
     if (cache.read(namespaceRecord, namespace).value?.isClosing)
       throw invalidToken("its namespace was deleted");
-    if (hasBarredAncestor(entry, (name) => cache.read(tokenRecord, tokenKey(name)).value, identities))
-      throw permissionDenied("the entity of its parent token is disabled or deleted");
+    for (const ancestor of known.foreignEntities)
+      if (identities.find(ancestor.namespace, ancestor.entityId)?.isDisabled ?? true)
+        throw permissionDenied("the entity of its parent token is disabled or deleted");
   }
 
   #withRules(known: Known): Principal {
@@ -293,6 +295,7 @@ function knownOf(entry: TokenEntry, stored: Principal["stored"], kind: Principal
     bounds,
     namespace,
     lineageUntilMs: 0,
+    foreignEntities: [],
     lineageEpoch: -1,
     identified: undefined,
   };

@@ -15,11 +15,24 @@ export type TokenDescent = Pick<
   "namespace" | "path" | "createdAtMs" | "expiresAtMs" | "revocationStamp" | "parent"
 >;
 
+/** The entity of an ancestor. */
+export type AncestorEntity = Pick<TokenEntry, "namespace" | "entityId">;
+
+/** What a token passes on to its descendants. */
+interface Inheritance {
+  /** Until when they are valid. */
+  readonly untilMs: number;
+  /** Of the token and its ancestors, each once. */
+  readonly entities: readonly AncestorEntity[];
+}
+
+const NOTHING: Inheritance = { untilMs: NEVER, entities: [] };
+
 export class TokenLineage {
   #epoch = 0;
   readonly #reader: RecordReader;
-  /** By the key of an ancestor: until when its descendants are valid. */
-  readonly #ancestors = new Map<string, number>();
+  /** By the key of an ancestor. */
+  readonly #ancestors = new Map<string, Inheritance>();
 
   constructor(cache: StateCache) {
     this.#reader = { read: (kind, key) => cache.read(kind, key).value };
@@ -31,7 +44,7 @@ export class TokenLineage {
     });
   }
 
-  /** Changes whenever an earlier result of `validUntilMs` may be outdated. */
+  /** Changes whenever an earlier result of `validUntilMs` or `foreignEntities` may be outdated. */
   get epoch(): number {
     return this.#epoch;
   }
@@ -43,31 +56,46 @@ export class TokenLineage {
 
   /** When the first of the token's ancestors expires; 0 if it is revoked. Its own state is not checked. */
   validUntilMs(token: TokenDescent): number {
-    return this.#isRevoked(token) ? REVOKED : this.#descendantsUntilMs(token.parent);
+    return this.#isRevoked(token) ? REVOKED : this.#inheritedFrom(token.parent).untilMs;
   }
 
-  #descendantsUntilMs(parent: string | undefined): number {
+  /** The entities of the token's ancestors in other namespaces, for whose users it still acts. */
+  foreignEntities({ namespace, parent }: TokenDescent): readonly AncestorEntity[] {
+    return this.#inheritedFrom(parent).entities.filter((one) => one.namespace !== namespace);
+  }
+
+  #inheritedFrom(parent: string | undefined): Inheritance {
     if (this.#ancestors.size >= MAX_ANCESTORS) this.#reset();
-    const chain: (readonly [key: string, untilMs: number])[] = [];
-    let untilMs = NEVER;
+    const chain: (readonly [key: string, ancestor: TokenEntry | undefined])[] = [];
+    let inherited = NOTHING;
     for (let name = parent; name !== undefined && chain.length < MAX_DEPTH; ) {
       const key = tokenKey(name);
       const known = this.#ancestors.get(key);
       if (known !== undefined) {
-        untilMs = known;
+        inherited = known;
         break;
       }
       const entry = this.#reader.read(tokenRecord, key);
       // The children of a token under `revoke-orphan` no longer depend on it.
       const ancestor = entry?.revoking === "orphans" ? undefined : entry;
-      chain.push([key, ancestor ? this.#ownUntilMs(ancestor) : NEVER]);
+      chain.push([key, ancestor]);
       name = ancestor?.parent;
     }
-    for (const [key, ownUntilMs] of chain.reverse()) {
-      untilMs = Math.min(untilMs, ownUntilMs);
-      this.#ancestors.set(key, untilMs);
+    for (const [key, ancestor] of chain.reverse()) {
+      if (ancestor) inherited = this.#passedOn(inherited, ancestor);
+      this.#ancestors.set(key, inherited);
     }
-    return untilMs;
+    return inherited;
+  }
+
+  #passedOn({ untilMs, entities }: Inheritance, ancestor: TokenEntry): Inheritance {
+    const { namespace, entityId } = ancestor;
+    const isNew =
+      entityId !== "" && !entities.some((one) => one.entityId === entityId && one.namespace === namespace);
+    return {
+      untilMs: Math.min(untilMs, this.#ownUntilMs(ancestor)),
+      entities: isNew ? [...entities, { namespace, entityId }] : entities,
+    };
   }
 
   #ownUntilMs(entry: TokenEntry): number {

@@ -30,7 +30,7 @@ const cases: readonly (readonly [filter: string, isSelected: boolean])[] = [
 
 test("filters select events as go-bexpr would", async () => {
   for (const [filter, isSelected] of cases) {
-    const selects = await compileFilter(filter);
+    const { selects } = await compileFilter(filter);
     assert.equal(
       selects((name) => event[name]),
       isSelected,
@@ -57,7 +57,7 @@ test("a filter that is no expression is refused with the place or the word", asy
 });
 
 test("a pattern that keeps JavaScript's expressions busy for ever costs nothing", async () => {
-  const selects = await compileFilter("a matches `^(x+x+)+y$`");
+  const { selects } = await compileFilter("a matches `^(x+x+)+y$`");
   assert.equal(
     selects(() => "x".repeat(5000)),
     false,

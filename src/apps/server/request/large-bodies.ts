@@ -3,11 +3,11 @@
 
 import { RawJson } from "#base/json/raw-json.ts";
 import type { MaybePromise } from "#base/maybe-promise.ts";
-import { deniedByPolicy } from "#base/permission-denied.ts";
 import { type ErrorCode, VaultError } from "#base/vault-error.ts";
 import { isAwaited } from "#contract/awaited-request.ts";
 import type { Request } from "#contract/request.ts";
-import { PoliciesLoading, withoutBlocking, withPoliciesLoaded } from "#core/policies-loading.ts";
+import { isAuthorized, rejectionOf } from "#core/authorize.ts";
+import { nowOrAfterLoading, withPoliciesLoaded } from "#core/policies-loading.ts";
 import type { Principal } from "#core/principal.ts";
 import type { Route } from "#core/route.ts";
 import { accessOf } from "#core/tokenless-access.ts";
@@ -34,7 +34,7 @@ export interface LargeBodiesOptions {
   readonly leaderAdmits: (request: Request) => Promise<boolean | undefined>;
   /** Resolves the namespace on the current state. @throws VaultError */
   readonly place: (request: Request) => Request;
-  readonly identify: (request: Request) => Pick<Principal, "acl">;
+  readonly identify: (request: Request) => Principal;
   /** Records the refusal. @throws VaultError `refusal` */
   readonly refuse: (request: Request, refusal: VaultError) => Promise<never>;
 }
@@ -72,13 +72,9 @@ export class LargeBodies implements LargeBodyRules {
   /** @param request without its body. @throws VaultError if the sender may not write there */
   admit(request: Request): MaybePromise<BodyAdmission> {
     if (this.#options.isSealed()) throw new VaultError("sealed", "Vault is sealed");
-    try {
-      const judged = withoutBlocking(() => this.#judge(request));
-      return this.#confirm(request, judged);
-    } catch (error) {
-      if (!(error instanceof PoliciesLoading)) throw error;
-      return withPoliciesLoaded(() => this.#judge(request)).then((judged) => this.#confirm(request, judged));
-    }
+    const judged = nowOrAfterLoading(() => this.#judge(request));
+    if (typeof judged !== "function") return this.#confirm(request, judged);
+    return judged().then((loaded) => this.#confirm(request, loaded));
   }
 
   #confirm(request: Request, judged: BodyAdmission | VaultError): MaybePromise<BodyAdmission> {
@@ -128,16 +124,18 @@ export class LargeBodies implements LargeBodyRules {
     }
   }
 
-  #admission(request: Request): BodyAdmission {
+  #admission(request: Request): BodyAdmission | VaultError {
     const { findRoute, identify } = this.#options;
     const route = findRoute(request);
     if (accessOf(route, request) === "none") return this.#strangers;
-    const { acl } = identify(request);
-    const { path, wrapTtlSeconds, parameters } = request;
-    const question = { path, parameters, wrapTtlSeconds, needsSudo: false, isWithoutBody: true } as const;
+    const check = {
+      request: { ...request, isWithoutBody: true as const },
+      route,
+      principal: identify(request),
+    };
     const operations = request.operation === "patch" ? (["patch"] as const) : (["update", "create"] as const);
-    if (!operations.some((operation) => acl.allows({ ...question, operation })))
-      throw deniedByPolicy(`no ${request.operation} on ${path}`);
+    if (!operations.some((operation) => isAuthorized({ ...check, operation })))
+      return rejectionOf({ ...check, operation: operations[0] });
     const isStored = request.operation === "update" && route?.match?.path.storesBody === true;
     return { budget: this.budget, ...(isStored && { limit: this.#ofEntry }) };
   }

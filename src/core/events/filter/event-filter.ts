@@ -7,19 +7,22 @@ import { refuse } from "#base/vault-error.ts";
 export type EventFields = (name: string) => string | undefined;
 export type EventFilter = (fields: EventFields) => boolean;
 
+export interface CompiledFilter {
+  readonly selects: EventFilter;
+  /** Such a filter can be slow, and throws a VaultError for an event that exceeds its limit. */
+  readonly hasPatterns: boolean;
+}
+
 const MAX_NESTED = 32;
 /** Compiles a regular expression in RE2 syntax. */
 type CompilePattern = (pattern: string) => (text: string) => boolean;
 
 /** The library for regular expressions is only loaded for filters with one. @throws VaultError */
-export async function compileFilter(text: string): Promise<EventFilter> {
-  const compile = hasPatterns(text) ? await patternCompiler() : () => refuse("filter: no pattern");
-  return new FilterParser(tokensOf(text), compile).parse();
-}
-
-/** Such a filter can be slow, and throws a VaultError for an event that exceeds its limit. */
-export function hasPatterns(filter: string): boolean {
-  return tokensOf(filter).some(({ kind, value }) => kind === "word" && value === "matches");
+export async function compileFilter(text: string): Promise<CompiledFilter> {
+  const tokens = tokensOf(text);
+  const hasPatterns = tokens.some(({ kind, value }) => kind === "word" && value === "matches");
+  const compile = hasPatterns ? await patternCompiler() : () => refuse("filter: no pattern");
+  return { selects: new FilterParser(tokens, compile).parse(), hasPatterns };
 }
 
 async function patternCompiler(): Promise<CompilePattern> {

@@ -65,7 +65,7 @@ test("a password that an engine has rotated is a change, and an account that it 
   using watch = new ChangeWatch({ logger: recordingLogger(), onChanged: nothing, onDenied: nothing });
   await watch.use(client);
   const query = new URL(vault.requests[0]?.url ?? "", vault.address).searchParams;
-  const isWanted = await compileFilter(query.get("filter") ?? "");
+  const { selects: isWanted } = await compileFilter(query.get("filter") ?? "");
   const types = [
     "kv-v2/data-write",
     "config/release",
