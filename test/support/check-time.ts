@@ -34,6 +34,21 @@ export function processorMs(work: () => void): number {
   return (user + system) / 1000;
 }
 
+/** The most processor time that this thread spends between two turns of its event loop during `work`. */
+export async function longestBlockMs(work: () => Promise<unknown>): Promise<number> {
+  let before = process.threadCpuUsage();
+  let longestMs = 0;
+  const note = (): void => {
+    const { user, system } = process.threadCpuUsage(before);
+    longestMs = Math.max(longestMs, (user + system) / 1000);
+    before = process.threadCpuUsage();
+  };
+  const timer = setInterval(note, 1);
+  await work().finally(() => clearInterval(timer));
+  note();
+  return longestMs;
+}
+
 async function medianOfBareNodes(): Promise<number> {
   const times: number[] = [];
   for (let turn = 0; turn < 5; turn++) times.push(await timeOfBareNodes());

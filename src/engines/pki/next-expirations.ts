@@ -2,7 +2,7 @@
 // answers at once, however many certificates there are.
 import type { ReadView } from "#contract/view.ts";
 import { listEnding } from "./certificates/stored-certificates.ts";
-import { allIssuers, certificateOf, type Issuer } from "./issuers/stored-issuers.ts";
+import { certificateOf, type Issuer, parsedIssuers } from "./issuers/stored-issuers.ts";
 import { crlConfigOf, durationMs } from "./revocation/crl-config.ts";
 import { leadOfWall } from "./revocation/list-times.ts";
 import { currentContents } from "./revocation/revocation-lists.ts";
@@ -37,7 +37,7 @@ export async function nextExpirations(views: MountViews, wallMs: number): Promis
   return {
     certificateMs: await nextCertificate(views.storage, wallMs),
     issuers: await Promise.all(
-      allIssuers(views.settings).map(async (issuer) => ({
+      (await parsedIssuers(views.settings)).map(async (issuer) => ({
         issuer: issuer.name || issuer.id,
         endMs: certificateOf(issuer).notAfterMs,
         nextUpdateMs: await nextUpdate(views, issuer, wallMs),

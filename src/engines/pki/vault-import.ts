@@ -13,14 +13,16 @@ import { storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
 import { catalogueOf, writeCatalogue } from "./issuers/catalogue.ts";
 import {
-  addIssuer,
+  addIssuerWithoutChain,
   allIssuers,
   certificateOf,
+  changedChains,
   findIssuer,
   type Issuer,
   issuerById,
   type LeafNotAfterBehavior,
   USAGES,
+  writeChain,
   writeIssuer,
 } from "./issuers/stored-issuers.ts";
 import { addKey, keyById, readPrivateKey } from "./keys/stored-keys.ts";
@@ -58,6 +60,9 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
     await mount.change(({ settings }) => writeImportedIssuer(settings, id, record));
     mount.came("issuers");
   }
+  const issuers = await mount.change(({ settings }) => allIssuers(settings));
+  for (const chain of await changedChains(issuers))
+    await mount.change(({ settings }) => writeChain(settings, chain));
   const { default: defaultIssuer = "", default_follows_latest_issuer: follows } =
     data.json("config/issuers") ?? {};
   const { default: defaultKey = "" } = data.json("config/keys") ?? {};
@@ -118,7 +123,7 @@ function writeImportedIssuer(settings: View, id: string, record: VaultRecord): v
   const [block] = pemBlocks(record.certificate);
   if (!block) return;
   const { name = "", key_id: keyId = "" } = record;
-  const { issuer } = addIssuer(settings, { id, name, keyId, der: block.der });
+  const { issuer } = addIssuerWithoutChain(settings, { id, name, keyId, der: block.der });
   const uris = withoutNulls(record.aia_uris ?? {});
   const urls: UrlSettings = { ...NO_URLS, ...uris };
   writeIssuer(settings, {

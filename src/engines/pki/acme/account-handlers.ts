@@ -1,10 +1,12 @@
 // new-account, account, key-change (RFC 8555 §7.3).
+
 import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
 import { VaultError } from "#base/vault-error.ts";
 import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
 import { plainJwk, thumbprintOf } from "#crypto/jws.ts";
 import { randomUuid } from "#crypto/random-text.ts";
 import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
+import { parsedIssuers } from "../issuers/stored-issuers.ts";
 import { revokeCertificate } from "../revocation/revoke-paths.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import { type Account, changeKey, findAccountOfKey, writeAccount } from "./accounts.ts";
@@ -155,6 +157,7 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeAnswer> {
     throw new AcmeProblem("unauthorized", "neither the account nor the key belongs to the certificate");
   if (findRevocation(storage, certificate.serialNumber))
     throw new AcmeProblem("alreadyRevoked", "the certificate is already revoked");
+  await parsedIssuers(call.settings);
   try {
     revokeCertificate(mount, call, { certificate, reason: Number(reason ?? 0) });
   } catch (error) {

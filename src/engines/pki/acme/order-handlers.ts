@@ -14,7 +14,8 @@ import { type CertificateRequest, readCertificateRequest } from "#crypto/x509/re
 import { sequence } from "#crypto/x509/write-der.ts";
 import { issueLeaf } from "../certificates/issue-leaf.ts";
 import { asksForCa } from "../certificates/signing-request.ts";
-import { certificateOf, chainOf, isSelfIssued, requireIssuer } from "../issuers/stored-issuers.ts";
+import { isSelfIssued } from "../issuers/chains.ts";
+import { certificateOf, chainOf, requireIssuer } from "../issuers/stored-issuers.ts";
 import { requireAllowedKey } from "../keys/key-shape.ts";
 import { isHostName } from "../names/host-names.ts";
 import { faultOfName } from "../names/name-rules.ts";

@@ -27,7 +27,7 @@ import { hasUrls, NO_URLS, NO_URLS_WARNING, type UrlSettings, urlsFor } from "..
 import { catalogueOf, NEXT_REFERENCE, resolve } from "../issuers/catalogue.ts";
 import { addIssuer } from "../issuers/stored-issuers.ts";
 import { newKeyShape, signatureChoice } from "../keys/key-shape.ts";
-import { addKey, openKey, requireKey } from "../keys/stored-keys.ts";
+import { addKey, loadKeys, openKey, requireKey } from "../keys/stored-keys.ts";
 import { requestedNames } from "../names/requested-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { keyUsagesOf, warnOfUnknownUsages } from "../roles/key-usages.ts";
@@ -96,8 +96,9 @@ async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Pr
     },
     { name: subject, keyId: keyIdOf(publicKey), signer: mount.signerOf(caKey.key, choice) },
   );
+  await loadKeys(settings);
   const key = addKey(settings, caKey.key, fields.key_name ?? "");
-  const { issuer } = addIssuer(settings, { name: issuerName, keyId: key.id, der });
+  const { issuer } = await addIssuer(settings, { name: issuerName, keyId: key.id, der });
   const holder = holderFor(caller, { commonName: requested.commonName, role: "" });
   storeCertificate(storage, { serial, notAfterMs: validity.notAfterMs, holder, issuerId: issuer.id, der });
   if (ca.maxPathLength === 0) warn(NO_PATH_WARNING);
@@ -179,6 +180,7 @@ async function makeRequest(mount: PkiMount, call: IntermediateCall): Promise<Rep
     { subject: subjectOf(role, requested), publicKey: caKey.key.publicDer(), extensions },
     mount.signerOf(caKey.key, choice),
   );
+  await loadKeys(settings);
   const { id } = addKey(settings, caKey.key, fields.key_name ?? "");
   const text = format.format === "der" ? encodeBase64(der) : pemOf("CERTIFICATE REQUEST", der);
   return { data: { ...besideKey(caKey, format, { name: "csr", text }), key_id: id } };

@@ -21,8 +21,9 @@ import {
 import { subjectOf } from "../certificates/subject.ts";
 import { validityFor } from "../certificates/validity.ts";
 import { hasUrls, NO_URLS_WARNING, urlsFor } from "../issuers/authority-urls.ts";
+import { isSelfIssued } from "../issuers/chains.ts";
 import { authorityOf } from "../issuers/issuer-signer.ts";
-import { certificateOf, chainOf, isSelfIssued, requireIssuer } from "../issuers/stored-issuers.ts";
+import { certificateOf, chainOf, requireIssuer } from "../issuers/stored-issuers.ts";
 import { requireAllowedKey, signatureChoice } from "../keys/key-shape.ts";
 import { requestedNames } from "../names/requested-names.ts";
 import type { PkiMount } from "../pki-mount.ts";

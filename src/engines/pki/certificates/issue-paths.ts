@@ -1,4 +1,5 @@
 // issue/:role makes key and certificate, sign/:role signs a client's key, sign-verbatim whatever is asked.
+
 import { refuse } from "#base/vault-error.ts";
 import { textList } from "#contract/fields/collections.ts";
 import { boolean, integer, text } from "#contract/fields/scalars.ts";
@@ -6,13 +7,8 @@ import { definePath, type WriteCall, writes } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { ReadView } from "#contract/view.ts";
 import { keyIdOfCa } from "#crypto/x509/signer.ts";
-import {
-  certificateOf,
-  chainOf,
-  type Issuer,
-  isSelfIssued,
-  requireIssuer,
-} from "../issuers/stored-issuers.ts";
+import { isSelfIssued } from "../issuers/chains.ts";
+import { certificateOf, chainOf, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";
 import { keyForRole, requireAllowedKey } from "../keys/key-shape.ts";
 import { nameFields, userIdField } from "../names/requested-names.ts";
 import type { PkiMount } from "../pki-mount.ts";

@@ -9,7 +9,7 @@ import type { View } from "#contract/view.ts";
 import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
 import { mapInSlices } from "#kit/time-slices.ts";
-import { addKey, entryOfKey, readPrivateKey } from "../keys/stored-keys.ts";
+import { addKey, entryOfKey, loadKeys, readPrivateKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { hasUrls, NO_URLS_WARNING, urlsOf } from "./authority-urls.ts";
 import { catalogueOf, writeCatalogue } from "./catalogue.ts";
@@ -78,6 +78,7 @@ async function importBundle(
 ): Promise<Reply> {
   const hadDefault = catalogueOf(settings).defaultIssuer !== "";
   const isCertificate = ({ label }: PemBlock) => /^(?:X509 |TRUSTED )?CERTIFICATE$/.test(label);
+  await loadKeys(settings);
   const keys = await mapInSlices(
     blocks.filter((block) => !isCertificate(block)),
     (block) => importKey(settings, block, ""),
@@ -91,8 +92,8 @@ async function importBundle(
     const keyId = keyIdFor(settings, certificate);
     return addIssuerWithoutChain(settings, { name: "", keyId, der: certificate.der });
   });
-  if (issuers.some(({ isNew }) => isNew)) renewChains(settings);
-  connectKeys(settings);
+  if (issuers.some(({ isNew }) => isNew)) await renewChains(settings);
+  await connectKeys(settings);
   if (!hadDefault)
     chooseDefault(
       settings,
@@ -133,12 +134,12 @@ function keyIdFor(settings: View, { native }: Certificate): string {
 }
 
 /** A key may come after its certificate. */
-export function connectKeys(settings: View): void {
-  for (const issuer of allIssuers(settings)) {
-    if (issuer.keyId !== "") continue;
+export async function connectKeys(settings: View): Promise<void> {
+  await mapInSlices(allIssuers(settings), (issuer) => {
+    if (issuer.keyId !== "") return;
     const keyId = keyIdFor(settings, certificateOf(issuer));
     if (keyId !== "") writeIssuer(settings, { ...issuer, keyId });
-  }
+  });
 }
 
 /** Kinds of PEM blocks that users send by mistake, with advice for the error message. */

@@ -1,4 +1,5 @@
 // <mount>/issuers, issuer/:issuer_ref with all its settings, and DELETE root, the end of all of them.
+
 import type { JsonObject } from "#base/json/raw-json.ts";
 import { formatRfc3339 } from "#base/rfc3339.ts";
 import { refuse, VaultError } from "#base/vault-error.ts";
@@ -8,6 +9,7 @@ import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contr
 import type { Reply } from "#contract/reply.ts";
 import type { ReadView } from "#contract/view.ts";
 import { listFields } from "#kit/list-names.ts";
+import { mapInSlices } from "#kit/time-slices.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import { deleteKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
@@ -24,6 +26,7 @@ import {
   type Issuer,
   issuerById,
   renameIssuer,
+  renewChains,
   requireIssuer,
   USAGES,
   type Usage,
@@ -94,10 +97,13 @@ const rootPath = definePath<PkiMount>()({
 
 export const issuerPaths = [issuersPath, issuerPath, rootPath];
 
-function listIssuers(_mount: PkiMount, { settings, fields }: ReadCall<typeof listFields>): Reply {
+async function listIssuers(
+  _mount: PkiMount,
+  { settings, fields }: ReadCall<typeof listFields>,
+): Promise<Reply> {
   const { issuers, defaultIssuer } = catalogueOf(settings);
   const page = pageOfEntries(issuers, fields).map(({ id }) => id);
-  const infos = page.flatMap((id) => {
+  const infos = await mapInSlices(page, (id) => {
     const issuer = issuerById(settings, id);
     if (!issuer) return [];
     const certificate = certificateOf(issuer);
@@ -109,7 +115,7 @@ function listIssuers(_mount: PkiMount, { settings, fields }: ReadCall<typeof lis
     };
     return [[id, info]];
   });
-  return { data: { keys: page, key_info: Object.fromEntries(infos) } };
+  return { data: { keys: page, key_info: Object.fromEntries(infos.flat()) } };
 }
 
 export function describeIssuer(settings: ReadView, issuer: Issuer): JsonObject {
@@ -219,7 +225,9 @@ async function removeIssuer(_mount: PkiMount, { settings, fields }: IssuerWrite)
   const issuer = findIssuer(settings, fields.issuer_ref ?? "");
   if (!issuer) return undefined;
   const warnings = await stranded(settings, [issuer.id, issuer.name]);
-  if (deleteIssuer(settings, issuer.id)) {
+  const wasDefault = deleteIssuer(settings, issuer.id);
+  await renewChains(settings);
+  if (wasDefault) {
     warnings.push(
       "This was the default issuer: roles that use it cannot sign until config/issuers names another one",
     );
@@ -240,10 +248,10 @@ async function stranded(settings: ReadView, references: readonly string[]): Prom
   return [`${users.length} roles can no longer sign, because their issuer_ref names this issuer: ${shown}`];
 }
 
-function deleteAll(_mount: PkiMount, { settings }: ReadCall & WriteCall): Reply {
+async function deleteAll(_mount: PkiMount, { settings }: ReadCall & WriteCall): Promise<Reply> {
   const { issuers, keys } = catalogueOf(settings);
-  for (const { id } of issuers) deleteIssuer(settings, id);
-  for (const { id } of keys) deleteKey(settings, id);
+  await mapInSlices(issuers, ({ id }) => deleteIssuer(settings, id));
+  await mapInSlices(keys, ({ id }) => deleteKey(settings, id));
   return {
     warnings: ["All issuers and keys are deleted. To delete a single one, use issuer/<ref> or key/<ref>"],
   };

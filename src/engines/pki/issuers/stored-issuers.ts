@@ -7,6 +7,7 @@ import type { ReadView, View } from "#contract/view.ts";
 import { randomUuid } from "#crypto/random-text.ts";
 import { type Certificate, extensionValue, readCertificate } from "#crypto/x509/certificate.ts";
 import { derValue } from "#crypto/x509/der.ts";
+import { mapInSlices } from "#kit/time-slices.ts";
 import type { UrlSettings } from "./authority-urls.ts";
 import {
   catalogueOf,
@@ -16,6 +17,7 @@ import {
   resolve,
   writeCatalogue,
 } from "./catalogue.ts";
+import { chainsOf } from "./chains.ts";
 
 export const USAGES = ["read-only", "issuing-certificates", "crl-signing", "ocsp-signing"] as const;
 export type Usage = (typeof USAGES)[number];
@@ -63,6 +65,13 @@ export function issuerById(settings: ReadView, id: string): Issuer | undefined {
 
 export function allIssuers(settings: ReadView): Issuer[] {
   return catalogueOf(settings).issuers.flatMap(({ id }) => issuerById(settings, id) ?? []);
+}
+
+/** Parsing 1,000 uncached certificates in one go would block the thread. */
+export async function parsedIssuers(settings: ReadView): Promise<Issuer[]> {
+  const issuers = allIssuers(settings);
+  await mapInSlices(issuers, certificateOf);
+  return issuers;
 }
 
 /** @param reference `default`, an id or a name */
@@ -118,9 +127,12 @@ export interface NewIssuer {
 }
 
 /** Stores the certificate, unless the mount has it already. @throws VaultError for a name that is taken */
-export function addIssuer(settings: View, given: NewIssuer): { issuer: Issuer; isNew: boolean } {
+export async function addIssuer(
+  settings: View,
+  given: NewIssuer,
+): Promise<{ issuer: Issuer; isNew: boolean }> {
   const { issuer, isNew } = addIssuerWithoutChain(settings, given);
-  if (isNew) renewChains(settings);
+  if (isNew) await renewChains(settings);
   return { issuer: issuerById(settings, issuer.id) ?? issuer, isNew };
 }
 
@@ -172,7 +184,7 @@ export function renameIssuer(settings: View, issuer: Issuer, name: string): Issu
   return { ...issuer, name };
 }
 
-/** @returns whether it was the default issuer */
+/** The caller then calls `renewChains`. @returns whether it was the default issuer */
 export function deleteIssuer(settings: View, id: string): boolean {
   const catalogue = catalogueOf(settings);
   const wasDefault = catalogue.defaultIssuer === id;
@@ -182,66 +194,37 @@ export function deleteIssuer(settings: View, id: string): boolean {
     issuers: catalogue.issuers.filter((issuer) => issuer.id !== id),
     defaultIssuer: wasDefault ? "" : catalogue.defaultIssuer,
   });
-  renewChains(settings);
   return wasDefault;
 }
 
-/** A new or deleted certificate may lengthen, shorten or end the chains of others. */
-export function renewChains(settings: View): void {
-  const issuers = allIssuers(settings);
-  const chains = chainsOf(issuers.map((issuer) => ({ id: issuer.id, certificate: certificateOf(issuer) })));
-  for (const issuer of issuers) {
-    const chain = chains.get(issuer.id) ?? [issuer.id];
-    if (chain.join() !== issuer.chain.join()) writeIssuer(settings, { ...issuer, chain });
-  }
+/** Call after adding or deleting issuers, which may lengthen or shorten the chains of others. */
+export async function renewChains(settings: View): Promise<void> {
+  await mapInSlices(await changedChains(allIssuers(settings)), (change) => writeChain(settings, change));
+}
+
+type IssuerChain = Pick<Issuer, "id" | "chain">;
+
+export async function changedChains(issuers: readonly Issuer[]): Promise<IssuerChain[]> {
+  const links = await mapInSlices(issuers, (issuer) => ({
+    id: issuer.id,
+    certificate: certificateOf(issuer),
+    parentId: issuer.chain[1],
+  }));
+  const chains = await chainsOf(links);
+  return issuers.flatMap(({ id, chain: before }) => {
+    const chain = chains.get(id) ?? [id];
+    const isSame = chain.length === before.length && chain.every((one, at) => one === before[at]);
+    return isSame ? [] : { id, chain };
+  });
+}
+
+export function writeChain(settings: View, { id, chain }: IssuerChain): void {
+  const issuer = issuerById(settings, id);
+  if (issuer) writeIssuer(settings, { ...issuer, chain });
 }
 
 /** The certificates to send with one that the issuer has signed: itself, and those towards a root. */
 export function chainOf(settings: ReadView, issuer: Issuer): readonly Issuer[] {
   const ids = issuer.manualChain.length > 0 ? issuer.manualChain : issuer.chain;
   return ids.flatMap((id) => (id === issuer.id ? issuer : (issuerById(settings, id) ?? [])));
-}
-
-interface ChainLink {
-  readonly id: string;
-  readonly certificate: Certificate;
-}
-
-/**
- * The ids from each certificate towards the roots. Where a CA has several certificates, such as one that
- * another root has signed, all of them are in the chain: a client uses the one that leads to what it trusts.
- */
-function chainsOf(links: readonly ChainLink[]): ReadonlyMap<string, readonly string[]> {
-  const parents = new Map(links.map((link) => [link, parentsOf(link, links)]));
-  return new Map(
-    links.map((link) => {
-      const chain = new Set([link]);
-      // The set grows while it is walked, so the nearest come first.
-      for (const reached of chain) for (const parent of parents.get(reached) ?? []) chain.add(parent);
-      return [link.id, [...chain].map(({ id }) => id)];
-    }),
-  );
-}
-
-/** Self-signed ones first: they end most searches. Those of a root are its other certificates. */
-function parentsOf(link: ChainLink, links: readonly ChainLink[]): ChainLink[] {
-  const { certificate } = link;
-  if (isSelfIssued(certificate))
-    return links.filter((other) => other !== link && isSameCa(certificate, other));
-  const signers = links.filter(
-    ({ certificate: other }) =>
-      sameBytes(other.subject, certificate.issuer) && certificate.native.verify(other.native.publicKey),
-  );
-  return signers.toSorted(
-    (a, b) => Number(isSelfIssued(b.certificate)) - Number(isSelfIssued(a.certificate)),
-  );
-}
-
-function isSameCa({ subject, publicKey }: Certificate, { certificate: other }: ChainLink): boolean {
-  return sameBytes(subject, other.subject) && sameBytes(publicKey, other.publicKey);
-}
-
-/** A root, whose chain ends with itself. */
-export function isSelfIssued({ native, subject, issuer }: Certificate): boolean {
-  return sameBytes(subject, issuer) && native.verify(native.publicKey);
 }

@@ -15,7 +15,16 @@ import { bundleBlocks, connectKeys, importKey } from "../issuers/import-paths.ts
 import { allIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { newKeyShape } from "./key-shape.ts";
-import { addKey, deleteKey, findKey, keyById, openKey, requireKey, type StoredKey } from "./stored-keys.ts";
+import {
+  addKey,
+  deleteKey,
+  findKey,
+  keyById,
+  loadKeys,
+  openKey,
+  requireKey,
+  type StoredKey,
+} from "./stored-keys.ts";
 
 const makeFields = {
   exported: text("internal: the key is not returned. exported: it is returned once. kms: a managed key."),
@@ -116,6 +125,7 @@ async function generate(
     exported === "kms"
       ? await mount.managedPair(managedKeyIn(fields))
       : await mount.makeKey(newKeyShape(type, bits), request);
+  await loadKeys(settings);
   const { id } = addKey(settings, key, name);
   const shown = exported === "exported" && {
     private_key: privateKeyText(key, { format: "pem", isPkcs8: false }),
@@ -123,15 +133,19 @@ async function generate(
   return { data: { key_id: id, key_name: name, key_type: shapeOf(key)?.type, ...shown } };
 }
 
-function importOne(_mount: PkiMount, { settings, fields, warn }: WriteCall<typeof importFields>): Reply {
+async function importOne(
+  _mount: PkiMount,
+  { settings, fields, warn }: WriteCall<typeof importFields>,
+): Promise<Reply> {
   const { key_name: name = "" } = fields;
   const blocks = bundleBlocks("pem_bundle", fields.pem_bundle);
   const [block] = blocks;
   if (!block || blocks.length > 1 || !block.label.includes("KEY"))
     refuse("pem_bundle must contain one private key in PEM");
+  await loadKeys(settings);
   const { id, name: kept } = importKey(settings, block, name);
   if (name !== "" && name !== kept) warn("The mount already has this key: its name is unchanged");
-  connectKeys(settings);
+  await connectKeys(settings);
   const stored = keyById(settings, id);
   return {
     data: { key_id: id, key_name: kept, key_type: stored && shapeOf(openKey(stored))?.type },

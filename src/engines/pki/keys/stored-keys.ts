@@ -1,11 +1,13 @@
 // Private keys of the mount: those of its issuers, and of intermediates that wait for their certificate.
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
+import { decodeBase64, encodeBase64, utf8 } from "#base/bytes.ts";
 import { refuse } from "#base/vault-error.ts";
 import { jsonRecord } from "#contract/record.ts";
 import type { ReadView, View } from "#contract/view.ts";
 import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
+import { digestOf } from "#crypto/hash-function.ts";
 import { randomUuid } from "#crypto/random-text.ts";
 import { shapeOf } from "#crypto/x509/signer.ts";
+import { mapInSlices } from "#kit/time-slices.ts";
 import { catalogueOf, type Named, requireFreeName, resolve, writeCatalogue } from "../issuers/catalogue.ts";
 
 export interface StoredKey {
@@ -50,10 +52,27 @@ export function requireKey(settings: ReadView, reference: string): StoredKey {
 
 /** Finds a key that the mount has already. @param key the private or the public one */
 export function entryOfKey(settings: ReadView, key: AsymmetricKey): Named | undefined {
-  return catalogueOf(settings).keys.find(({ id }) => {
-    const stored = keyById(settings, id);
-    return stored && openKey(stored).matches(key);
-  });
+  const wanted = encodeBase64(key.publicDer());
+  return catalogueOf(settings).keys.find(({ id }) => publicKeyOf(settings, id) === wanted);
+}
+
+/** Call before `entryOfKey` or `addKey`: parsing 1,000 uncached keys in one go would block the thread. */
+export async function loadKeys(settings: ReadView): Promise<void> {
+  await mapInSlices(catalogueOf(settings).keys, ({ id }) => publicKeyOf(settings, id));
+}
+
+/** By digest, because a transaction decodes the records that it wrote anew on every read. */
+const publicKeys = new Map<string, string>();
+const MAX_PUBLIC_KEYS = 10_000;
+
+function publicKeyOf(settings: ReadView, id: string): string | undefined {
+  const stored = keyById(settings, id);
+  if (!stored) return undefined;
+  const digest = encodeBase64(digestOf("sha2-256", utf8(stored.managed?.publicKey ?? stored.secret)));
+  const publicKey = publicKeys.get(digest) ?? encodeBase64(openKey(stored).publicDer());
+  if (publicKeys.size >= MAX_PUBLIC_KEYS) publicKeys.clear();
+  publicKeys.set(digest, publicKey);
+  return publicKey;
 }
 
 /** `undefined`: the text holds no private key, or one with a passphrase. */

@@ -16,7 +16,7 @@ import { sequence } from "#crypto/x509/write-der.ts";
 import { rawReply } from "../certificates/fetch-paths.ts";
 import { DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";
-import { allIssuers, certificateOf, findIssuer, type Issuer } from "../issuers/stored-issuers.ts";
+import { certificateOf, findIssuer, type Issuer, parsedIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { crlConfigOf, durationMs } from "./crl-config.ts";
 import { caIdsOf, findRevocation } from "./revoked.ts";
@@ -63,7 +63,7 @@ async function answer(mount: PkiMount, { settings, storage, fields }: OcspCall):
   const question = bytes && readOcspRequest(bytes);
   const [first] = question?.certificates ?? [];
   if (!question || !first || question.certificates.length > MAX_CERTIFICATES) return failed("malformed");
-  const issuer = responderFor(settings, first);
+  const issuer = await responderFor(settings, first);
   if (!issuer) return failed("unauthorized");
   const { keyId, signer } = revocationAuthorityOf(mount, settings, issuer);
   const thisUpdateMs = mount.wallMs();
@@ -82,8 +82,10 @@ async function answer(mount: PkiMount, { settings, storage, fields }: OcspCall):
 }
 
 /** The issuer in question, if it may answer. For an unknown CA the default issuer says that it is unknown. */
-function responderFor(settings: ReadView, id: CertificateId): Issuer | undefined {
-  const named = allIssuers(settings).filter((issuer) => issuer.keyId !== "" && isAbout(issuer, id));
+async function responderFor(settings: ReadView, id: CertificateId): Promise<Issuer | undefined> {
+  const named = (await parsedIssuers(settings)).filter(
+    (issuer) => issuer.keyId !== "" && isAbout(issuer, id),
+  );
   const candidates = named.length > 0 ? named : [findIssuer(settings, DEFAULT_REFERENCE)];
   return candidates.find((issuer) => issuer?.keyId && issuer.usage.includes("ocsp-signing"));
 }

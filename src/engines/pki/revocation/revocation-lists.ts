@@ -9,7 +9,7 @@ import { serialBytes } from "../certificates/stored-certificates.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { catalogueOf, DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";
-import { allIssuers, certificateOf, findIssuer, type Issuer } from "../issuers/stored-issuers.ts";
+import { certificateOf, findIssuer, type Issuer, parsedIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { type CrlConfig, crlConfigOf, durationMs, type ListKind, lastRotated } from "./crl-config.ts";
 import type { Entries, RecentPage, Settled } from "./list-cache.ts";
@@ -69,7 +69,7 @@ async function casInList({
   const own = caIdsOf(certificateOf(issuer));
   const main = findIssuer(settings, DEFAULT_REFERENCE);
   if (!main || caIdOf(certificateOf(main)) !== own[0]) return own;
-  const present = new Set(allIssuers(settings).flatMap((one) => caIdsOf(certificateOf(one))));
+  const present = new Set((await parsedIssuers(settings)).flatMap((one) => caIdsOf(certificateOf(one))));
   return [...own, ...(await listCas(storage)).filter((caId) => !present.has(caId))];
 }
 

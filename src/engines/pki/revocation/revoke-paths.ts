@@ -25,6 +25,7 @@ import {
   certificateOf,
   type Issuer,
   issuerById,
+  parsedIssuers,
   requireIssuer,
   writeIssuer,
 } from "../issuers/stored-issuers.ts";
@@ -96,8 +97,12 @@ function requireItsKey({ native }: Certificate, pem: string): void {
     refuse("private_key does not belong to the certificate");
 }
 
-function revoke(mount: PkiMount, call: Omit<RevokeCall, "fields">, certificate: Certificate): Reply {
-  const isIssuer = allIssuers(call.settings).some(
+async function revoke(
+  mount: PkiMount,
+  call: Omit<RevokeCall, "fields">,
+  certificate: Certificate,
+): Promise<Reply> {
+  const isIssuer = (await parsedIssuers(call.settings)).some(
     (one) => certificateOf(one).serialNumber === certificate.serialNumber,
   );
   if (isIssuer) refuse("this is an issuer's certificate: revoke it with issuer/<ref>/revoke");
@@ -155,8 +160,9 @@ function issuerOf(settings: ReadView, { native }: Certificate): Issuer | undefin
   });
 }
 
-function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>): Reply {
+async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>): Promise<Reply> {
   const { settings, fields } = call;
+  await parsedIssuers(settings);
   const issuer = requireIssuer(settings, fields.issuer_ref ?? "");
   if (issuer.revokedAtMs > 0) return { data: describeIssuer(settings, issuer) };
   const certificate = certificateOf(issuer);
@@ -179,7 +185,8 @@ function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>): Rep
 // Certificates with a lease (`generate_lease` of a role) are revoked with it, or when its token ends.
 export const certificateSecret = defineStoredSecret<PkiMount>({
   name: "pki",
-  revoke(mount, { serial }, views) {
+  async revoke(mount, { serial }, views) {
+    await parsedIssuers(views.settings);
     const stored = findCertificate(views.storage, String(serial));
     const certificate = stored && readCertificate(stored.der);
     // One that has ended by itself, or was tidied, needs no entry in a list.

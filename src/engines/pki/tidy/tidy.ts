@@ -1,14 +1,16 @@
 // A tidy goes through what has expired, in parts that are one proposal each. Where it stands is stored, so
 // that the next leader goes on with it.
+
 import type { EngineJob, TaskViews } from "#contract/engine.ts";
 import { jsonRecord } from "#contract/record.ts";
 import type { MountViews, ReadView, View } from "#contract/view.ts";
+import { mapInSlices } from "#kit/time-slices.ts";
 import { accountById, deleteAccount, listAccounts } from "../acme/accounts.ts";
 import { forgetNonces } from "../acme/nonces.ts";
 import { deleteOrder, findOrder, forgetIssued, listOrders } from "../acme/orders.ts";
 import { deleteCertificate, listEnding, plainSerial } from "../certificates/stored-certificates.ts";
 import { catalogueOf } from "../issuers/catalogue.ts";
-import { allIssuers, certificateOf, deleteIssuer } from "../issuers/stored-issuers.ts";
+import { certificateOf, deleteIssuer, parsedIssuers, renewChains } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation, forgetRevocation, listRevoked } from "../revocation/revoked.ts";
 import { autoTidyOf, DEFAULT_AUTO, optionsIn, removesSomething, type TidyOptions } from "./tidy-config.ts";
@@ -88,7 +90,7 @@ async function tidyPart(mount: PkiMount, views: MountViews, status: TidyStatus):
         ? tidyRevocations(mount, views, status)
         : next(status, "issuers");
     case "issuers":
-      if (status.options.tidy_expired_issuers) tidyIssuers(mount, views, status.options);
+      if (status.options.tidy_expired_issuers) await tidyIssuers(mount, views, status.options);
       return next(status, "acme");
     case "acme":
       return status.options.tidy_acme ? tidyAcme(views, status) : ended(status, "Finished", views.nowMs);
@@ -132,17 +134,18 @@ async function tidyRevocations(mount: PkiMount, views: MountViews, status: TidyS
   return names.length < PART ? next(counted, "issuers") : counted;
 }
 
-function tidyIssuers(
+async function tidyIssuers(
   mount: PkiMount,
   { settings }: MountViews,
   { issuer_safety_buffer: buffer }: TidyOptions,
-): void {
+): Promise<void> {
   const untilMs = mount.wallMs() - buffer * 1000;
   const { defaultIssuer } = catalogueOf(settings);
-  for (const issuer of allIssuers(settings)) {
-    if (issuer.id !== defaultIssuer && certificateOf(issuer).notAfterMs < untilMs)
-      deleteIssuer(settings, issuer.id);
-  }
+  const expired = (await parsedIssuers(settings)).filter(
+    (issuer) => issuer.id !== defaultIssuer && certificateOf(issuer).notAfterMs < untilMs,
+  );
+  await mapInSlices(expired, ({ id }) => deleteIssuer(settings, id));
+  if (expired.length > 0) await renewChains(settings);
 }
 
 const ACCOUNTS = 20;
