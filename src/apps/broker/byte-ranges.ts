@@ -62,6 +62,9 @@ export async function sendWithWiderRange(
   const margins = { before: margin, after: margin };
   const response = await send(withRange(head, wanted, margins));
   const part = partOf(response);
+  // Encoded bytes that stay encoded need no margins. Any that the host returned are still searched.
+  if (!decompresses && response.headers["content-encoding"] !== undefined)
+    return cutOut(response, wanted, { before: 0, after: 0 });
   if (part === undefined || !decompresses || !isCompressed(response))
     return cutOut(response, wanted, margins);
   const span = resolve(wanted, part.size);

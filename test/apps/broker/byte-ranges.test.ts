@@ -122,23 +122,36 @@ test("a range far into a compressed object names the limit", async () => {
   assert.match((await get(lab, { range: "bytes=200000000-" })).text, /within 128 MiB/);
 });
 
+async function withStaticKey(api: Api): Promise<BrokerLab> {
+  const lab = await BrokerLab.start({ api, service: { place: "aws" } });
+  lab.cluster.credentials.set("github", {
+    accessKeyId: "AKIA1",
+    secretAccessKey: SECRET,
+    sessionToken: undefined,
+  });
+  return lab;
+}
+
+const SCOPE = `${PLACEHOLDER}/20270101/us-east-1/s3/aws4_request`;
+const authorization = `AWS4-HMAC-SHA256 Credential=${SCOPE}, SignedHeaders=host;range, Signature=0`;
+
 // An S3 client can label any object as compressed, with response-content-encoding.
-for (const encoding of ["identity", "gzip", "snappy"])
-  test(`joined ranges do not contain a stored static AWS key: ${encoding}`, async () => {
-    await using lab = await BrokerLab.start({
-      api: serving(STORED, { "content-encoding": encoding }),
-      service: { place: "aws" },
-    });
-    lab.cluster.credentials.set("github", {
-      accessKeyId: "AKIA1",
-      secretAccessKey: SECRET,
-      sessionToken: undefined,
-    });
-    const scope = `${PLACEHOLDER}/20270101/us-east-1/s3/aws4_request`;
-    const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host;range, Signature=0`;
+for (const encoding of [undefined, "gzip", "snappy"])
+  test(`joined ranges do not contain a stored static AWS key: ${encoding ?? "no encoding"}`, async () => {
+    await using lab = await withStaticKey(serving(STORED, encoding ? { "content-encoding": encoding } : {}));
     const at = FILLER.length + 10;
     let joined = "";
     for (const range of [`0-${at}`, `${at + 1}-`])
       joined += (await get(lab, { authorization, range: `bytes=${range}` })).text;
     assert.equal(joined, FILLER + "*".repeat(SECRET.length) + FILLER);
   });
+
+test("with a static AWS key, only a compressed range may arrive without its surrounding bytes", async () => {
+  await using lab = await withStaticKey(({ url }, outgoing) => {
+    const encoding = url?.endsWith(".gz") && { "content-encoding": "gzip" };
+    outgoing.writeHead(206, { ...encoding, "content-range": "bytes 20-23/98" }).end("part");
+  });
+  const headers = { authorization, range: "bytes=20-23" };
+  assert.equal((await get(lab, headers, { path: "/a.gz" })).text, "part");
+  assert.equal((await get(lab, headers, { path: "/a" })).status, 502);
+});
