@@ -5,6 +5,7 @@ import { readCertificate } from "#crypto/x509/certificate.ts";
 import { readRevocationList } from "#crypto/x509/read-revocation-list.ts";
 import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { findRevocation } from "#engines/pki/revocation/revoked.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { imported } from "#test/imported-mount.ts";
 import { done, ROOT, withPki } from "./pki-stage.ts";
 
@@ -65,4 +66,18 @@ test("a mount whose default issuer was deleted has none after the move", async (
   });
   assert.equal((await core.get("old/config/issuers")).data.default, "");
   assert.deepEqual((await core.list("old/issuers")).data.keys, ["issuer-1"]);
+});
+
+test("an imported intermediate has its chain, even if its root is imported after it", async () => {
+  const root = await TestAuthority.root();
+  const pems = [(await root.intermediate("CN=below")).own.pem, root.own.pem];
+  const { core } = await imported(pkiEngine, {
+    "config/issuer/a": { certificate: pems[0], usage: 1 },
+    "config/issuer/b": { certificate: pems[1], usage: 1 },
+  });
+  const { ca_chain } = await done(core.get("old/issuer/a"));
+  assert.deepEqual(
+    ca_chain.map((pem: string) => pem.trim()),
+    pems,
+  );
 });
