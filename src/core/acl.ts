@@ -12,6 +12,8 @@ export interface AclQuestion {
   parameters: ReadonlyMap<string, Parameter>;
   /** The parameters have not been read yet, so policy rules about them are skipped. */
   isWithoutBody?: true;
+  /** The parameters only name a snapshot and a source. The recovered data is checked once it has been read. */
+  startsRecovery?: true;
   /** The declared fields, which normalize parameters. Absent: they are compared as sent. */
   fields?: Fields | undefined;
   wrapTtlSeconds: number | undefined;

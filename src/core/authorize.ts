@@ -78,6 +78,7 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
     needsSudo: access === "sudo",
   };
   if (request.isWithoutBody) question.isWithoutBody = true;
+  if (operation === "recover" && !request.recovery) question.startsRecovery = true;
   if (!principal.acl.allows(question) && !isPermittedByOtherPath(principal.acl, question, match?.path))
     return path;
   if (!route?.match || operation === "help") return undefined;

@@ -86,13 +86,15 @@ async function recover(recovery: Recovery): Promise<Reply | undefined> {
   if (!path.recover) return await rewrite(recovery, source, found);
   const { storage } = viewsOfMount(snapshot.transaction(), { ...source.mount.entry, ...request });
   const name = source.match.captured.get("path") ?? "";
-  const write = subRequest(request, { operation: "recover", path: request.path });
+  const write: Request = {
+    ...subRequest(request, { operation: "recover", path: request.path }),
+    recovery: { source: { name, storage, isCopy } },
+  };
   const { dispatcher, requester, principal } = recovery;
   // The engine copies stored bytes, so the target's parameter constraints are checked here.
   const parameters = writableParameters(route.match, found);
   authorize({ request: { ...write, parameters }, route, principal, operation: "recover" });
-  return (await dispatcher.dispatch({ ...write, recovery: { source: { name, storage, isCopy } } }, requester))
-    .reply;
+  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester)).reply;
 }
 
 /** A namespace prefix in the target's path may be in the source's too. */
@@ -181,10 +183,10 @@ async function recoverMount(
   const entry = snapshot.findRoute(request.namespace, path)?.mount.entry;
   if (entry?.path !== path || entry.kind !== kind)
     refuse(`the snapshot has no ${kind === "auth" ? "auth method" : "secrets engine"} at ${path}`);
-  const parameters = new Map(request.parameters).set("type", entry.type);
-  authorize({ request: { ...request, parameters }, route, principal, operation: "recover" });
+  const enable: Request = { ...request, parameters: new Map([["type", entry.type]]), recovery: {} };
+  authorize({ request: enable, route, principal, operation: "recover" });
   requireAllowedManagedKeys(
-    { acl: principal?.acl, ownAcl: principal?.ownAcl, request: { ...request, parameters } },
+    { acl: principal?.acl, ownAcl: principal?.ownAcl, request: enable },
     entry.config,
   );
   const metadata = { mount_path: path, type: entry.type };

@@ -28,3 +28,23 @@ for (const [source, status, color] of [
     assert.equal(response.status, status);
     assert.equal((await core.get("kv/app")).data.color, color);
   });
+
+for (const [constraint, status] of [
+  ['required_parameters = ["color"]', 204],
+  ['required_parameters = ["owner"]', 403],
+  ["allowed_parameters = { color = [] }", 204],
+  ['allowed_parameters = { color = ["blue"] }', 403],
+  ["denied_parameters = { recover_snapshot_id = [] }", 403],
+] as const)
+  test(`recovering a red secret under ${constraint} returns ${status}`, async () => {
+    const dev = `path "kv/app" {\n capabilities = ["recover"]\n ${constraint}\n}`;
+    const core = await aCore({
+      engines: [kvV1],
+      mounts: [{ path: "kv/", type: "kv" }],
+      policyTexts: { dev },
+    });
+    await core.post("kv/app", { color: "red" });
+    const query = { recover_snapshot_id: await core.loadSnapshot() };
+    const token = (await core.post("auth/token/create", { policies: ["dev"] })).auth.client_token;
+    assert.equal((await core.request({ method: "RECOVER", path: "kv/app", query, token })).status, status);
+  });

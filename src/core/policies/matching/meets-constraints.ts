@@ -38,10 +38,9 @@ function meetsWrappingTtl(constraints: Constraints, ttlSeconds: number | undefin
 }
 
 function meetsParameters(constraints: Constraints, question: AclQuestion): boolean {
-  const { parameters, fields = NO_FIELDS } = question;
+  const { parameters, fields = NO_FIELDS, startsRecovery } = question;
   const isPatch = question.operation === "patch";
-  // Handlers read parameters by their exact name, so another spelling does not satisfy `required_parameters`.
-  for (const name of constraints.required) if (!parameters.has(name)) return false;
+  if (!startsRecovery && !hasRequired(constraints, parameters)) return false;
   if (parameters.size === 0) return true;
   if (constraints.denied.has(ANY_NAME)) return false;
   const denied = byCurrentNames(constraints.denied, fields);
@@ -54,10 +53,17 @@ function meetsParameters(constraints: Constraints, question: AclQuestion): boole
     const refused = denied.get(key);
     if (refused && (refused.length === 0 || isDenied(given, refused))) return false;
     const accepted = allowed.get(key);
-    if (accepted === undefined && !isAnyNameAllowed) return false;
+    const isImplied = startsRecovery && name === SNAPSHOT_PARAMETERS.recover;
+    if (accepted === undefined && !isAnyNameAllowed && !isImplied) return false;
     if (accepted && accepted.length > 0 && !isAllowed(given, accepted, constraints.required.has(key)))
       return false;
   }
+  return true;
+}
+
+/** Handlers read parameters by their exact name, so another spelling does not satisfy `required_parameters`. */
+function hasRequired({ required }: Constraints, parameters: AclQuestion["parameters"]): boolean {
+  for (const name of required) if (!parameters.has(name)) return false;
   return true;
 }
 
