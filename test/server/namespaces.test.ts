@@ -164,6 +164,18 @@ describe("namespaces", () => {
     (await ann.get("/v1/lime/kv/a")).expect(404);
   });
 
+  test("only a root token can unlock with the placeholder that Vault's CLI sends for no key", async () => {
+    (await root.put("/v1/sys/namespaces/jade")).expect(200);
+    (await root.put("/v1/sys/namespaces/api-lock/lock/jade")).expect(200);
+    const policy = 'path "sys/namespaces/*" { capabilities = ["update", "sudo"] }';
+    (await root.put("/v1/sys/policies/acl/unlocker", { policy })).expect(204);
+    const { auth } = (await root.put("/v1/auth/token/create", { policies: ["unlocker"] })).expect(200).json;
+    const unlock = (client: HttpClient) =>
+      client.put("/v1/sys/namespaces/api-lock/unlock/jade", { unlock_key: "(not set)" });
+    (await unlock(server.as(auth.client_token))).expect(400);
+    (await unlock(root)).expect(204);
+  });
+
   test("a parent namespace neither moves the mounts of a locked one nor unwraps its responses", async () => {
     await aTeam("ice");
     const headers = { "X-Vault-Wrap-TTL": "5m" };
@@ -190,6 +202,10 @@ describe("namespaces", () => {
     const { auth } = (await root.put("/v1/auth/token/create", { policies: ["not-ruby"] })).expect(200).json;
     const operator = server.as(auth.client_token);
     (await operator.put("/v1/sys/remount", { from: "ruby/kv", to: "ruby/moved" })).expect(403);
+    (await root.put("/v1/ruby/sys/namespaces/kid")).expect(200);
+    (await operator.delete("/v1/sys/namespaces/ruby/kid")).expect(403);
+    (await operator.put("/v1/sys/namespaces/api-lock/lock", { path: "ruby/kid" })).expect(403);
+    (await operator.put("/v1/sys/namespaces/api-lock/lock/ruby")).expect(200);
   });
 
   test("a mount that is moved from a parent namespace has a status there, and an event in its own", async () => {

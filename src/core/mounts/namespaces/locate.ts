@@ -1,8 +1,12 @@
 // Finds the namespace of a request, which clients name in a header, in the path, or partly in both.
 import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { VaultError } from "#base/vault-error.ts";
 import type { Request } from "#contract/request.ts";
-import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../namespace-record.ts";
+import {
+  type NamespaceRecord,
+  namespaceKey,
+  namespaceLocked,
+  namespaceRecord,
+} from "../../namespace-record.ts";
 import type { StateCache } from "../../state-cache.ts";
 import { pathAndAbove } from "../mount-names.ts";
 
@@ -74,9 +78,7 @@ export function findLock(cache: StateCache, path: string): string | undefined {
 /** @throws VaultError namespace_locked */
 export function requireUnlocked(cache: StateCache, path: string): void {
   const locked = findLock(cache, path);
-  if (locked === undefined) return;
-  const reason = `an administrator has locked the API of the namespace ${JSON.stringify(locked)}`;
-  throw new VaultError("namespace_locked", `not executed: ${reason}`);
+  if (locked !== undefined) throw namespaceLocked(locked);
 }
 
 const LEASES = "sys/leases";

@@ -10,6 +10,7 @@ import type { AnyPath, ListedItem } from "#contract/path.ts";
 import type { Reply } from "#contract/reply.ts";
 import type { Request } from "#contract/request.ts";
 import { randomBase62 } from "#crypto/random-text.ts";
+import { requireNoneDenied } from "../../acl.ts";
 import {
   hashOfUnlockKey,
   type NamespaceRecord,
@@ -48,6 +49,8 @@ type DeleteCall = SystemWriteCall<typeof DELETE_FIELDS>;
 type LockCall = SystemWriteCall<typeof LOCK_FIELDS>;
 
 const MAX_METADATA_BYTES = 64 * 1024;
+/** Without `-unlock-key`, Vault's CLI sends "(not set)". */
+const OMITTED_KEYS = ["", "(not set)"];
 
 export interface NamespacePathOptions extends NewNamespaceOptions {
   readonly removal: NamespaceRemoval;
@@ -72,7 +75,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
       summary: "Manage a namespace, which has its own mounts, policies, tokens and identities.",
       operations: {
         read: systemReads(async (call) => {
-          const found = find(call, call.fields.path);
+          const found = find(call);
           const left = found?.isClosing ? await obstacle(options, call, found) : {};
           return found && { data: describe(found), ...left };
         }),
@@ -98,13 +101,14 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
   ];
 }
 
-/** A nested namespace is also read from each namespace above it. */
 function pathsOfListed({ key }: ListedItem): string[] {
-  const names = withoutSlashes(key).split("/");
-  return names.flatMap((_name, at) => {
-    const path = [...names.slice(0, at), "sys/namespaces", ...names.slice(at)].join("/");
-    return [path, `${path}/`];
-  });
+  return spellingsOf(key).flatMap((path) => [path, `${path}/`]);
+}
+
+/** A nested namespace can be named from each namespace above it. */
+function spellingsOf(relative = "", endpoint = "sys/namespaces"): string[] {
+  const names = withoutSlashes(relative).split("/");
+  return names.map((_name, at) => [...names.slice(0, at), endpoint, ...names.slice(at)].join("/"));
 }
 
 /** As the root namespace sees it, with trailing slash. */
@@ -113,11 +117,11 @@ function pathFrom({ namespacePath = "" }: Request, given = ""): string {
   return path === "" ? namespacePath : `${namespacePath}${path}/`;
 }
 
-function find(
-  { transaction, request }: Pick<ReadCall, "transaction" | "request">,
-  given: string | undefined,
-): NamespaceRecord | undefined {
-  return transaction.read(namespaceRecord, namespaceKey(pathFrom(request, given)));
+/** @throws VaultError permission_denied if a rule denies the request in another spelling */
+function find(call: ReadCall, endpoint?: string): NamespaceRecord | undefined {
+  const { transaction, request, fields } = call;
+  requireNoneDenied(call, spellingsOf(fields.path, endpoint));
+  return transaction.read(namespaceRecord, namespaceKey(pathFrom(request, fields.path)));
 }
 
 function describe(namespace: NamespaceRecord): JsonObject {
@@ -155,7 +159,7 @@ async function list({ transaction, request }: SystemReadCall, isDeep: boolean): 
 async function create(options: NamespacePathOptions, call: WriteCall): Promise<Reply> {
   const { transaction, request, fields } = call;
   const path = pathFrom(request, fields.path);
-  const before = find(call, fields.path);
+  const before = find(call);
   if (before) return { data: describe(changed(transaction, before, fields.custom_metadata)) };
   const outdated = options.outdatedMembers();
   if (outdated.length > 0)
@@ -192,7 +196,7 @@ function changed(
 
 /** `null` removes a key, or all of them in place of `custom_metadata` (RFC 7386). */
 function patch(call: WriteCall): Reply {
-  const before = find(call, call.fields.path) ?? refuse("namespace not found");
+  const before = find(call) ?? refuse("namespace not found");
   const given = call.request.parameters.get("custom_metadata");
   const isCleared = given instanceof RawJson && given.isNull;
   const merged = isCleared ? {} : { ...before.customMetadata, ...call.fields.custom_metadata };
@@ -203,7 +207,7 @@ function patch(call: WriteCall): Reply {
 async function remove(options: NamespacePathOptions, call: DeleteCall): Promise<Reply | undefined> {
   const { transaction, fields } = call;
   const { removal } = options;
-  const found = find(call, fields.path);
+  const found = find(call);
   if (!found) return { warnings: ["requested namespace does not exist"] };
   if (!found.isClosing) {
     const below = await transaction.keys(namespaceKey(found.path), 2);
@@ -231,15 +235,15 @@ async function obstacle(
   return { warnings: [`The deletion is waiting for the lease ${left.id}: ${reason}. ${wayOut}`] };
 }
 
-function lockable(call: LockCall): NamespaceRecord {
+function lockable(call: LockCall, action: "lock" | "unlock"): NamespaceRecord {
   return (
-    find(call, call.fields.path) ??
+    find(call, `sys/namespaces/api-lock/${action}`) ??
     refuse("namespace not found: the root namespace cannot be locked or unlocked")
   );
 }
 
 function lock(call: LockCall): Reply {
-  const found = lockable(call);
+  const found = lockable(call, "lock");
   if (found.unlockKeyHash !== undefined) refuse(`namespace ${JSON.stringify(found.path)} is already locked`);
   const key = randomBase62(24);
   const unlockKeyHash = hashOfUnlockKey(key);
@@ -249,10 +253,10 @@ function lock(call: LockCall): Reply {
 
 /** A root token can leave out the key, so that a lost one locks nobody out. */
 function unlock(call: LockCall): undefined {
-  const { unlockKeyHash, ...open } = lockable(call);
+  const { unlockKeyHash, ...open } = lockable(call, "unlock");
   if (unlockKeyHash === undefined) refuse(`namespace ${JSON.stringify(open.path)} is not locked`);
   const { unlock_key: key = "" } = call.fields;
-  const needsKey = key !== "" || call.caller?.isRoot !== true;
+  const needsKey = !OMITTED_KEYS.includes(key) || call.caller?.isRoot !== true;
   if (needsKey && hashOfUnlockKey(key) !== unlockKeyHash) refuse("incorrect unlock key");
   call.transaction.write(namespaceRecord, namespaceKey(open.path), open);
 }
