@@ -78,6 +78,10 @@ export function aGroup(
   return { [`logical/id/packer/${id}`]: bucket("identity.Group", message([1, id], [2, id], ...fields)) };
 }
 
+export function aTotpMethod(id: string): Entries {
+  return { [`sys/login-mfa/method/${id}`]: message([1, "totp"], [3, id], [6, message([1, "issuer"])]) };
+}
+
 export function anEnforcement(id: string, groupId: string): Entries {
   return { [`sys/login-mfa/enforcement/${id}`]: message([1, id], [6, groupId], [8, id]) };
 }

@@ -4,6 +4,7 @@ import { decodeBase32 } from "#base/base32.ts";
 import { encodeHex } from "#base/bytes.ts";
 import { Authenticators } from "#core/identity/factors/authenticator.ts";
 import {
+  allMethods,
   type Enforcement,
   type FactorSettings,
   readFactorSettings,
@@ -43,8 +44,24 @@ export async function importFactors(part: ImportPart): Promise<void> {
         former?.enforcements,
       ]),
     };
+    checkMethodsInUse(part, present, merged);
     if (!isDeepStrictEqual(merged, present)) writeFactorSettings(transaction, core.namespace, merged);
   });
+}
+
+/** As in the API, a method in use cannot be deleted: users could no longer log in. */
+function checkMethodsInUse(
+  { core, report }: ImportPart,
+  present: FactorSettings,
+  merged: FactorSettings,
+): void {
+  const idsOf = (settings: FactorSettings) => new Set(allMethods(settings).map(({ id }) => id));
+  const deleted = idsOf(present).difference(idsOf(merged));
+  for (const { name, methodIds } of merged.enforcements)
+    if (methodIds.some((id) => deleted.has(id)))
+      report.obstacle(
+        `the MFA enforcement ${core.namespacePath}${name} uses a method that the old server has deleted: change the enforcement in this cluster, then import again`,
+      );
 }
 
 type Versions<T> = readonly [here: readonly T[], now: readonly T[], former: readonly T[] | undefined];

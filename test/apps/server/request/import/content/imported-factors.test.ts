@@ -4,7 +4,9 @@ import { importFactors } from "#apps/server/request/import/content/imported-fact
 import { ImportReport } from "#apps/server/request/import/import-report.ts";
 import { utf8 } from "#base/bytes.ts";
 import { Authenticators } from "#core/identity/factors/authenticator.ts";
+import { readFactorSettings, writeFactorSettings } from "#core/identity/factors/factor-settings.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { aStagedCore, aTotpMethod, aVault } from "#test/in-process-import.ts";
 import type { StoredVault } from "#vault-storage/stored-vault.ts";
 
 type Options = Parameters<typeof importFactors>[0];
@@ -55,4 +57,20 @@ test("-since does not restore an authenticator that this cluster no longer has",
 test("-since deletes an authenticator that the old server has deleted", async () => {
   const hasAfter = await aNamespace();
   assert.deepEqual([await hasAfter("new"), await hasAfter("deleted")], [true, false]);
+});
+
+test("an import stops if it would delete a method that this cluster's enforcement uses", async () => {
+  const core = await aStagedCore();
+  const report = new ImportReport();
+  const before = aTotpMethod("otp");
+  await importFactors({ core, vault: aVault(before), report });
+  const targets = { mountAccessors: [], mountTypes: ["userpass"], groupIds: [], entityIds: [] };
+  await core.run((transaction) =>
+    writeFactorSettings(transaction, core.namespace, {
+      ...readFactorSettings(transaction, core.namespace),
+      enforcements: [{ id: "own", name: "own", methodIds: ["otp"], ...targets }],
+    }),
+  );
+  await importFactors({ core, vault: aVault({}, before), report });
+  assert.match(String(report.describe().obstacles), /MFA enforcement own uses a method/);
 });
