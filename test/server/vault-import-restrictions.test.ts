@@ -1,7 +1,7 @@
 // An import never widens access: a restriction is carried over, or stays behind together with what it
 // restricts, or stops the import.
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, type TestContext, test } from "node:test";
 import { concatBytes } from "#base/bytes.ts";
 import {
   ARCHIVES,
@@ -97,6 +97,59 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     vault.mount("core/mounts", "kv", {}, "apps");
     assert.deepEqual(await stopping(), ["broad", "named"]);
     assert.deepEqual(await stopping({ rename: ["apps/=old-apps/"] }), ["broad", "named"]);
+  });
+
+  test("a mount is skipped if it would hide this cluster's mount below its path", async (t) => {
+    (await server.root.put("/v1/sys/mounts/apps/inner", { type: "kv" })).expect(204);
+    t.after(() => server.root.send({ method: "DELETE", path: "/v1/sys/mounts/apps/inner" }));
+    const vault = await OldVault.open();
+    const skipped = /another mount is at apps\/inner\//;
+    assert.match(JSON.stringify(await planOf(vault, { only: ["kv1/"], rename: ["kv1/=apps/"] })), skipped);
+    vault.mount("core/mounts", "kv", {}, "apps");
+    assert.match(JSON.stringify(await planOf(vault)), skipped);
+  });
+
+  describe("-only with a renamed mount", () => {
+    const rule = (path: string, capability: string) =>
+      `path "${path}" { capabilities = ["${capability}"] }\n`;
+    const RULES = rule("+/*", "read") + rule("hr/payroll", "deny");
+    const WIDENS = /policy staff of imported logins has rules for hr\/ that differ from those for people\//;
+    const MOUNT = { only: ["hr/"], rename: ["hr/=people/"] };
+    const BOTH = { ...MOUNT, only: ["hr/", "auth/staff/"] };
+
+    async function aVaultWith(t: TestContext, policy: string): Promise<OldVault> {
+      (await server.root.put("/v1/sys/policies/acl/staff", { policy })).expect(204);
+      t.after(async () => {
+        for (const path of ["policies/acl/staff", "mounts/people", "auth/staff"])
+          await server.root.send({ method: "DELETE", path: `/v1/sys/${path}` });
+      });
+      const vault = await OldVault.open();
+      vault.put("sys/policy/staff", { Raw: policy });
+      vault.mount("core/mounts", "kv", {}, "hr");
+      vault.mount("core/auth", "radius", { "user/ada": { Policies: ["staff"] } }, "staff");
+      return vault;
+    }
+
+    test("stops if a deny rule of imported logins would no longer apply", async (t) => {
+      assert.match(await obstaclesOf(await aVaultWith(t, RULES), BOTH), WIDENS);
+    });
+
+    test("continues if both paths have the same rules, or no rule grants the new path", async (t) => {
+      for (const policy of [RULES + rule("people/payroll", "deny"), rule("hr/*", "read")])
+        assert.deepEqual((await planOf(await aVaultWith(t, policy), BOTH)).obstacles, []);
+    });
+
+    test("stops a later import of the auth method", async (t) => {
+      const vault = await aVaultWith(t, RULES);
+      await bringEntries(server, vault.entries, MOUNT);
+      assert.match(await obstaclesOf(vault, { only: ["auth/staff/"] }), WIDENS);
+    });
+
+    test("stops after an earlier import of the auth method", async (t) => {
+      const vault = await aVaultWith(t, RULES);
+      await bringEntries(server, vault.entries, { only: ["auth/staff/"] });
+      assert.match(await obstaclesOf(vault, MOUNT), WIDENS);
+    });
   });
 
   test("-only needs -allow-rotation for a mount whose credentials both servers would rotate", async () => {

@@ -26,6 +26,7 @@ import {
 } from "./content/imported-signatures.ts";
 import { importTokens } from "./content/imported-tokens.ts";
 import { checkLoginRestrictions } from "./content/login-restrictions.ts";
+import { checkMovedMounts } from "./content/moved-mounts.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths, type ImportedNamespace } from "./content/policy-paths.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
@@ -112,6 +113,7 @@ async function importCallers(part: ImportPart, came: readonly Came[]): Promise<v
 async function finishChosen(root: ImportPart, came: readonly Came[], choice: ImportChoice): Promise<void> {
   await checkSharedCredentials(root, came, choice);
   await checkLoginRestrictions(root, came);
+  await checkMovedMounts(root, came);
   await importLockouts(root, came);
   await importRateLimits(root, (path, namespace) => (namespace === "" ? renamedPath(came, path) : undefined));
 }

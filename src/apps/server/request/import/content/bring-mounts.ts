@@ -194,8 +194,8 @@ async function problemOf(
   if (!core.parts.mounts.engineOfMount(entry)?.vaultImport)
     return `Coffer does not support ${entry.type}${INSTEAD[entry.type] ?? ""}`;
   if (present && present.path !== entry.path) return `it already exists at ${present.path}`;
-  const { result } = await core.run((transaction) => {
-    const conflict = pathConflict(transaction, entry);
+  const { result } = await core.run(async (transaction) => {
+    const conflict = await pathConflict(transaction, entry);
     if (conflict !== undefined) return conflict;
     if (wasThere && !present)
       return "it was removed in this cluster, or was not part of the last import: run a full import";
@@ -206,7 +206,7 @@ async function problemOf(
 }
 
 /** The mount from an earlier import, at whatever path it is now. */
-function mountOf(core: StagedCore, transaction: Transaction, old: MountEntry): MountEntry | undefined {
+export function mountOf(core: StagedCore, transaction: Transaction, old: MountEntry): MountEntry | undefined {
   const found = core.parts.mounts.byAccessor(transaction, core.namespace, old.accessor);
   return found?.uuid === old.uuid ? found : undefined;
 }

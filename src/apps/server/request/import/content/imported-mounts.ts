@@ -96,14 +96,18 @@ function configOf(config: StoredJson): MountConfig {
 }
 
 /** Why the path of a mount is taken; `undefined`: it is free, or an earlier import brought this mount. */
-export function pathConflict(transaction: Transaction, entry: MountEntry): string | undefined {
+export async function pathConflict(transaction: Transaction, entry: MountEntry): Promise<string | undefined> {
   const { path, uuid, namespacePath = "" } = entry;
   const { namespace } = storedAt(entry);
   const advice = namespacePath === "" ? "give it a new path with -rename" : "move one of them";
   const paths = pathAndAbove(path);
   if (paths.some((one) => transaction.has(namespaceKey(namespacePath + one))))
     return "a namespace is at its path";
-  const taken = paths.find((one) => transaction.has(mountKey(namespace, one)));
+  const [below] = await transaction.keys(mountKey(namespace, path), 1);
+  // This mount would receive the requests for one below its path.
+  const taken =
+    paths.find((one) => transaction.has(mountKey(namespace, one))) ??
+    below?.slice(mountKey(namespace, "").length);
   if (taken === undefined) return undefined;
   const present = transaction.read(mountRecord, mountKey(namespace, taken));
   return present?.uuid === uuid ? undefined : `another mount is at ${taken}: ${advice}`;

@@ -34,6 +34,7 @@ export async function checkLoginPolicies(
   // Includes the old server's rules, because the operator may copy them after the import.
   const reachable = [...present.values(), ...old.values()].flat();
   const builtIn = parsePolicy(BUILT_IN_TEXT).rules;
+  warnOfWiderDefault(part, present, [...builtIn, ...(old.get(DEFAULT_POLICY) ?? [])]);
   for (const name of names) {
     const isDefault = name === DEFAULT_POLICY;
     const [here, there] = [present.get(name), old.get(name)];
@@ -59,11 +60,20 @@ export async function checkLoginPolicies(
   }
 }
 
+/** Not an obstacle: a live cluster can neither rename this policy nor change it for one import. */
+function warnOfWiderDefault({ report }: ImportPart, present: RulesByName, known: readonly Rule[]): void {
+  const [added] = without(present.get(DEFAULT_POLICY) ?? [], known);
+  if (added)
+    report.warning(
+      `logins to a chosen auth method get this cluster's default policy, which has rules that the old server's lacks, starting at line ${added.line}`,
+    );
+}
+
 function without(rules: readonly Rule[], others: readonly Rule[]): Rule[] {
   return rules.filter((rule) => !others.some((other) => isSameRule(rule, other)));
 }
 
-async function presentRules({ core }: ImportPart, names: Iterable<string>): Promise<RulesByName> {
+export async function presentRules({ core }: ImportPart, names: Iterable<string>): Promise<RulesByName> {
   const found = new Map<string, readonly Rule[]>();
   for (const name of names) {
     core.dependOn(policyKey(core.namespace, name));

@@ -37,10 +37,18 @@ export async function checkLoginRestrictions(part: ImportPart, came: readonly Ca
   }
   const groups = prefix ? await storedGroups({ ...part, mounts, prefix }) : [];
   addNames(ofIdentities, groupPolicies(groups, entityIds));
-  const direct = new Set<string>();
-  for (const { old } of came.filter(({ entry }) => entry.kind === "auth"))
-    for await (const names of listsBelow(vault, old.prefix)) addNames(direct, names);
-  await checkLoginPolicies(part, { direct, ofIdentities });
+  await checkLoginPolicies(part, { direct: await policiesOfMethods(vault, came), ofIdentities });
+}
+
+/** The policies that the roles and users of the auth methods among `mounts` name. */
+export async function policiesOfMethods(
+  vault: ImportPart["vault"],
+  mounts: readonly Came[],
+): Promise<Set<string>> {
+  const found = new Set<string>();
+  for (const { old } of mounts.filter(({ entry }) => entry.kind === "auth"))
+    for await (const names of listsBelow(vault.whole, old.prefix)) addNames(found, names);
+  return found;
 }
 
 function addNames(found: Set<string>, names: readonly string[]): void {

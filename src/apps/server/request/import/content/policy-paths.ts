@@ -105,7 +105,7 @@ function ownPath(
   };
 }
 
-function rulesOf(text: unknown): readonly Rule[] {
+export function rulesOf(text: unknown): readonly Rule[] {
   try {
     return parsePolicy(String(text ?? "")).rules;
   } catch (error) {

@@ -14,9 +14,18 @@ const TEMPLATE = "{{";
 
 /** Whether the rules give every caller the same access to a mount at either path. */
 export function treatsAlike(rules: readonly Rule[], from: string, to: string): boolean {
-  return ["", ...SYSTEM_FOLDERS, ...(from.startsWith(AUTH) ? ["sys/"] : [])].every(
+  return foldersOf(from).every(
     (folder) => effects(rules, folder + from).symmetricDifference(effects(rules, folder + to)).size === 0,
   );
+}
+
+/** Whether a rule grants something in the mount, or on the `sys/` paths that manage it. */
+export function grantsOnMount(rules: readonly Rule[], path: string): boolean {
+  return foldersOf(path).some((folder) => grantsBelow(rules, folder + path).length > 0);
+}
+
+function foldersOf(mount: string): string[] {
+  return ["", ...SYSTEM_FOLDERS, ...(mount.startsWith(AUTH) ? ["sys/"] : [])];
 }
 
 /** The rules that grant something at or below `path`. */

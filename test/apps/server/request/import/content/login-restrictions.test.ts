@@ -99,3 +99,14 @@ test("-only stops if a user's policy has more rules in this cluster, or exists o
   assert.match(await obstaclesOf("", here), /this cluster's policy limits/);
   assert.match(await obstaclesOf("", here, { "sys/policy/limits": {} }), /this cluster's policy limits/);
 });
+
+test("-only warns if this cluster's default policy has more rules than the old server's", async () => {
+  const warningsOf = async (text: string) => {
+    const report = new ImportReport();
+    const core = await aStagedCore({ default: text });
+    await checkLoginRestrictions({ core, vault: aVault({}), report }, [METHOD as Came]);
+    return report.describe().warnings;
+  };
+  assert.match(String(await warningsOf(WRITER)), /this cluster's default policy/);
+  assert.equal(await warningsOf(DEFAULT_POLICY_TEXT), undefined);
+});
