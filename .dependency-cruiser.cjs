@@ -1,49 +1,60 @@
-// The rules of imports: layers.json says which folder may import which; modules within a layer never import each other; each
-// package and Node module has one folder that may import it; pure layers import nothing of Node; there are no cycles.
+// Import rules. layers.json lists what each layer may import. Sibling modules, such as two engines, never import
+// each other, each package has few permitted importers, pure layers import no Node module, and there are no cycles.
 const layers = require("./layers.json");
 
 const packageImporters = {
-  "@noble/ciphers": "crypto",
-  "@noble/curves": "crypto",
-  aws4fetch: "clouds/aws",
-  bcryptjs: "crypto",
-  hono: "http",
-  "@hono/node-server": "http",
-  "@grpc/grpc-js": "raft/grpc|membership|cluster|plugins/program|apps/csi",
-  protobufjs: "proto|vault-storage",
+  "@noble/ciphers": "lib/crypto",
+  "@noble/curves": "lib/crypto",
+  aws4fetch: "integrations/clouds/aws",
+  bcryptjs: "lib/crypto",
+  hono: "lib/http",
+  "@hono/node-server": "lib/http",
+  "@grpc/grpc-js": "raft/grpc|cluster|plugins/program|apps/kubernetes/csi",
+  protobufjs: "proto|sdk/vault-format|vault-import/reader",
   level: "storage/level",
-  openpgp: "crypto",
+  openpgp: "lib/crypto",
   "openid-client": "auth/jwt",
-  "prom-client": "metrics",
+  "prom-client": "lib/metrics",
   "pprof-format": "apps/server/observability/profiling",
   preact: "apps/ui",
   uplot: "apps/ui",
-  rfc6902: "apps/injector",
-  ws: "http",
-  pg: "engines/database|stores/postgresql|apps/cli/commands/import",
-  mysql2: "engines/database|stores/mysql|apps/cli/commands/import",
+  rfc6902: "apps/kubernetes/injector",
+  ws: "lib/http",
+  pg: "engines/database|physical/postgresql|apps/cli/commands/import",
+  mysql2: "engines/database|physical/mysql|apps/cli/commands/import",
   ioredis: "engines/database",
   mongodb: "engines/database",
   tedious: "engines/database",
   "cassandra-driver": "engines/database",
-  croner: "kit",
-  "@rgrove/parse-xml": "secret-files",
+  croner: "sdk/framework",
+  "@rgrove/parse-xml": "lib/secret-files",
   "smol-toml": "engines/config",
-  "quickjs-emscripten-core": "apps/operator/legacy",
-  "@jitl/quickjs-wasmfile-release-sync": "apps/operator/legacy",
-  "@bufbuild/cel": "kit/cel",
-  "@bufbuild/protobuf": "kit/cel|plugins|apps/csi|proto",
+  "quickjs-emscripten-core": "apps/kubernetes/operator/legacy",
+  "@jitl/quickjs-wasmfile-release-sync": "apps/kubernetes/operator/legacy",
+  "@bufbuild/cel": "sdk/framework/cel",
+  "@bufbuild/protobuf": "sdk/framework/cel|plugins|apps/kubernetes/csi|proto",
 };
 const nodeImporters = {
-  crypto: "crypto",
+  crypto: "lib/crypto",
   worker_threads: "apps/server|storage|raft/node",
-  child_process: "apps/local|apps/cli|apps/agent|plugins/program|pkcs11",
-  ffi: "systemd|apps/server/syslog|pkcs11/module",
+  child_process: "apps/local|apps/cli|apps/agent|plugins/program|integrations/pkcs11",
+  ffi: "integrations/systemd|apps/server/syslog|integrations/pkcs11/module",
 };
-const layersOfModules = ["engines", "auth", "clouds", "seals", "core"];
+const layersOfModules = ["engines", "auth", "integrations/clouds", "seals", "core"];
+/** Folders of `core` that are layers, not modules. */
+const CORE_LAYERS = "^src/core/(barrier|state|model|pipeline)/";
 
 const rule = (name, from, to) => ({ name, severity: "error", from, to });
-const source = (layer) => (layer === "proto" ? "^proto/generated/" : `^src/${layer}/`);
+
+/** Matches the files of a layer, except those of a nested layer. `core/*` is every unlisted folder of `core`. */
+function source(layer) {
+  if (layer === "proto") return "^proto/generated/";
+  const folder = layer.replace("/*", "");
+  const nested = Object.keys(layers)
+    .filter((other) => other !== layer && other.startsWith(`${folder}/`))
+    .map((other) => `(?!${other}/)`);
+  return `^src/${nested.join("")}${folder}/${layer.endsWith("/*") ? "[^/]+/" : ""}`;
+}
 
 module.exports = {
   forbidden: [
@@ -58,19 +69,14 @@ module.exports = {
     ...layersOfModules.map((layer) =>
       rule(
         `modules of ${layer}`,
-        { path: `^src/${layer}/([^/]+)/` },
-        { path: `^src/${layer}/[^/]+/`, pathNot: `^src/${layer}/$1/` },
+        { path: `^src/${layer}/([^/]+)/`, pathNot: CORE_LAYERS },
+        { path: `^src/${layer}/[^/]+/`, pathNot: [`^src/${layer}/$1/`, CORE_LAYERS] },
       ),
     ),
     rule(
-      "envelope imports answers of core only",
-      { path: "^src/envelope/" },
-      { path: "^src/core/", pathNot: "^src/core/answer\\.ts$" },
-    ),
-    rule(
-      "modules of core are not for membership",
-      { path: "^src/membership/" },
-      { path: "^src/core/[^/]+/" },
+      "http-api imports only the response type of core",
+      { path: "^src/http-api/" },
+      { path: "^src/core/", pathNot: "^src/core/model/answer\\.ts$" },
     ),
     ...Object.entries(packageImporters).map(([name, importers]) =>
       rule(
@@ -87,25 +93,25 @@ module.exports = {
       ),
     ),
     rule(
-      "engines and auth methods go out through Outside",
+      "engines and auth methods connect only through Egress",
       // These two only parse addresses.
       {
-        path: "^src/(engines|auth|kit)/",
-        pathNot: "^src/(kit/bound-cidrs|engines/ssh/passwords/password-paths)\\.ts$",
+        path: "^src/(engines|auth|sdk/framework)/",
+        pathNot: "^src/(sdk/framework/bound-cidrs|engines/ssh/passwords/password-paths)\\.ts$",
       },
       { path: "^(node:)?(net|tls|http|https|http2|dgram|dns|dns/promises)$", dependencyTypes: ["core"] },
     ),
     rule(
-      "the catalog brings no code of engines along",
-      { path: "^src/catalog/" },
+      "builtins import only descriptions",
+      { path: "^src/config/builtins/" },
       { path: "^src/(auth|engines)/", pathNot: "-description\\.ts$" },
     ),
     rule(
       "descriptions are data",
       { path: "-description\\.ts$" },
-      { pathNot: "^src/contract/description\\.ts$" },
+      { pathNot: "^src/sdk/logical/description\\.ts$" },
     ),
-    rule("pure layers", { path: "^src/(base|contract|raft/core)/" }, { dependencyTypes: ["core"] }),
+    rule("pure layers", { path: "^src/(lib/base|sdk/logical|raft/core)/" }, { dependencyTypes: ["core"] }),
     rule("no cycles", {}, { circular: true }),
     rule("no unresolved imports", { path: "^src/" }, { couldNotResolve: true }),
     rule("packages are declared", { path: "^src/" }, { dependencyTypes: ["npm-no-pkg", "npm-unknown"] }),

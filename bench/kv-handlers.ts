@@ -4,9 +4,9 @@
 // rounds, microseconds of this thread's processor time, so that others on the machine count for little.
 // Exits 1 when a kv v2 read or write takes over a multiple of its encryption in the same run: 12 µs and 40 µs where
 // decrypting 600 bytes takes 4 µs and encrypting them 5.5 µs.
-import { HandlerCall } from "#core/handler-call.ts";
-import { viewsOfMount } from "#core/mount-view.ts";
-import { Transaction } from "#core/transaction.ts";
+import { HandlerCall } from "#core/pipeline/handler-call.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { readOptions } from "#test/command/read-options.ts";
 import { aCore } from "#test/core-harness/a-core.ts";

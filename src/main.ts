@@ -1,7 +1,7 @@
 // Picks what to run: the server, a local cluster, the agent, or a client command. Nothing else is loaded.
 import { runCli } from "#apps/cli/cli.ts";
 import { ProcessTerminal } from "#apps/cli/terminal.ts";
-import { refuseCodeFromStrings } from "#base/refuse-code-from-strings.ts";
+import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
 
 refuseCodeFromStrings();
 const program = process.env.COFFER_PROGRAM || "coffer";
@@ -16,9 +16,9 @@ process.exitCode = await runCli({
     server: async (words) => (await import("#apps/server/server-command.ts")).run(words),
     agent: async (words) => (await import("#apps/agent/agent-command.ts")).run(words),
     proxy: async (words) => (await import("#apps/agent/agent-command.ts")).run(words, "proxy"),
-    injector: async (words) => (await import("#apps/injector/injector-command.ts")).run(words),
-    csi: async (words) => (await import("#apps/csi/csi-command.ts")).run(words),
-    operator: async (words) => (await import("#apps/operator/operator-command.ts")).run(words),
+    injector: async (words) => (await import("#apps/kubernetes/injector/injector-command.ts")).run(words),
+    csi: async (words) => (await import("#apps/kubernetes/csi/csi-command.ts")).run(words),
+    operator: async (words) => (await import("#apps/kubernetes/operator/operator-command.ts")).run(words),
     local: async (words) => (await import("#apps/local/local-command.ts")).run(words),
   },
 });

@@ -1,5 +1,5 @@
 // How fast one thread opens barrier records: every read of a secret pays for one at least.
-import { openRecord, sealRecord } from "#barrier/sealed-record.ts";
+import { openRecord, sealRecord } from "#core/barrier/sealed-record.ts";
 import { median, type Row } from "../report/report.ts";
 
 const PLAIN_BYTES = 600;

@@ -5,11 +5,11 @@ import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { getRequestListener, type HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
-import { DEFAULT_JSON_LIMITS } from "#base/json/json-limits.ts";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
-import { buildVaultApp, VaultApi } from "#envelope/vault-api.ts";
-import { Listener } from "#http/listener.ts";
-import { NO_HEADER_RULES } from "#http/response-headers.ts";
+import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
+import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { Listener } from "#lib/http/listener.ts";
+import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
 import { ANSWER, type Protocol } from "./wire.ts";
 
 const [variant, protocol] = process.argv.slice(2) as [string, Protocol];

@@ -1,7 +1,7 @@
 // The node that the kv bench loads: a whole server process with a kv v1 and a kv v2 mount of `keys` secrets each.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import type { Target } from "../load/http1-client.ts";

@@ -1,7 +1,7 @@
 // Measures a node before and after there are very many revoked certificates.
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { writeOcspRequest } from "#crypto/x509/ocsp.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { writeOcspRequest } from "#lib/crypto/x509/ocsp.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { atMost, median, type Report } from "../report/report.ts";
 import { type Cost, type RevokingNode, serialOf } from "./revoking-node.ts";
 

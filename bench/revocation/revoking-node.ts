@@ -1,14 +1,14 @@
 // A node with a CA, and certificates that are revoked by the thousand: the CA's key is known here, so that certificates that are not
 // stored need no request of their own.
 import { createPrivateKey, createPublicKey } from "node:crypto";
-import { pemOf } from "#base/pem.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { writeName } from "#crypto/x509/name.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
-import { signCertificate } from "#crypto/x509/sign-certificate.ts";
-import { signerOf } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { writeName } from "#lib/crypto/x509/name.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
+import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
+import { signerOf } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
 import type { HttpAnswer } from "#test/http-client/http-answer.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { processMicros, rssAnonMiB } from "../process/usage.ts";

@@ -1,6 +1,6 @@
 // Lays out what the image holds: `layout.ts <folder>`. It has exactly what was tested, and building it needs no registry.
 import { join } from "node:path";
-import { type Architecture, copyRuntimePackages, copyTree } from "../../scripts/runtime-packages.ts";
+import { type Architecture, copyRuntimePackages, copyTree } from "../../scripts/build/runtime-packages.ts";
 
 const root = join(import.meta.dirname, "../..");
 const PARTS = [

@@ -3,9 +3,9 @@
 // the second the key that unseals this peer. What is there already stays.
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 
 const [tls, keys, ...names] = process.argv.slice(2);
 if (tls === undefined || keys === undefined || names.length === 0)

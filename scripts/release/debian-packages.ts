@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Architecture } from "../runtime-packages.ts";
+import type { Architecture } from "../build/runtime-packages.ts";
 import packages from "./debian-packages.json" with { type: "json" };
 
 const SUITE = "trixie";

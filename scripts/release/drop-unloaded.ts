@@ -7,7 +7,7 @@ import { entriesBelow } from "./tree.ts";
 
 /** Of a package of which something is loaded: what is read as a file, and the terms under which it may be passed on. */
 const NOT_IMPORTED = "**/{package.json,*.node,*.wasm,{LICEN[CS]E,NOTICE,COPYING,AUTHORS}*}";
-/** The program asks for LevelDB's compiled part by a path, which esbuild does not see (scripts/built-in-packages.ts). */
+/** The program asks for LevelDB's compiled part by a path, which esbuild does not see (scripts/build/built-in-packages.ts). */
 const FOUND_BY_PATH = "level";
 const PACKAGE = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 

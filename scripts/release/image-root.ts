@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
-import type { Architecture } from "../runtime-packages.ts";
+import type { Architecture } from "../build/runtime-packages.ts";
 
 const START = join(import.meta.dirname, "../../deploy/docker/start");
 const PROGRAM = "opt/coffer";

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, globSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Architecture, copyRuntimePackages } from "../runtime-packages.ts";
+import { type Architecture, copyRuntimePackages } from "../build/runtime-packages.ts";
 import { dropUnloaded } from "./drop-unloaded.ts";
 import { stripBinary } from "./strip-binary.ts";
 

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Architecture } from "../runtime-packages.ts";
+import type { Architecture } from "../build/runtime-packages.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 

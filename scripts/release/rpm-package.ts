@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Architecture } from "../runtime-packages.ts";
+import type { Architecture } from "../build/runtime-packages.ts";
 import { SETTINGS } from "./installed-tree.ts";
 import { packagedFile, type Release, SUMMARY } from "./release.ts";
 import { entriesBelow } from "./tree.ts";

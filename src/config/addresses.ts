@@ -1,6 +1,6 @@
 // The addresses by which clients and members reach this node, derived from the first listener if not set.
-import { formatHostPort } from "#base/host-port.ts";
-import { SOURCES } from "./address/address-template.ts";
+
+import { SOURCES } from "#lib/address/address-template.ts";
 import {
   type HostPort,
   isEveryInterface,
@@ -8,11 +8,12 @@ import {
   overlap,
   parseAdvertisedUrl,
   parseClusterAddress,
-} from "./address/host-port.ts";
+} from "#lib/address/host-port.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import { type KeyTable, overriddenBy, used } from "#lib/config-reader/key-table.ts";
+import { toResolvedText } from "#lib/config-reader/read-address.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import type { ListenerOptions } from "./listener.ts";
-import { type KeyTable, overriddenBy, used } from "./reading/key-table.ts";
-import { toResolvedText } from "./reading/read-address.ts";
-import type { Stanza } from "./reading/stanza.ts";
 
 export const ADDRESS_KEYS = {
   api_addr: used("Client redirect URL. Can be a template.", {

@@ -1,12 +1,13 @@
 // All types of blocks, for the documentation and for hints on unknown keys.
+
+import type { StanzaShape } from "#lib/config-reader/key-table.ts";
+import { STORE_TYPES } from "#physical/store-types.ts";
 import { SEAL_TYPES } from "#seals/seal-types.ts";
-import { STORE_TYPES } from "#stores/store-types.ts";
 import { AUDIT_DEVICE } from "./audit.ts";
 import { KMS_LIBRARY } from "./kms-library.ts";
 import { LISTENER_IN_FLIGHT, LISTENER_TELEMETRY } from "./listener/open-access.ts";
 import { UNIX_LISTENER } from "./listener/unix-socket.ts";
 import { TCP_LISTENER } from "./listener.ts";
-import type { StanzaShape } from "./reading/key-table.ts";
 import { SHAMIR_SEAL } from "./seal.ts";
 import { KUBERNETES_REGISTRATION } from "./service-registration.ts";
 import { RETRY_JOIN } from "./storage/retry-join.ts";

@@ -1,9 +1,9 @@
 // audit "type" "path": audit devices that the configuration declares, besides those of the API.
-import { HclError, type HclItem, type HclValue } from "#base/hcl/ast.ts";
-import { toFlag, toText } from "#base/hcl/convert-hcl.ts";
-import { blocksOf, type HclBlock } from "#base/hcl/hcl-block.ts";
-import { type StanzaShape, used } from "./reading/key-table.ts";
-import type { Stanza } from "./reading/stanza.ts";
+import { HclError, type HclItem, type HclValue } from "#lib/base/hcl/ast.ts";
+import { toFlag, toText } from "#lib/base/hcl/convert-hcl.ts";
+import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export type AuditDeviceOptions = Readonly<ReturnType<typeof readDevice>>;
 

@@ -1,16 +1,20 @@
 // Cloud credentials for commands without a configuration file, from values or where the cloud's tools look.
-import type { AliCloudCredentialSettings } from "#clouds/alicloud/alicloud-settings.ts";
-import type { AwsCredentialSettings } from "#clouds/aws/aws-settings.ts";
-import type { AzureCredentialSettings } from "#clouds/azure/azure-settings.ts";
-import type { GcpCredentialSettings } from "#clouds/gcp/gcp-token.ts";
-import { ALICLOUD_CREDENTIAL_KEYS, readAliCloudCredentials } from "./credentials/alicloud-credentials.ts";
-import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "./credentials/aws-credentials.ts";
-import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "./credentials/azure-credentials.ts";
-import { GCP_CREDENTIAL_KEYS, readGcpCredentials } from "./credentials/gcp-credentials.ts";
-import type { KeyTable } from "./reading/key-table.ts";
-import type { EnvironmentVariables } from "./reading/read-context.ts";
-import { readValues } from "./reading/read-values.ts";
-import type { Stanza } from "./reading/stanza.ts";
+
+import {
+  ALICLOUD_CREDENTIAL_KEYS,
+  readAliCloudCredentials,
+} from "#integrations/cloud-config/alicloud-credentials.ts";
+import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
+import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#integrations/cloud-config/azure-credentials.ts";
+import { GCP_CREDENTIAL_KEYS, readGcpCredentials } from "#integrations/cloud-config/gcp-credentials.ts";
+import type { AliCloudCredentialSettings } from "#integrations/clouds/alicloud/alicloud-settings.ts";
+import type { AwsCredentialSettings } from "#integrations/clouds/aws/aws-settings.ts";
+import type { AzureCredentialSettings } from "#integrations/clouds/azure/azure-settings.ts";
+import type { GcpCredentialSettings } from "#integrations/clouds/gcp/gcp-token.ts";
+import type { KeyTable } from "#lib/config-reader/key-table.ts";
+import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
+import { readValues } from "#lib/config-reader/read-values.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface CredentialInputs {
   /** By the keys of a seal, such as `access_key`. */

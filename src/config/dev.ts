@@ -1,8 +1,9 @@
 // The configuration of `server -dev`: in memory, on a loopback address.
-import { Secret } from "#base/secret.ts";
-import { parseHostPort } from "./address/host-port.ts";
-import { ProblemList } from "./reading/config-problem.ts";
-import { Environment, type EnvironmentVariables } from "./reading/read-context.ts";
+
+import { parseHostPort } from "#lib/address/host-port.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ProblemList } from "#lib/config-reader/config-problem.ts";
+import { Environment, type EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 
 export interface DevFlags {
   /** The flag -dev-root-token-id; it takes precedence over VAULT_DEV_ROOT_TOKEN_ID. */

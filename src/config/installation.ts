@@ -3,7 +3,7 @@
 import { accessSync, constants, realpathSync } from "node:fs";
 import { findPackageJSON } from "node:module";
 import { delimiter, dirname, join } from "node:path";
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 
 export function programDirectory(): string {
   return dirname(findPackageJSON(".", import.meta.url) ?? import.meta.filename);

@@ -1,5 +1,5 @@
 // kmip_namespace_ports: the ports of a node that KMIP mounts outside the root namespace may open.
-import type { Stanza } from "./reading/stanza.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export type PortRange = readonly [first: number, last: number];
 

@@ -1,7 +1,7 @@
 // kms_library "pkcs11": libraries of hardware modules. Managed keys name them, so that nobody can have a file
 // loaded over the API.
-import { reloading, type StanzaShape, used } from "./reading/key-table.ts";
-import type { Stanza } from "./reading/stanza.ts";
+import { reloading, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface KmsLibrary {
   /** In lower case. */

@@ -1,6 +1,6 @@
 // Default lifetimes of tokens and leases, and the time limit of requests.
-import { type KeyTable, used } from "./reading/key-table.ts";
-import type { SettingsOf, Stanza } from "./reading/stanza.ts";
+import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type LeaseOptions = SettingsOf<typeof readLeases>;
 

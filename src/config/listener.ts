@@ -1,7 +1,18 @@
 // listener "tcp", listener "unix": the addresses of the HTTP API and how it is served there.
-import type { HclBlock } from "#base/hcl/hcl-block.ts";
-import { formatHostPort } from "#base/host-port.ts";
-import { type HostPort, isLoopbackHost, overlap } from "./address/host-port.ts";
+
+import { type HostPort, isLoopbackHost, overlap } from "#lib/address/host-port.ts";
+import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import {
+  ignored,
+  type KeyRule,
+  type KeyTable,
+  refused,
+  type StanzaShape,
+  used,
+} from "#lib/config-reader/key-table.ts";
+import { readAddress } from "#lib/config-reader/read-address.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import {
   type ClientCertificateHeaderOptions,
   FORWARDED_FOR_KEYS,
@@ -26,16 +37,6 @@ import {
 } from "./listener/response-headers.ts";
 import { readTls, TLS_KEYS, type TlsOptions } from "./listener/tls.ts";
 import { readSocket, type SocketOptions, UNIX_LISTENER } from "./listener/unix-socket.ts";
-import {
-  ignored,
-  type KeyRule,
-  type KeyTable,
-  refused,
-  type StanzaShape,
-  used,
-} from "./reading/key-table.ts";
-import { readAddress } from "./reading/read-address.ts";
-import type { Stanza } from "./reading/stanza.ts";
 
 export interface ListenerOptions {
   /** Of a listener "unix" the addresses mean nothing. */

@@ -1,13 +1,13 @@
 // Loads a configuration: reads the files of -config, decides the settings, and checks what they name.
-import type { NetworkAddress } from "./address/network-address.ts";
+import type { NetworkAddress } from "#lib/address/network-address.ts";
+import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
+import { Environment, type EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { checkSealFiles, checkSecretFile, checkTlsFiles, FileProblems } from "./files/check-files.ts";
 import { checkPlugins } from "./files/check-plugins.ts";
 import { type ConfigSource, readConfigSources } from "./files/config-sources.ts";
 import { evaluateDataDirectory } from "./files/data-directory.ts";
 import { type FileAccess, nodeFiles } from "./files/file-access.ts";
 import { nodeNetworkAddresses } from "./files/node-network.ts";
-import { type ConfigProblem, ProblemList } from "./reading/config-problem.ts";
-import { Environment, type EnvironmentVariables } from "./reading/read-context.ts";
 import { type ConfigDecision, decideConfig, type ServerConfig } from "./server-config.ts";
 
 export interface LoadConfigInputs {

@@ -1,9 +1,9 @@
 // A program's own log: level, format, file and rotation.
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import type { LogLevel } from "#base/logger.ts";
-import { type KeyTable, overriddenBy, used } from "./reading/key-table.ts";
-import type { SettingsOf, Stanza } from "./reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import type { LogLevel } from "#lib/base/logger.ts";
+import { type KeyTable, overriddenBy, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type FileLogOptions = SettingsOf<typeof readFileLog>;
 
@@ -75,10 +75,8 @@ export function readFileLog(stanza: Stanza<keyof typeof FILE_LOG_KEYS>) {
     format: stanza.wordOf("log_format", ["standard", "json"] as const) ?? "standard",
     /** Written besides standard output. A name that ends in a slash is a directory. */
     file: stanza.word("log_file"),
-    /** The size at which the file is rotated; `undefined`: no limit. */
     rotateBytes: rotateBytes === 0 ? undefined : rotateBytes,
     rotateMs: stanza.durationMs("log_rotate_duration", { min: 60_000 }) ?? 86_400_000,
-    /** How many old files are kept; `undefined` for all. */
     rotateMaxFiles: maxFiles === 0 ? undefined : Math.max(0, maxFiles),
   };
 }

@@ -1,9 +1,10 @@
 // The configuration of `operator migrate`: two storages, each with the same keys as `storage`.
+
+import { ProblemList } from "#lib/config-reader/config-problem.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import { type EnvironmentVariables, foreignContext } from "#lib/config-reader/read-context.ts";
+import { Stanza } from "#lib/config-reader/stanza.ts";
 import { type ConfigSource, parseSources } from "./files/config-sources.ts";
-import { ProblemList } from "./reading/config-problem.ts";
-import { type StanzaShape, used } from "./reading/key-table.ts";
-import { type EnvironmentVariables, foreignContext } from "./reading/read-context.ts";
-import { Stanza } from "./reading/stanza.ts";
 import { readStorageBlock, type StorageOptions } from "./storage.ts";
 
 const MIGRATION = {

@@ -1,11 +1,11 @@
 // Settings of a node as a whole: threads, pid file, response headers, and paths that need no token.
 
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { toBoundedInteger, toWords } from "#lib/config-reader/convert-value.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { readKmipNamespacePorts } from "./kmip-ports.ts";
 import { MAX_REQUEST_THREADS } from "./max-threads.ts";
-import { toBoundedInteger, toWords } from "./reading/convert-value.ts";
-import type { Stanza } from "./reading/stanza.ts";
 import type { TopLevelKey } from "./top-level.ts";
 
 const MAX_STALE_MS = 24 * 3_600_000;

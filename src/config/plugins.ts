@@ -1,8 +1,8 @@
 // Plugins: their directory, the required owner and permissions of their files, and the users that run them.
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { type KeyTable, used } from "./reading/key-table.ts";
-import type { SettingsOf, Stanza } from "./reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type PluginOptions = SettingsOf<typeof readPlugins>;
 

@@ -1,13 +1,13 @@
 // The response of sys/config/state/sanitized: Vault's keys with the configured values, without secrets. It
 // contains only known keys, so a secret under an unknown key is left out too.
-import type { HclItem, HclObject, HclValue } from "#base/hcl/ast.ts";
-import { blocksOf } from "#base/hcl/hcl-block.ts";
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
+import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
+import { blocksOf } from "#lib/base/hcl/hcl-block.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import type { KeyRule, KeyTable } from "#lib/config-reader/key-table.ts";
+import type { Settings, SettingValue } from "#lib/config-reader/read-context.ts";
 import { ALL_STANZAS } from "./all-stanzas.ts";
 import { UNIX_LISTENER } from "./listener/unix-socket.ts";
 import { TCP_LISTENER } from "./listener.ts";
-import type { KeyRule, KeyTable } from "./reading/key-table.ts";
-import type { Settings, SettingValue } from "./reading/read-context.ts";
 import type { NamedSeal } from "./seal.ts";
 import type { ConfigDecision, ServerConfig } from "./server-config.ts";
 import { TELEMETRY } from "./telemetry.ts";

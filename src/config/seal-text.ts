@@ -1,11 +1,11 @@
 // Reads only the seals of a configuration, such as that of another server.
-import { HclError } from "#base/hcl/ast.ts";
-import { parseHcl } from "#base/hcl/parse-hcl.ts";
+import { HclError } from "#lib/base/hcl/ast.ts";
+import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import { ProblemList } from "#lib/config-reader/config-problem.ts";
+import { type EnvironmentVariables, foreignContext } from "#lib/config-reader/read-context.ts";
+import { Stanza } from "#lib/config-reader/stanza.ts";
+import { unknownKeyAdvisor } from "#lib/config-reader/unknown-key.ts";
 import { ALL_STANZAS } from "./all-stanzas.ts";
-import { ProblemList } from "./reading/config-problem.ts";
-import { type EnvironmentVariables, foreignContext } from "./reading/read-context.ts";
-import { Stanza } from "./reading/stanza.ts";
-import { unknownKeyAdvisor } from "./reading/unknown-key.ts";
 import { readSeals } from "./seal.ts";
 import { TOP_LEVEL } from "./top-level.ts";
 

@@ -1,10 +1,10 @@
 // seal: the seals that protect the root key, and during a migration also the previous ones.
-import { emptyBlock, type HclBlock } from "#base/hcl/hcl-block.ts";
+import { emptyBlock, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import type { StanzaShape } from "#lib/config-reader/key-table.ts";
+import { Environment, type ReadContext } from "#lib/config-reader/read-context.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "#seals/seal-keys.ts";
 import { type SealSettings as OwnSettings, readSealKeys, SEAL_TYPES } from "#seals/seal-types.ts";
-import type { StanzaShape } from "./reading/key-table.ts";
-import { Environment, type ReadContext } from "./reading/read-context.ts";
-import type { SettingsOf, Stanza } from "./reading/stanza.ts";
 
 export type SealOptions = { readonly type: "shamir" } | OwnSettings;
 

@@ -1,7 +1,18 @@
 // Derives a server's configuration from texts, environment and flags. Reads no files.
-import type { HclObject } from "#base/hcl/ast.ts";
-import { isLoopbackHost } from "./address/host-port.ts";
-import type { NetworkAddress } from "./address/network-address.ts";
+
+import { isLoopbackHost } from "#lib/address/host-port.ts";
+import type { NetworkAddress } from "#lib/address/network-address.ts";
+import type { HclObject } from "#lib/base/hcl/ast.ts";
+import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
+import {
+  Environment,
+  type EnvironmentVariables,
+  type ReadContext,
+  type Setting,
+  type Settings,
+} from "#lib/config-reader/read-context.ts";
+import { type SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
+import { unknownKeyAdvisor } from "#lib/config-reader/unknown-key.ts";
 import { readAddresses } from "./addresses.ts";
 import { ALL_STANZAS } from "./all-stanzas.ts";
 import { readAuditDevices } from "./audit.ts";
@@ -12,16 +23,6 @@ import { readListeners, rejectClusterPortOverlap } from "./listener.ts";
 import { readLog } from "./log.ts";
 import { readNode, readOpenWithoutToken } from "./node.ts";
 import { readPlugins } from "./plugins.ts";
-import { type ConfigProblem, ProblemList } from "./reading/config-problem.ts";
-import {
-  Environment,
-  type EnvironmentVariables,
-  type ReadContext,
-  type Setting,
-  type Settings,
-} from "./reading/read-context.ts";
-import { type SettingsOf, Stanza } from "./reading/stanza.ts";
-import { unknownKeyAdvisor } from "./reading/unknown-key.ts";
 import { readSeals } from "./seal.ts";
 import { readServiceRegistration } from "./service-registration.ts";
 import { readStorage } from "./storage.ts";

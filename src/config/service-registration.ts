@@ -1,6 +1,6 @@
 // service_registration "kubernetes": labels on this node's pod, which Kubernetes Services can select.
-import { overriddenBy, type StanzaShape, used } from "./reading/key-table.ts";
-import type { SettingsOf, Stanza } from "./reading/stanza.ts";
+import { overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type KubernetesRegistrationOptions = SettingsOf<typeof readServiceRegistration>;
 

@@ -1,5 +1,5 @@
 // Which settings a reload (SIGHUP) has changed, and which of them need a restart.
-import { type Setting, type Settings, sameSetting } from "./reading/read-context.ts";
+import { type Setting, type Settings, sameSetting } from "#lib/config-reader/read-context.ts";
 
 export interface SettingChanges {
   /** Paths of settings such as `log_level` or `listener[0].tls_cert_file`, in order. */

@@ -1,7 +1,6 @@
 // storage (or backend): where a node keeps its log and state. `raft`, `file` and `inmem` use the same engine;
 // the last two are clusters of one node. With all others, the nodes share a store with the log.
-import { emptyBlock, type HclBlock } from "#base/hcl/hcl-block.ts";
-import { type SharedStoreOptions, STORE_TYPES } from "#stores/store-types.ts";
+import { emptyBlock, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import {
   ignored,
   type KeyTable,
@@ -9,8 +8,9 @@ import {
   refused,
   type StanzaShape,
   used,
-} from "./reading/key-table.ts";
-import type { Stanza } from "./reading/stanza.ts";
+} from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
+import { type SharedStoreOptions, STORE_TYPES } from "#physical/store-types.ts";
 import { type RetryJoinOptions, readRetryJoin } from "./storage/retry-join.ts";
 
 const DISK_RESERVE = used(

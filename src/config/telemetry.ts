@@ -1,10 +1,10 @@
 // telemetry: the content of sys/metrics and the names of its metrics. Metrics are never pushed.
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toTexts, unfit } from "#base/hcl/convert-hcl.ts";
-import { emptyBlock } from "#base/hcl/hcl-block.ts";
-import { toDurationMs } from "./reading/convert-value.ts";
-import { ignored, refused, type StanzaShape, used } from "./reading/key-table.ts";
-import type { SettingsOf, Stanza } from "./reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toTexts, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { emptyBlock } from "#lib/base/hcl/hcl-block.ts";
+import { toDurationMs } from "#lib/config-reader/convert-value.ts";
+import { ignored, refused, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type TelemetryOptions = SettingsOf<typeof readOptions>;
 

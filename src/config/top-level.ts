@@ -1,8 +1,5 @@
 // The keys and blocks of the top level.
-import { ADDRESS_KEYS } from "./addresses.ts";
-import { LEASE_KEYS } from "./leases.ts";
-import { LOG_KEYS } from "./log.ts";
-import { PLUGIN_KEYS } from "./plugins.ts";
+
 import {
   ignored,
   type KeyTable,
@@ -10,7 +7,11 @@ import {
   refused,
   type StanzaShape,
   used,
-} from "./reading/key-table.ts";
+} from "#lib/config-reader/key-table.ts";
+import { ADDRESS_KEYS } from "./addresses.ts";
+import { LEASE_KEYS } from "./leases.ts";
+import { LOG_KEYS } from "./log.ts";
+import { PLUGIN_KEYS } from "./plugins.ts";
 
 const ENTERPRISE = "it is a Vault Enterprise feature";
 const PLUGINS = "register plugins from plugin_directory through the API";

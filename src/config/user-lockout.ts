@@ -1,7 +1,7 @@
 // user_lockout: after how many failed logins a user is locked out, and for how long.
-import { CATALOG } from "#catalog/catalog.ts";
-import { type StanzaShape, used } from "./reading/key-table.ts";
-import type { Stanza } from "./reading/stanza.ts";
+import { CATALOG } from "#config/builtins/catalog.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface UserLockoutOptions {
   readonly threshold: number;

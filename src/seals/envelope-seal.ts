@@ -1,14 +1,14 @@
 // A seal by a key that a service keeps. The secret itself never leaves this process: it is encrypted under a
 // data key made for this one blob, and only the data key is sent to the service for encryption. Wrong answers
 // of the service are detected here: a wrapped key is unwrapped again and compared.
-import { assert } from "#base/assert.ts";
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
-import { Secret } from "#base/secret.ts";
-import { OVERHEAD_BYTES, openKeys, seal } from "#crypto/aes-gcm.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import { assert } from "#lib/base/assert.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { OVERHEAD_BYTES, openKeys, seal } from "#lib/crypto/aes-gcm.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "./remote-key.ts";
 import type {
   Seal,

@@ -2,10 +2,10 @@
 // counter mode (NIST SP 800-38D §7.1), so the root key and its encryption under the unseal key differ by a
 // key stream. The node has both and computes the stream from them; the holder computes it from the unseal key
 // and the nonce. A key derived from the stream is known to both, and the wrapped root key is never sent.
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { gcmKeyStream, NONCE_BYTES, OVERHEAD_BYTES, openKeys, seal } from "#crypto/aes-gcm.ts";
-import { hkdfExpand, hkdfExtract } from "#crypto/hkdf.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { gcmKeyStream, NONCE_BYTES, OVERHEAD_BYTES, openKeys, seal } from "#lib/crypto/aes-gcm.ts";
+import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
 import { decodeBlob } from "./sealed-blob.ts";
 import { SHAMIR } from "./shamir-seal.ts";
 

@@ -1,10 +1,10 @@
 // Finds members of JSON answers as bytes: answers hold secrets, which must not become strings.
-import { utf8Text } from "#base/bytes.ts";
-import { DEFAULT_JSON_LIMITS, JsonError } from "#base/json/json-limits.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { JsonScanner } from "#base/json/scan-json.ts";
-import { decodeBase64Bytes } from "#kit/json/base64.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { DEFAULT_JSON_LIMITS, JsonError } from "#lib/base/json/json-limits.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { JsonScanner } from "#lib/base/json/scan-json.ts";
+import { decodeBase64Bytes } from "#sdk/framework/json/base64.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 
 const QUOTE = 0x22;
 

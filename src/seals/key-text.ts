@@ -1,7 +1,7 @@
 // Parses a share or key as people type it: accepts the same forms as Vault, with Vault's refusals.
-import { decodeBase64, decodeHex } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
+import { decodeBase64, decodeHex } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 /** The smallest AES key, for shares of old clusters; and today's 32 bytes with a share's coordinate. */
 const MIN_BYTES = 16;

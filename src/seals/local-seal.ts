@@ -1,8 +1,8 @@
 // A seal whose keys are in this process: AES-256-GCM under the newest, with the blob's header as associated
 // data. Blobs under the older keys open too and are reported as due for rewrapping.
-import { assert } from "#base/assert.ts";
-import { Secret } from "#base/secret.ts";
-import { openKeys, seal } from "#crypto/aes-gcm.ts";
+import { assert } from "#lib/base/assert.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { openKeys, seal } from "#lib/crypto/aes-gcm.ts";
 import type {
   Seal,
   SealHealth,

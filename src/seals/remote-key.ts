@@ -1,6 +1,6 @@
 // The port between a seal and the key of a service that encrypts small texts: another cluster's transit
 // engine, or the key service of a cloud.
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 
 export interface WrappedDataKey {
   /** The name of the guarding key, with its version where it has one; not secret. */

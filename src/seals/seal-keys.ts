@@ -1,5 +1,5 @@
 // Keys that all seal blocks have.
-import { ignored, type KeyTable, used } from "#config/reading/key-table.ts";
+import { ignored, type KeyTable, used } from "#lib/config-reader/key-table.ts";
 
 export const SEAL_KEYS = {
   name: used("Identifies the seal among several. Do not change it.", {

@@ -1,8 +1,8 @@
 // Several seals that guard one secret: each wraps a copy, and any of them opens it. With one member it is
 // that seal. Members come and go while it is in use.
-import { sameBytes } from "#base/bytes.ts";
-import type { Pause } from "#base/clock.ts";
-import type { Secret } from "#base/secret.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { Secret } from "#lib/base/secret.ts";
 import type { Seal, SealHealth, SealPurpose, Unreachable, UnwrapOutcome, WrapOutcome } from "./seal.ts";
 import { copiesIn, encodeCopies, type SealedCopy } from "./sealed-copies.ts";
 

@@ -1,11 +1,12 @@
 // The seals that a configuration can name, each with the keys of its block, their reader, and what opens it.
 // Only the code of a seal that is opened is loaded.
-import type { Clock } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
-import type { CloudContext } from "#clouds/service-call.ts";
-import type { StanzaShape } from "#config/reading/key-table.ts";
-import type { BlockLocation, Stanza } from "#config/reading/stanza.ts";
-import type { TokenModules } from "#pkcs11/token-module.ts";
+
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { StanzaShape } from "#lib/config-reader/key-table.ts";
+import type { BlockLocation, Stanza } from "#lib/config-reader/stanza.ts";
 import { ALICLOUDKMS_SEAL, readAliCloudKmsSeal } from "./alicloudkms/alicloudkms-settings.ts";
 import { AWSKMS_SEAL, readAwsKmsSeal } from "./awskms/awskms-settings.ts";
 import { AZUREKEYVAULT_SEAL, readAzureKeyVaultSeal } from "./azurekeyvault/azurekeyvault-settings.ts";

@@ -2,7 +2,7 @@
 // configuration, or a service. A seal turns a secret into an opaque blob and back, and knows the purpose of
 // neither. Every call settles within the seal's own deadline, and rejects only for a broken invariant; every
 // expected failure is an outcome. No reason holds a byte of a key or of a secret.
-import type { Secret } from "#base/secret.ts";
+import type { Secret } from "#lib/base/secret.ts";
 
 /** The purpose of a blob; bound to it, so that one cannot replace the other. */
 export type SealPurpose = "root-key" | "recovery-key" | "join-secret";

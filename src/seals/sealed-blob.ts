@@ -2,9 +2,9 @@
 //   format(1) = 1 ‖ seal type ‖ purpose ‖ key id (each: length(2), UTF-8) ‖ body ‖ CRC32C(4) of all before.
 // The checksum stands last in every format. It authenticates nothing: it tells a damaged blob from one made
 // under another key, which authentication alone cannot.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
-import { crc32c } from "#base/crc32c.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { crc32c } from "#lib/base/crc32c.ts";
 import type { SealPurpose, UnwrapFailure } from "./seal.ts";
 
 const FORMAT = 1;

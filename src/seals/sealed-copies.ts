@@ -1,8 +1,8 @@
 // Copies of one secret, each wrapped by another seal:
 //   format(1) = 2 ‖ count(1) ‖ copies (seal's name: length(2), UTF-8; length(4) ‖ its blob) ‖ CRC32C(4) of
 // all before. A single seal's blob stands alone, in the format that it always had.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Seal } from "./seal.ts";
 import { blobType, withChecksum, withoutChecksum } from "./sealed-blob.ts";
 

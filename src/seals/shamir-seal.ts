@@ -1,11 +1,11 @@
 // The seal of shares: the root key is wrapped by a key that exists only while enough shares are put together.
 // Use such a seal once and close it: none of its keys has to outlive an unsealing or a rekeying.
-import type { Random } from "#base/random.ts";
-import { Secret } from "#base/secret.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
-import { combineShares } from "#crypto/shamir/combine-shares.ts";
-import { ShamirError, type ShareCounts } from "#crypto/shamir/share-counts.ts";
-import { splitSecret } from "#crypto/shamir/split-secret.ts";
+import type { Random } from "#lib/base/random.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { combineShares } from "#lib/crypto/shamir/combine-shares.ts";
+import { ShamirError, type ShareCounts } from "#lib/crypto/shamir/share-counts.ts";
+import { splitSecret } from "#lib/crypto/shamir/split-secret.ts";
 import { LocalSeal, SEAL_KEY_BYTES } from "./local-seal.ts";
 import type { Seal, SealKind } from "./seal.ts";
 

@@ -1,9 +1,9 @@
 // Collects shares, one by one, from people who do not wait for each other: for unsealing, rekeying and
 // generating a root token. Held in one thread's memory, never stored.
-import { assert } from "#base/assert.ts";
-import { encodeBase64, encodeHex } from "#base/bytes.ts";
-import type { Secret } from "#base/secret.ts";
-import { equalSecrets } from "#crypto/equal.ts";
+import { assert } from "#lib/base/assert.ts";
+import { encodeBase64, encodeHex } from "#lib/base/bytes.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
 
 export class ShareProgress {
   readonly #newNonce: () => string;

@@ -1,7 +1,7 @@
 // One key of a `seal "static"` block: the text itself, `env://NAME` or `file://path`, as in OpenBao.
-import { Secret } from "#base/secret.ts";
-import { decodeAesKeyFile, decodeAesKeyText } from "#crypto/aes-key-text.ts";
-import { codeOf, readInto } from "#kit/secret-location.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { decodeAesKeyFile, decodeAesKeyText } from "#lib/crypto/aes-key-text.ts";
+import { codeOf, readInto } from "#sdk/framework/secret-location.ts";
 import { SEAL_KEY_BYTES } from "./local-seal.ts";
 import { SealSettingError } from "./seal.ts";
 

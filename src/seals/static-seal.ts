@@ -1,10 +1,10 @@
 // The seal of a key that lies beside the configuration: as safe as the place where the key is stored (a
 // Kubernetes secret, a file that only this user may read). Rotation: name a new key, and keep the old one as
 // the previous one until the stored blobs have been wrapped again.
-import { utf8Text } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import type { SecretLocation } from "#kit/secret-location.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 import { LocalSeal, type SealKey } from "./local-seal.ts";
 import { type Seal, type SealKind, SealSettingError } from "./seal.ts";
 import { type KeySources, nodeKeySources, readStaticKey } from "./static-key.ts";

@@ -1,11 +1,12 @@
 // seal "static": a key from the configuration protects the root key.
-import { sameBytes, utf8Text } from "#base/bytes.ts";
-import type { Secret } from "#base/secret.ts";
-import { readSecretSource } from "#config/credentials/secret-source.ts";
-import { overriddenBy, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
-import { decodeAesKeyText } from "#crypto/aes-key-text.ts";
-import type { SecretLocation } from "#kit/secret-location.ts";
+
+import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
+import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
+import { decodeAesKeyText } from "#lib/crypto/aes-key-text.ts";
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 import { SEAL_KEYS } from "./seal-keys.ts";
 
 export interface StaticSettings {

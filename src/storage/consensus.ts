@@ -1,6 +1,6 @@
 // The port between the core and consensus. Log entries are unconditional: the leader checks conditions
 // (`checks`) when it accepts a proposal, against applied state plus its own pending writes.
-import type { MaybePromise } from "#base/maybe-promise.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Write } from "./kv-store.ts";
 
 /** The caller read `key` at `version` (0: it was absent); its proposal is valid only while that is so. */

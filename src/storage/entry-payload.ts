@@ -2,9 +2,9 @@
 // it. Layout, big-endian: version(1) kind(1) logTimeMs(8) origin(8) sequence(8) sentAtMs(8) count(2), then
 // per write op(1) key(2+n) and for a put value(4+n). Parts may follow that do not change the state, each
 // kind(1) length(4) bytes: a program that does not know them ignores them. storage-layout.md lists it.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
-import { setUint64At } from "#base/bytes.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { setUint64At } from "#lib/base/bytes.ts";
 import type { ProposalId } from "./consensus.ts";
 import { MAX_KEY_BYTES, type Write } from "./kv-store.ts";
 

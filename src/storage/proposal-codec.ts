@@ -1,7 +1,7 @@
 // Encodes proposals for the way from a request thread to the consensus thread: all of one turn in one buffer,
 // which is transferred. The consensus thread reads conditions and keys, and appends the payload unchanged.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Check, Proposal } from "./consensus.ts";
 import { writePayload } from "./entry-payload.ts";
 

@@ -1,10 +1,9 @@
 // Renders the tables of docs/reference/http-api.md from the path declarations.
 
 import { assemble } from "#apps/server/request/assemble.ts";
-import { importPaths } from "#apps/server/request/import/import-paths.ts";
-import { loadedPaths } from "#apps/server/request/snapshots/loaded/loaded-paths.ts";
-import { schedulePaths } from "#apps/server/request/snapshots/schedule/schedule-paths.ts";
-import type { AnyPath } from "#contract/path.ts";
+import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
+import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
+import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";
 import { activityPaths } from "#core/telemetry/activity-paths.ts";
 import { counterPaths } from "#core/telemetry/counter-paths.ts";
@@ -12,9 +11,10 @@ import { nodeTelemetryPaths } from "#core/telemetry/node-telemetry-paths.ts";
 import { versionHistoryPath } from "#core/telemetry/version-history.ts";
 import { tokenEngine } from "#core/tokens/tokens.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
-import { snapshotPaths } from "#membership/paths/snapshot-paths.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { madeTable } from "#test/security/made-tables.ts";
+import { importPaths } from "#vault-import/import-paths.ts";
 
 type Paths = readonly AnyPath<never>[];
 

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { FakeKubernetesCluster } from "#test/fake-kubernetes-cluster.ts";
+import { FakeKubernetesCluster } from "#test/fakes/fake-kubernetes-cluster.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 const SHOWN_HOST = "https://10.0.0.1:6443";

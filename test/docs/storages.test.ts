@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { decide, lines } from "../config/decide.ts";
+import { decide, lines } from "../unit/config/decide.ts";
 
 const page = readFileSync("docs/operate/storage-backends.md", "utf8");
 /** The page says that the keys of a bucket may come from there. */

@@ -31,10 +31,10 @@ after(() => rmSync(checkout, { recursive: true }));
 function build(): void {
   for (const file of ["package.json", "tsconfig.json", "biome.json"])
     cpSync(join(ROOT, file), join(checkout, file));
-  for (const folder of ["src", "src/engines", "test", "test/engines"]) {
+  for (const folder of ["src", "src/engines", "test", "test/unit", "test/unit/engines"]) {
     mkdirSync(join(checkout, folder));
     for (const name of readdirSync(join(ROOT, folder))) {
-      const isOwn = folder !== "src/engines" && name === "engines";
+      const isOwn = name === "engines" || name === "unit";
       if (!isOwn) symlinkSync(join(ROOT, folder, name), join(checkout, folder, name));
     }
   }
@@ -60,7 +60,7 @@ test("the page's engine has types, keeps the house's style and passes its tests"
     [...files.keys()],
     [
       "src/engines/sequence/sequence-engine.ts",
-      "test/engines/sequence/sequence.test.ts",
+      "test/unit/engines/sequence/sequence.test.ts",
       "src/engines/sequence/sequence-description.ts",
     ],
   );
@@ -73,5 +73,5 @@ test("the page's engine has types, keeps the house's style and passes its tests"
   writeFileSync(join(checkout, "tsconfig.engine.json"), JSON.stringify(config));
   run("node_modules/typescript/bin/tsc", "-p", "tsconfig.engine.json");
   run("node_modules/@biomejs/biome/bin/biome", "check", "--vcs-enabled=false", ...files.keys());
-  run("--no-warnings", "--test", "test/engines/sequence/sequence.test.ts");
+  run("--no-warnings", "--test", "test/unit/engines/sequence/sequence.test.ts");
 });

@@ -1,6 +1,6 @@
 // Row C of the corpus of bad inputs: a server that should not start does not, says in one line which file, line and field
 // is wrong and why, and shows no value; what is only unwise starts with a warning. The real process; every wrong value
-// there is stands in test/config.
+// there is stands in test/unit/config.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import {
@@ -18,7 +18,7 @@ import { after, before, describe, test } from "node:test";
 import { freePort } from "#test/server/free-port.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../bin/coffer");
-const TESTDATA = join(import.meta.dirname, "../config/testdata");
+const TESTDATA = join(import.meta.dirname, "../unit/config/testdata");
 const START_MS = 150_000;
 /** Stands where secrets do. */
 const CANARY = "CANARY-5ab1";

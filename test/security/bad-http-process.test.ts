@@ -1,4 +1,4 @@
-// Rows H, J and P once more against a running server: what the front answers alone in test/http comes out the same when
+// Rows H, J and P once more against a running server: what the front answers alone in test/unit/lib/http comes out the same when
 // threads, TLS and the core are behind it, and the process survives all of it.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// The short form of `npm run sim:effects`.
+// The short form of `npm run sim -- effects`.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { drawPlan } from "#test/effects/simulation/plan.ts";

@@ -1,4 +1,4 @@
-// The short form of `npm run sim:sites`: two or three sites that take over from each other.
+// The short form of `npm run sim -- sites`: two or three sites that take over from each other.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";

@@ -1,7 +1,7 @@
 // Calls of clouds have real connections in tests, and do not wait between attempts. The addresses are the settings': always
 // those of a fake on this machine.
-import type { CloudContext } from "#clouds/service-call.ts";
-import { MountOutside } from "#outside/mount-outside.ts";
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import { MountOutside } from "#integrations/egress/mount-outside.ts";
 
 export function cloudContext(wallMs: () => number = () => Date.now()): CloudContext {
   return { outside: new MountOutside(), pause: async () => {}, wallMs };

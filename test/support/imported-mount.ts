@@ -1,10 +1,10 @@
 // Records of a real Vault 2.0.1, read at its sys/raw, on their way into a mount of a core.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { utf8 } from "#base/bytes.ts";
-import type { AnyEngine } from "#contract/engine.ts";
-import { definePath, writes } from "#contract/path.ts";
-import type { ImportedMount, ImportViews, VaultMountData, VaultRecord } from "#contract/vault-import.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import { definePath, writes } from "#sdk/logical/path.ts";
+import type { ImportedMount, ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { aCore } from "./core-harness/a-core.ts";
 import { connectOnlyTo } from "./core-harness/connect-only-to.ts";
 import type { TestCore } from "./core-harness/test-core.ts";

@@ -1,14 +1,14 @@
 // The parts of an import that its converters need: a core in this process, and an unencrypted old server.
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import type { ImportPart } from "#apps/server/request/import/content/import-part.ts";
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
 import { IdentityRecords } from "#core/identity/identity-records.ts";
-import type { Transaction } from "#core/transaction.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { VaultBarrier } from "#sdk/vault-format/vault-barrier.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { EntryStore } from "#vault-storage/entry-store.ts";
-import { StoredVault } from "#vault-storage/stored-vault.ts";
-import type { VaultBarrier } from "#vault-storage/vault-barrier.ts";
+import type { ImportPart } from "#vault-import/content/import-part.ts";
+import type { EntryStore } from "#vault-import/reader/entry-store.ts";
+import { StoredVault } from "#vault-import/reader/stored-vault.ts";
 
 export async function aStagedCore(policyTexts: Record<string, string> = {}): Promise<ImportPart["core"]> {
   const { node, thread } = await aCore({ policyTexts });

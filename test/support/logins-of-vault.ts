@@ -1,6 +1,6 @@
 // Logins that a Vault has made, as a method finds them after an import.
-import type { AnyEngine } from "#contract/engine.ts";
-import type { VaultLogin } from "#contract/vault-import.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { VaultLogin } from "#sdk/logical/vault-import.ts";
 
 /** Renewals of its tokens find what the import keeps of `login`, whatever the method has stored itself. */
 export function renewsImported(engine: AnyEngine, login: Partial<VaultLogin>): AnyEngine {

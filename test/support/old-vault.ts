@@ -1,15 +1,15 @@
 // Real data of a Vault for tests of imports, and more of them as the Vault itself would have written them.
 import assert from "node:assert/strict";
 import { createReadStream, existsSync, readFileSync } from "node:fs";
-import { concatBytes, decodeBase64, EMPTY_BYTES, encodeBase64, setUint32At, utf8 } from "#base/bytes.ts";
-import { seal } from "#crypto/aes-gcm.ts";
+import { concatBytes, decodeBase64, EMPTY_BYTES, encodeBase64, setUint32At, utf8 } from "#lib/base/bytes.ts";
+import { seal } from "#lib/crypto/aes-gcm.ts";
+import { KEYRING, VaultBarrier, type VaultRotation } from "#sdk/vault-format/vault-barrier.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
 import type { UnsealedServer } from "#test/server/unsealed-server.ts";
-import { rootKeyOfShares } from "#vault-storage/root-key.ts";
-import { EntryReader, type VaultEntry } from "#vault-storage/snapshot-entries.ts";
-import { jsonOf, type StoredJson } from "#vault-storage/stored-vault.ts";
-import { KEYRING, VaultBarrier, type VaultRotation } from "#vault-storage/vault-barrier.ts";
-import { encodeEntry } from "#vault-storage/write-entry.ts";
+import { rootKeyOfShares } from "#vault-import/reader/root-key.ts";
+import { EntryReader, type VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
+import { jsonOf, type StoredJson } from "#vault-import/reader/stored-vault.ts";
+import { encodeEntry } from "#vault-import/reader/write-entry.ts";
 
 export const ARCHIVES = "../shared/vault-import/fixtures";
 /** For node:test. */

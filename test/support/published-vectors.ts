@@ -1,9 +1,9 @@
-// Reads the vectors of test/crypto/testdata/vectors (its README says where they come from).
+// Reads the vectors of test/unit/lib/crypto/testdata/vectors (its README says where they come from).
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 
-const FOLDER = join(import.meta.dirname, "../crypto/testdata/vectors");
+const FOLDER = join(import.meta.dirname, "../unit/lib/crypto/testdata/vectors");
 
 export interface PublishedCase {
   from: string;

@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from "#base/logger.ts";
+import type { LogFields, Logger } from "#lib/base/logger.ts";
 
 export interface LoggedLine {
   readonly level: string;

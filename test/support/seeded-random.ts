@@ -1,4 +1,4 @@
-import type { Random } from "#base/random.ts";
+import type { Random } from "#lib/base/random.ts";
 
 /** A repeatable source (mulberry32): for tests that draw many cases and must fail the same way twice. */
 export function seededRandom(seed: number): Random & { below(limit: number): number } {

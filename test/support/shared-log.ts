@@ -1,6 +1,6 @@
 // Another ordered log than Raft's, in memory: one list that all nodes share, where an entry is written only behind the last one that its
 // writer has seen. The list names one leader; who was replaced hears of it with the next access. For tests of what stands above a log.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type {

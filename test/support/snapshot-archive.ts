@@ -1,7 +1,7 @@
 // Archives of Coffer's form, whole or damaged on purpose.
 import { gzipSync } from "node:zlib";
-import { concatBytes, encodeHex, utf8 } from "#base/bytes.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { encodeMeta } from "#storage/snapshot/archive-format.ts";
 import { encodeSums } from "#storage/snapshot/archive-sums.ts";
 import {

@@ -3,13 +3,11 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
-import type { LoadedSnapshot } from "#apps/server/request/snapshots/loaded/loaded-record.ts";
-import { schedulePaths } from "#apps/server/request/snapshots/schedule/schedule-paths.ts";
-import {
-  type SchedulesOptions,
-  SnapshotSchedules,
-} from "#apps/server/request/snapshots/schedule/snapshot-schedules.ts";
-import { NO_AUDIT } from "#core/audit-log.ts";
+import { serverCloudAccess } from "#apps/server/request/own-cloud-identity.ts";
+import type { LoadedSnapshot } from "#backup/loaded/loaded-record.ts";
+import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
+import { type SchedulesOptions, SnapshotSchedules } from "#backup/schedule/snapshot-schedules.ts";
+import { NO_AUDIT } from "#core/model/audit-log.ts";
 import { systemEngine } from "#core/router/node-routes.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
 import { cloudContext } from "./cloud-context.ts";
@@ -86,7 +84,7 @@ function leader(core: TestCore, dataDirectory: string, options: LeaderOptions) {
       save: async () => ReadableStream.from(content()) as ReadableStream<Uint8Array>,
     },
     dataDirectory,
-    context: cloudContext(() => core.clock.wallMs()),
+    cloud: serverCloudAccess(cloudContext(() => core.clock.wallMs())),
     meter: {
       saved: () => {},
       rotated: () => {},

@@ -1,7 +1,7 @@
 // What a Vault has written, for tests of reading its storages.
 import assert from "node:assert/strict";
 import type { StorageAccess } from "#apps/cli/commands/import/storages/storage-settings.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 
 /** More than one page, in folders of several depths, with bytes that are no text. */
 export const WRITTEN = new Map(

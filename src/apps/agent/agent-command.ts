@@ -2,9 +2,9 @@
 // settings end it, and reads the configuration again when it changes.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { nodeFiles } from "#config/files/file-access.ts";
-import { formatProblem } from "#config/reading/config-problem.ts";
-import { ProgramLog } from "#logging/program-log.ts";
-import { ServiceManager } from "#systemd/service-manager.ts";
+import { ServiceManager } from "#integrations/systemd/service-manager.ts";
+import { formatProblem } from "#lib/config-reader/config-problem.ts";
+import { ProgramLog } from "#lib/logging/program-log.ts";
 import { Agent } from "./agent.ts";
 import { type AgentFlags, agentHelp, parseAgentFlags } from "./agent-flags.ts";
 import { FileWatcher } from "./process/file-watcher.ts";

@@ -1,7 +1,7 @@
 // The flags of `agent` and `proxy`.
-import { flagSection } from "#base/flags/describe-flags.ts";
-import { switchFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { parseOnlyFlags } from "#base/flags/parse-flags.ts";
+import { flagSection } from "#lib/base/flags/describe-flags.ts";
+import { switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import type { AgentKind } from "./settings/agent-settings.ts";
 
 const FLAGS = {

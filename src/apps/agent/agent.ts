@@ -1,6 +1,6 @@
 // The running agent: a session with the server, the templates that use it, and the program of exec. If the
 // login settings have not changed, a reload replaces only the templates.
-import type { Logger } from "#base/logger.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
 import { Listeners } from "./listener/listeners.ts";
 import { Session } from "./login/session.ts";

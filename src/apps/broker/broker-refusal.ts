@@ -1,10 +1,10 @@
 // A request that never reached the API. Programs and their people must be able to tell it from the API's own
 // refusals, and to read what to do about it.
 import type { IncomingHttpHeaders } from "node:http";
-import { utf8 } from "#base/bytes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { TransportError } from "#client/transport.ts";
-import type { HttpAnswer } from "#http/exchange.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
 
 export class BrokerRefusal extends Error {
   readonly status: number;

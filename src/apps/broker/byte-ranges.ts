@@ -1,7 +1,7 @@
 // A client could cut a credential into ranges that match nothing, and join them. So the proxy requests a
 // wider range, redacts it, and only then cuts out the bytes that the client asked for.
 import { Readable, Transform } from "node:stream";
-import type { WireResponse } from "#client/transport.ts";
+import type { WireResponse } from "#lib/client/transport.ts";
 import { BrokerRefusal } from "./broker-refusal.ts";
 import { isCompressed, WITHHELD_BYTES } from "./content-encoding.ts";
 import type { RequestHead } from "./credentials/place-credential.ts";

@@ -2,7 +2,7 @@
 // checksums and ranges cover the stored bytes, so a body is decompressed only if it has to be.
 import { addAbortSignal, pipeline, Readable, Transform } from "node:stream";
 import * as zlib from "node:zlib";
-import type { WireResponse } from "#client/transport.ts";
+import type { WireResponse } from "#lib/client/transport.ts";
 import { BrokerRefusal } from "./broker-refusal.ts";
 import type { AnswerCleaner } from "./credentials/answer-cleaner.ts";
 

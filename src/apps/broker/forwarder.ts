@@ -2,14 +2,14 @@
 // answer cleaned.
 import type { IncomingMessage } from "node:http";
 import { constants, type Http2ServerRequest } from "node:http2";
-import { withoutBrackets } from "#base/host-port.ts";
-import type { Logger } from "#base/logger.ts";
-import type { WireResponse } from "#client/transport.ts";
-import type { Exchange, HttpAnswer } from "#http/exchange.ts";
-import { hasBody } from "#http/read-body.ts";
-import { leaveUnread } from "#http/streamed-body.ts";
-import { tunnel, UPGRADE_HEADERS } from "#http/tunnel.ts";
-import type { TakeChannel } from "#http/upgrade.ts";
+import { withoutBrackets } from "#lib/base/host-port.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { WireResponse } from "#lib/client/transport.ts";
+import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import { hasBody } from "#lib/http/read-body.ts";
+import { leaveUnread } from "#lib/http/streamed-body.ts";
+import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
+import type { TakeChannel } from "#lib/http/upgrade.ts";
 import { BrokerRefusal, refusalAnswer, refusalOf } from "./broker-refusal.ts";
 import { type RangedResponse, sendWithWiderRange, withoutRange } from "./byte-ranges.ts";
 import type { BrokerCluster, Program, Use } from "./cluster/broker-cluster.ts";

@@ -1,9 +1,9 @@
 // Gives an API's answer to the program as it comes, without the credentials that it may hold.
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import { pipeline, type Transform } from "node:stream";
-import type { WireResponse } from "#client/transport.ts";
-import { endToEndHeaders } from "#http/end-to-end-headers.ts";
-import type { HttpAnswer } from "#http/exchange.ts";
+import type { WireResponse } from "#lib/client/transport.ts";
+import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
 import { BrokerRefusal, REFUSAL_HEADER } from "./broker-refusal.ts";
 import { cutStream, type RangedResponse } from "./byte-ranges.ts";
 import { type SearchableBody, searchableBody } from "./content-encoding.ts";

@@ -1,7 +1,7 @@
 // Buffers the bodies of HTTP/1.1 requests that wait for approval. An unread body pauses the socket, which
 // hides a disconnect, so an approval would send requests that their clients have abandoned.
 import type { IncomingMessage } from "node:http";
-import { hasBody } from "#http/read-body.ts";
+import { hasBody } from "#lib/http/read-body.ts";
 import { BrokerRefusal } from "./broker-refusal.ts";
 
 const MAX_BODY_MIB = 8;

@@ -1,6 +1,12 @@
 // Finds the command, runs it, and turns failures into a message and an exit code.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { asksForHelp, FlagError, type ParsedFlags, parseFlags, splitFlag } from "#base/flags/parse-flags.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import {
+  asksForHelp,
+  FlagError,
+  type ParsedFlags,
+  parseFlags,
+  splitFlag,
+} from "#lib/base/flags/parse-flags.ts";
 import { Call } from "./call.ts";
 import { CliError } from "./cli-error.ts";
 import {

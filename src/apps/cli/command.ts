@@ -1,5 +1,5 @@
 // The parts of commands and their groups: texts for help and completion, flags, and the function that runs.
-import type { FlagSet } from "#base/flags/flag.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
 import type { Call } from "./call.ts";
 import { fieldFlag, formatFlag, httpFlags } from "./flags/shared-flags.ts";
 

@@ -1,9 +1,9 @@
 // Describes a failed request as scripts parse it ("Code: 403. Errors:"), with advice on the next step.
 
-import { INVALID_TOKEN, PERMISSION_DENIED } from "#base/permission-denied.ts";
-import { shellWord } from "#base/shell-word.ts";
-import { ApiError } from "#client/answer.ts";
-import { TransportError } from "#client/transport.ts";
+import { INVALID_TOKEN, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { TransportError } from "#lib/client/transport.ts";
 
 export interface FailureContext {
   readonly program: string;

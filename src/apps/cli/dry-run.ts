@@ -1,7 +1,7 @@
 // -output-curl-string and -output-policy: a request is printed as curl command or needed policy, not sent.
-import { doubleQuotedWord, shellWord } from "#base/shell-word.ts";
-import { originOf } from "#client/server-address.ts";
-import type { Transport, WireRequest, WireResponse } from "#client/transport.ts";
+import { doubleQuotedWord, shellWord } from "#lib/base/shell-word.ts";
+import { originOf } from "#lib/client/server-address.ts";
+import type { Transport, WireRequest, WireResponse } from "#lib/client/transport.ts";
 import { setting } from "./environment.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
 import type { Terminal } from "./terminal.ts";

@@ -1,6 +1,6 @@
 // Help texts of commands and groups, and the answer to an unknown word.
-import { flagSection, wrapText } from "#base/flags/describe-flags.ts";
-import { nearestWord } from "#base/nearest-word.ts";
+import { flagSection, wrapText } from "#lib/base/flags/describe-flags.ts";
+import { nearestWord } from "#lib/base/nearest-word.ts";
 import { type Command, type CommandGroup, outputFlagsOf } from "./command.ts";
 import { httpFlags } from "./flags/shared-flags.ts";
 

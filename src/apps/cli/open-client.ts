@@ -1,11 +1,11 @@
 // Creates the client from flags, environment and token helper.
-import { parseDurationMs } from "#base/duration.ts";
-import { readBoolean } from "#base/flags/flag.ts";
-import { Secret } from "#base/secret.ts";
-import { HEADERS_FORM, type Header, isReservedHeader, parseHeaders } from "#client/added-headers.ts";
-import type { RateLimit } from "#client/exchange.ts";
-import { proxyToVault } from "#client/proxy-settings.ts";
-import { type ClientOptions, VaultClient } from "#client/vault-client.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import { readBoolean } from "#lib/base/flags/flag.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { HEADERS_FORM, type Header, isReservedHeader, parseHeaders } from "#lib/client/added-headers.ts";
+import type { RateLimit } from "#lib/client/exchange.ts";
+import { proxyToVault } from "#lib/client/proxy-settings.ts";
+import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "./cli-error.ts";
 import { setting, settingName } from "./environment.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";

@@ -1,5 +1,5 @@
 // The second factors that a login requires, from its `mfa_requirement`.
-import { isJsonObject, type JsonObject, textOf } from "#client/json-text.ts";
+import { isJsonObject, type JsonObject, textOf } from "#lib/client/json-text.ts";
 
 export interface Factor {
   /** The enforcement that requires it. One factor of each enforcement is sufficient. */

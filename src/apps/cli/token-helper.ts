@@ -1,7 +1,7 @@
 // Stores the token between commands: in ~/.vault-token, or with a program named in ~/.vault.
 import { chmod, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { decodeText } from "#base/text-file.ts";
+import { decodeText } from "#lib/base/text-file.ts";
 import { CliError } from "./cli-error.ts";
 import { setting } from "./environment.ts";
 import { fileFault } from "./input/text.ts";
@@ -61,7 +61,7 @@ class TokenFile implements TokenHelper {
   }
 
   async store(token: string): Promise<void> {
-    const { randomBase62 } = await import("#crypto/random-text.ts");
+    const { randomBase62 } = await import("#lib/crypto/random-text.ts");
     const temporary = `${this.path}.${randomBase62(12)}`;
     try {
       const file = await open(temporary, "wx", 0o600);
@@ -146,9 +146,9 @@ class ExternalTokenHelper implements TokenHelper {
 /** @throws CliError (exit 2) for any setting except `token_helper`: the file may belong to another program */
 async function readHelperConfig(text: string, path: string): Promise<string | undefined> {
   const [{ HclError }, { HclReader }, { parseHcl }] = await Promise.all([
-    import("#base/hcl/ast.ts"),
-    import("#base/hcl/hcl-block.ts"),
-    import("#base/hcl/parse-hcl.ts"),
+    import("#lib/base/hcl/ast.ts"),
+    import("#lib/base/hcl/hcl-block.ts"),
+    import("#lib/base/hcl/parse-hcl.ts"),
   ]);
   try {
     const reader = new HclReader(parseHcl(text, { source: path }));

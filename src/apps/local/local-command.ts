@@ -4,11 +4,11 @@
 import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { makeDataDirectory } from "#apps/server/disk/data-directory.ts";
-import { flagSection } from "#base/flags/describe-flags.ts";
-import { integerFlag, textFlag } from "#base/flags/flag.ts";
-import { parseOnlyFlags } from "#base/flags/parse-flags.ts";
-import { shellWord } from "#base/shell-word.ts";
 import { shellCommand } from "#config/installation.ts";
+import { flagSection } from "#lib/base/flags/describe-flags.ts";
+import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { LocalServer } from "./local-server.ts";
 import {
   type LocalNode,

@@ -2,9 +2,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isJsonObject } from "#client/json-text.ts";
-import { VaultClient } from "#client/vault-client.ts";
 import { programDirectory } from "#config/installation.ts";
+import { isJsonObject } from "#lib/client/json-text.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
 import type { LocalNode } from "./local-settings.ts";
 
 const LAUNCHER = join(programDirectory(), "bin/coffer");

@@ -1,7 +1,7 @@
 // The files of a local cluster: their paths, the configuration of each node, keys and tokens.
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 
 export interface LocalNode {
   name: string;

@@ -1,8 +1,8 @@
 // Stores the root token of a local cluster in a file, and makes a new one by the recovery key if revoked.
-import { Secret } from "#base/secret.ts";
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, type JsonObject, objectOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { type LocalSettings, readLine, writeLine } from "./local-settings.ts";
 
 /** Initialises the cluster and stores its root token and recovery key. */

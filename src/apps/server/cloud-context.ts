@@ -1,7 +1,8 @@
 // What seals and stores at clouds need of this process to obtain credentials.
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import type { CloudContext } from "#clouds/service-call.ts";
-import { MountOutside } from "#outside/mount-outside.ts";
+
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { pause, systemClock } from "./system-clock.ts";
 
 export function cloudContext(): CloudContext {

@@ -1,12 +1,13 @@
 // The command `server`: reads the configuration, starts the node, and runs until a signal ends it.
-import type { Logger } from "#base/logger.ts";
-import { VAULT_VERSION } from "#base/version.ts";
+
 import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
-import { type ConfigProblem, formatProblem } from "#config/reading/config-problem.ts";
 import { sanitizedConfig } from "#config/sanitized.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
-import { ServiceManager } from "#systemd/service-manager.ts";
+import { ServiceManager } from "#integrations/systemd/service-manager.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VAULT_VERSION } from "#lib/base/version.ts";
+import { type ConfigProblem, formatProblem } from "#lib/config-reader/config-problem.ts";
 import { type DataDirectory, prepareDataDirectory, startFailure } from "./disk/data-directory.ts";
 import { type RunningLog, startLogging } from "./logging/start-logging.ts";
 import { DevMode } from "./main/dev-mode.ts";

@@ -1,7 +1,7 @@
 // The flags of `server`.
-import { flagSection } from "#base/flags/describe-flags.ts";
-import { namesFlag, switchFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { parseOnlyFlags } from "#base/flags/parse-flags.ts";
+import { flagSection } from "#lib/base/flags/describe-flags.ts";
+import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 
 const LOG_FLAGS = {
   "log-level": textFlag("trace, debug, info, warn or error."),

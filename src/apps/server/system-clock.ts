@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { Clock, Pause } from "#base/clock.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
 
 /** The machine's clocks. The monotonic one has the same zero on every thread. */
 export const systemClock: Clock = {

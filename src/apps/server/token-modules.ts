@@ -1,10 +1,11 @@
 // The hardware modules of this thread: seals and managed keys of one library share its process.
-import { refuse, VaultError } from "#base/vault-error.ts";
+
 import type { KmsLibrary } from "#config/kms-library.ts";
 import type { AskToken } from "#core/managed-keys/managed-keys.ts";
-import { PinAttempts } from "#pkcs11/pin-attempts.ts";
-import { TokenModules } from "#pkcs11/token-module.ts";
-import { TokenError } from "#pkcs11/token-work.ts";
+import { PinAttempts } from "#integrations/pkcs11/pin-attempts.ts";
+import { TokenModules } from "#integrations/pkcs11/token-module.ts";
+import { TokenError } from "#integrations/pkcs11/token-work.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
 import { tokenProgram } from "./threads/worker-threads.ts";
 
 export const tokenModules = new TokenModules({ program: tokenProgram(), environment: process.env });

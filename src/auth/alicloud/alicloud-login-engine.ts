@@ -1,15 +1,15 @@
 // alicloud: RAM roles of Alibaba Cloud log in with a question that they have signed, which STS answers.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { OncePerRequest } from "#kit/once-per-request.ts";
-import { settingsAt, tokenParameters } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { type AliCloudLogin, isBound, type Role, readRole, rolePaths } from "./role.ts";
 import { askWhoSigned, questionOf, type Session } from "./signed-question.ts";
 

@@ -1,14 +1,9 @@
 // auth/<mount>/role: which RAM roles get which tokens.
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -16,7 +11,12 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Session } from "./signed-question.ts";
 
 const roleFields = {

@@ -1,11 +1,12 @@
 // The proof of a login: a signed call of GetCallerIdentity, which is sent to Alibaba Cloud for the client.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { aliCloudRefusal } from "#clouds/alicloud/alicloud-request.ts";
-import { jsonObjectOf } from "#clouds/metadata-service.ts";
-import { callService, ServiceRefusal } from "#clouds/service-call.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { OutsideError } from "#contract/outside.ts";
+
+import { aliCloudRefusal } from "#integrations/clouds/alicloud/alicloud-request.ts";
+import { jsonObjectOf } from "#integrations/clouds/metadata-service.ts";
+import { callService, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 
 export interface Session {
   readonly arn: string;

@@ -1,4 +1,4 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#contract/description.ts";
+import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
 
 export const approle: Description = {
   type: "approle",

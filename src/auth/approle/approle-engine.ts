@@ -1,15 +1,15 @@
 // approle: programs log in with the id of a role and a secret id.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { secret, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { MountViews } from "#contract/view.ts";
-import { inBoth, isWithin } from "#kit/bound-cidrs.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { settingsAt } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { settingsAt } from "#sdk/framework/token-settings.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { secret, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { MountViews } from "#sdk/logical/view.ts";
 import { type Approle, findRole, MAX_ID_BYTES, newRole, type Role, readRole } from "./role.ts";
 import { rolePath, rolesPath, settingPaths } from "./role-paths.ts";
 import {

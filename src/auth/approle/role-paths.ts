@@ -1,12 +1,12 @@
 // auth/<mount>/role: roles, and each setting by a path of its own, so that a policy can give one away.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { namesPath } from "#kit/list-names.ts";
-import { NEW_ROLE_TOKENS, tokensAfter } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { NEW_ROLE_TOKENS, tokensAfter } from "#sdk/framework/token-settings.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type Approle,
   deleteRole,

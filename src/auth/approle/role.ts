@@ -1,24 +1,24 @@
 // Roles as they are stored: by name, and by a keyed hash of their role id.
-import { encodeBase64Url, encodeHex, utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { type ErrorCode, refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { narrowing, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { bytesRecord, jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { encodeBase64Url, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { type ErrorCode, refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
   OLD_TOKEN_FIELDS,
   type RoleTokens,
   TOKEN_FIELDS,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { bytesRecord, jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 
 export const ROLE_FIELDS = {
   ...TOKEN_FIELDS,

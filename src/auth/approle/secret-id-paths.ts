@@ -1,14 +1,14 @@
 // auth/<mount>/role/<name>/secret-id, custom-secret-id, secret-id-accessor: makes, shows and destroys them.
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { itemsIn, textList, textMap } from "#contract/fields/collections.ts";
-import { type Field, narrowing } from "#contract/fields/field.ts";
-import { integer, jsonOf, seconds, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { areWithin, parseCidrs } from "#kit/bound-cidrs.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { areWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { itemsIn, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
+import { integer, jsonOf, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type Approle, MAX_ID_BYTES, type Role, requireRole } from "./role.ts";
 import { roleNameField } from "./role-paths.ts";
 import {

@@ -1,12 +1,12 @@
 // Secret ids as they are stored. The id itself is in no record, only its keyed hash.
-import { encodeHex, utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339, ZERO_TIME } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
+import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import { hashedId, type Role } from "./role.ts";
 
 export interface SecretId {

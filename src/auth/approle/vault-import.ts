@@ -2,12 +2,12 @@
 // keeps that key, and a login is found by either hash. A repeated import applies only the old server's
 // changes:
 // the secret IDs that this cluster has issued depend on the mount's salt and on each role's folder.
-import { encodeHex, utf8, utf8Text } from "#base/bytes.ts";
-import type { ImportedMount, VaultChange, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
-import { isSet } from "#kit/setting.ts";
-import { tokenParameters } from "#kit/token-settings.ts";
-import { listOf, secondsOf, timeMsOf } from "#vault-storage/values.ts";
+import { encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { isSet } from "#sdk/framework/setting.ts";
+import { tokenParameters } from "#sdk/framework/token-settings.ts";
+import type { ImportedMount, VaultChange, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { deleteRole, type Role, readRole, writeRole } from "./role.ts";
 import { findByAccessor, putSecretId, removeSecretId, type SecretId, type Views } from "./secret-id.ts";
 

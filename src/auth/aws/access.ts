@@ -1,15 +1,16 @@
 // With what AWS is asked in a mount: the access key of config/client, and roles of other accounts.
-import { refuse } from "#base/vault-error.ts";
-import { ROOT, rootKeyCredential } from "#clouds/access-keys/credentials.ts";
-import { type AccessKey, ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
-import { iamApi, queryAws, stsApi } from "#clouds/aws/aws-query.ts";
-import { staticAwsAccount } from "#clouds/aws/static-account.ts";
-import { type KeyClients, userKeys } from "#clouds/aws-user-keys.ts";
-import { explained } from "#clouds/refused-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import type { Act } from "#contract/effects/act.ts";
-import type { Credentials, ReadCredentials } from "#contract/effects/credentials.ts";
-import type { ReadView } from "#contract/view.ts";
+
+import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
+import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { iamApi, queryAws, stsApi } from "#integrations/clouds/aws/aws-query.ts";
+import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
+import { type KeyClients, userKeys } from "#integrations/clouds/aws-user-keys.ts";
+import { explained } from "#integrations/clouds/refused-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type ClientConfig, readClientConfig } from "./client-config.ts";
 import type { AwsLogin } from "./role.ts";
 import { readStsRole, type StsRole } from "./sts-config.ts";

@@ -1,16 +1,17 @@
 // As whom IAM and EC2 are asked: the mount itself, or a role of another account. Both keep their credentials.
-import { homeOf } from "#base/aws-partitions.ts";
-import { stsApi } from "#clouds/aws/aws-query.ts";
-import type { AwsCredentials } from "#clouds/aws/aws-request.ts";
+
+import { stsApi } from "#integrations/clouds/aws/aws-query.ts";
+import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import {
   type AssumedRole,
   awsMountAccount,
   type MountCredentials,
   roleAccount,
-} from "#clouds/aws/mount-account.ts";
-import type { CloudAccount } from "#clouds/cloud-account.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { CachedByKey } from "#kit/once-per-request.ts";
+} from "#integrations/clouds/aws/mount-account.ts";
+import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { homeOf } from "#lib/base/aws-partitions.ts";
+import { CachedByKey } from "#sdk/framework/once-per-request.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
 
 type Account = CloudAccount<AwsCredentials>;
 

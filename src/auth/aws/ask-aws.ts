@@ -1,15 +1,16 @@
 // Questions that AWS answers: who has signed a request, and what the ids and paths of users and roles are.
-import { homeOf } from "#base/aws-partitions.ts";
-import { utf8Text } from "#base/bytes.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { type AwsApi, iamApi, queryAws } from "#clouds/aws/aws-query.ts";
-import { awsRefusal, endpointOf } from "#clouds/aws/aws-request.ts";
-import { isCloudFailure } from "#clouds/refused-call.ts";
-import { callService, ServiceRefusal } from "#clouds/service-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { CredentialError } from "#kit/secret-location.ts";
-import { addressOf } from "#kit/web-address.ts";
+
+import { type AwsApi, iamApi, queryAws } from "#integrations/clouds/aws/aws-query.ts";
+import { awsRefusal, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
+import { isCloudFailure } from "#integrations/clouds/refused-call.ts";
+import { callService, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { homeOf } from "#lib/base/aws-partitions.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { CredentialError } from "#sdk/framework/secret-location.ts";
+import { addressOf } from "#sdk/framework/web-address.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { Access } from "./access.ts";
 import { type Caller, canonicalArn, type Principal, principalOf } from "./principal.ts";
 import type { AwsLogin } from "./role.ts";

@@ -1,15 +1,16 @@
 // aws: users and roles of AWS log in with signed requests, instances with their documents.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { rotateRootPath } from "#clouds/access-keys/credentials.ts";
-import { defineEngine, type RenewalCall } from "#contract/engine.ts";
-import { json, secretText, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { OncePerRequest } from "#kit/once-per-request.ts";
-import { settingsAt } from "#kit/token-settings.ts";
+
+import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { settingsAt } from "#sdk/framework/token-settings.ts";
+import { defineEngine, type RenewalCall } from "#sdk/logical/engine.ts";
+import { json, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type Access, AWS, accessOf, adoptKey, rootCredential } from "./access.ts";
 import { Accounts } from "./accounts.ts";
 import { callerOf, describeInstance, lookUp, roleOfProfile } from "./ask-aws.ts";

@@ -1,23 +1,24 @@
 // auth/<mount>/config/client: which STS confirms identities, and with which access key IAM is asked.
-import { refuse } from "#base/vault-error.ts";
-import { NO_AUTOMATIC_ROTATION, ROOT } from "#clouds/access-keys/credentials.ts";
-import { ringOf } from "#clouds/access-keys/key-ring.ts";
+
+import { NO_AUTOMATIC_ROTATION, ROOT } from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import {
   describeRole,
   ROLE_IDENTITY_FIELDS,
   type RoleIdentity,
   withRoleFields,
-} from "#clouds/aws/role-identity.ts";
-import { textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, ignored, integer, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { secretHalf } from "#kit/stored-secret.ts";
-import { addressOf, isWebAddress } from "#kit/web-address.ts";
+} from "#integrations/clouds/aws/role-identity.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { secretHalf } from "#sdk/framework/stored-secret.ts";
+import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { AwsLogin } from "./role.ts";
 
 const OF_LICENSED = "Vault Enterprise only";

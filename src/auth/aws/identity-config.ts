@@ -1,11 +1,11 @@
 // auth/<mount>/config/identity: what names the entity of whoever logs in.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { AwsLogin } from "./role.ts";
 
 const ALIASES = ["role_id", "unique_id", "full_arn", "canonical_arn"] as const;

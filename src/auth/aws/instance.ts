@@ -1,6 +1,7 @@
 // An instance as EC2 knows it (API_DescribeInstances), and whether a role is bound to it.
-import { refuse } from "#base/vault-error.ts";
-import { xmlText } from "#clouds/xml-text.ts";
+
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 /** What an instance has to be. Empty lists bound nothing. */
 export interface InstanceBounds {

@@ -1,6 +1,6 @@
 // Users and roles of AWS by their ARNs, and whether a role's bounds hold for them
 // (docs.aws.amazon.com/IAM/latest/UserGuide/reference_identifiers.html).
-import { matchesGlob } from "#base/glob.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
 
 export interface Principal {
   readonly partition: string;

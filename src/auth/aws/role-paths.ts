@@ -1,15 +1,20 @@
 // auth/<mount>/role: which users, roles and instances of AWS get which tokens.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { ReadCall, WriteCall } from "#contract/path.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
-import { describeTokens, OLD_TOKEN_FIELDS, TOKEN_FIELDS, tokensAfter } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import {
+  describeTokens,
+  OLD_TOKEN_FIELDS,
+  TOKEN_FIELDS,
+  tokensAfter,
+} from "#sdk/framework/token-settings.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import { accessOf } from "./access.ts";
 import { lookUp } from "./ask-aws.ts";
 import type { InstanceBounds } from "./instance.ts";

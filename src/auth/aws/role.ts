@@ -1,9 +1,10 @@
 // A role as it is stored: who logs in with it, and which tokens they get.
-import type { MountContext } from "#contract/mount-context.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { NEW_ROLE_TOKENS, type RoleTokens } from "#kit/token-settings.ts";
+
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { NEW_ROLE_TOKENS, type RoleTokens } from "#sdk/framework/token-settings.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Accounts } from "./accounts.ts";
 import type { InstanceBounds } from "./instance.ts";
 

@@ -1,8 +1,8 @@
 // The proof of a login: a signed request for GetCallerIdentity, which is sent to STS for the client. Only
 // that request, and only to STS: the client chooses neither address nor method nor parameters.
-import { decodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { addressOf } from "#kit/web-address.ts";
+import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { addressOf } from "#sdk/framework/web-address.ts";
 import type { ClientConfig } from "./client-config.ts";
 
 export interface SentProof {

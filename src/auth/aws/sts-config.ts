@@ -1,10 +1,10 @@
 // auth/<mount>/config/sts/:account_id: the role as which IAM and EC2 of another account are asked.
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { AwsLogin } from "./role.ts";
 
 export interface StsRole {

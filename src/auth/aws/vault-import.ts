@@ -1,9 +1,9 @@
 // Takes over a Vault's roles for logins of users and roles of AWS.
-import { decodeBase64, EMPTY_BYTES, utf8Text } from "#base/bytes.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { identityOfVault } from "#kit/identity-token-fields.ts";
-import { tokenParameters } from "#kit/token-settings.ts";
-import { listOf, timeMsOf } from "#vault-storage/values.ts";
+import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
+import { identityOfVault } from "#sdk/framework/identity-token-fields.ts";
+import { tokenParameters } from "#sdk/framework/token-settings.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { writeInstance } from "./ec2/known-instances.ts";
 import { readTag } from "./ec2/role-tag.ts";
 import { ROLES, readRole, roleRecord } from "./role.ts";

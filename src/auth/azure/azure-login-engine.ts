@@ -1,21 +1,22 @@
 // azure: machines, services and applications of Azure with the tokens of their identities.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { rotateRootPath } from "#clouds/access-keys/credentials.ts";
-import { azureCloud } from "#clouds/azure/azure-cloud.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { identityOfVault } from "#kit/identity-token-fields.ts";
-import { PublishedIssuer } from "#kit/jwt/published-issuer.ts";
-import { untimely } from "#kit/jwt/token-time.ts";
-import { CachedByKey, OncePerRequest } from "#kit/once-per-request.ts";
-import { settingsAt, tokenParameters } from "#kit/token-settings.ts";
-import { listOf } from "#vault-storage/values.ts";
+
+import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
+import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { identityOfVault } from "#sdk/framework/identity-token-fields.ts";
+import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
+import { untimely } from "#sdk/framework/jwt/token-time.ts";
+import { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
+import { listOf } from "#sdk/vault-format/values.ts";
 import {
   AZURE,
   type AzureLogin,

@@ -1,22 +1,31 @@
 // auth/<mount>/config: whose tokens log in, and the application as which machines are looked up.
-import { refuse } from "#base/vault-error.ts";
-import { NO_AUTOMATIC_ROTATION, ROOT, rootKeyCredential } from "#clouds/access-keys/credentials.ts";
-import { ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
-import { applicationAccount, azureClient } from "#clouds/azure/azure-client.ts";
-import { azureCloud } from "#clouds/azure/azure-cloud.ts";
-import { givenSecret, ownSecrets } from "#clouds/azure-own-secret.ts";
-import type { CloudAccount } from "#clouds/cloud-account.ts";
-import type { Credentials, ReadCredentials } from "#contract/effects/credentials.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { ignored, integer, seconds, secretText, text } from "#contract/fields/scalars.ts";
-import type { IdentityTokenRequest, MountContext } from "#contract/mount-context.ts";
-import { definePath, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { describeIdentity, IDENTITY_TOKEN_FIELDS, withIdentityFields } from "#kit/identity-token-fields.ts";
-import type { PublishedIssuer } from "#kit/jwt/published-issuer.ts";
-import type { CachedByKey, OncePerRequest } from "#kit/once-per-request.ts";
-import { secretHalf } from "#kit/stored-secret.ts";
+
+import {
+  NO_AUTOMATIC_ROTATION,
+  ROOT,
+  rootKeyCredential,
+} from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { applicationAccount, azureClient } from "#integrations/clouds/azure/azure-client.ts";
+import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
+import { givenSecret, ownSecrets } from "#integrations/clouds/azure-own-secret.ts";
+import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import {
+  describeIdentity,
+  IDENTITY_TOKEN_FIELDS,
+  withIdentityFields,
+} from "#sdk/framework/identity-token-fields.ts";
+import type { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
+import type { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { secretHalf } from "#sdk/framework/stored-secret.ts";
+import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { ignored, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 interface Retries {
   most: number;

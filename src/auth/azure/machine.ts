@@ -1,11 +1,12 @@
 // Where the machine is whose identity logs in, as Azure Resource Manager knows it. The client names it, and
 // the answer must name the identity of his token: otherwise he could name any machine that the role admits.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { azureClient } from "#clouds/azure/azure-client.ts";
-import { mountAccount } from "#clouds/azure/mount-account.ts";
-import { isCloudFailure } from "#clouds/refused-call.ts";
-import { isAbsent } from "#clouds/service-call.ts";
-import { CredentialError } from "#kit/secret-location.ts";
+
+import { azureClient } from "#integrations/clouds/azure/azure-client.ts";
+import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
+import { isCloudFailure } from "#integrations/clouds/refused-call.ts";
+import { isAbsent } from "#integrations/clouds/service-call.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { AzureLogin, Config } from "./config.ts";
 import type { Bounds } from "./role.ts";
 

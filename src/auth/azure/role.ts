@@ -1,15 +1,9 @@
 // auth/<mount>/role: which identities get which tokens.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { orNull, withSent } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { orNull, withSent } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -17,7 +11,13 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { AzureLogin } from "./config.ts";
 
 /** By the names of their parameters. Each list that has something must have what logs in. */

@@ -1,6 +1,6 @@
-import type { Logger } from "#base/logger.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { Outside } from "#contract/outside.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import type { OcspStatuses } from "./ocsp-statuses.ts";
 
 /** A mount of cert on one thread. */

@@ -1,10 +1,10 @@
 // auth/<mount>/config: settings of the whole mount.
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, integer } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Cert } from "./cert.ts";
 
 const MAX_CACHE_SIZE = 100_000;

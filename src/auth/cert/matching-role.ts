@@ -1,10 +1,10 @@
 // Finds the role that a client's certificate may log in with.
-import { sameBytes } from "#base/bytes.ts";
-import { matchesGlob } from "#base/glob.ts";
-import { MatchBudget } from "#base/match-budget.ts";
-import type { ReadCall } from "#contract/path.ts";
-import { type Certificate, extensionText } from "#crypto/x509/certificate.ts";
-import { trustedChains } from "#crypto/x509/trusted-chain.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { type Certificate, extensionText } from "#lib/crypto/x509/certificate.ts";
+import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
 import type { Cert } from "./cert.ts";
 import { readConfig } from "./config-path.ts";
 import { revocationsIn } from "./revocation-lists.ts";

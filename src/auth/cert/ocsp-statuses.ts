@@ -1,8 +1,13 @@
 // Asks OCSP servers whether certificates are revoked (RFC 6960), and remembers their answers for a while.
-import type { Logger } from "#base/logger.ts";
-import type { Outside } from "#contract/outside.ts";
-import { type Certificate, readCertificates } from "#crypto/x509/certificate.ts";
-import { ocspServersOf, type ProvenStatus, provenStatus, questionAbout } from "#crypto/x509/ocsp-proof.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
+import {
+  ocspServersOf,
+  type ProvenStatus,
+  provenStatus,
+  questionAbout,
+} from "#lib/crypto/x509/ocsp-proof.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import type { OcspSettings } from "./role.ts";
 
 const HEADERS = { "Content-Type": "application/ocsp-request", Accept: "application/ocsp-response" };

@@ -1,14 +1,14 @@
 // Lists of revoked certificates: uploaded ones, and those that are fetched regularly from their issuers.
-import { sameBytes, utf8Text } from "#base/bytes.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { bytesCodec } from "#contract/record.ts";
-import type { ImportedMount, VaultRecord } from "#contract/vault-import.ts";
-import type { MountViews, ReadView } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import type { Certificate } from "#crypto/x509/certificate.ts";
-import { type RevocationList, readRevocationLists } from "#crypto/x509/read-revocation-list.ts";
-import { isSignedBy } from "#crypto/x509/signer.ts";
+import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { type RevocationList, readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
+import { isSignedBy } from "#lib/crypto/x509/signer.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
+import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
+import type { MountViews, ReadView } from "#sdk/logical/view.ts";
 import type { Cert } from "./cert.ts";
 import {
   hasSerial,

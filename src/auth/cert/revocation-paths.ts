@@ -1,12 +1,12 @@
 // auth/<mount>/crls: lists of revoked certificates, which every login is checked against.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339, ZERO_TIME } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { readRevocationLists } from "#crypto/x509/read-revocation-list.ts";
-import { isWebAddress } from "#kit/web-address.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { Cert } from "./cert.ts";
 import {
   deleteList,

@@ -1,12 +1,12 @@
 // The serial numbers of a revocation list. Public CAs revoke a million certificates, so they lie in parts,
 // named by their content: a login reads one, and a list that has grown stores anew only those that differ.
-import { ByteWriter } from "#base/byte-writer.ts";
-import { crc32c } from "#base/crc32c.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { bytesRecord } from "#contract/record.ts";
-import type { MountViews, ReadView } from "#contract/view.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { crc32c } from "#lib/base/crc32c.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { bytesRecord } from "#sdk/logical/record.ts";
+import type { MountViews, ReadView } from "#sdk/logical/view.ts";
 
 /** Numbers of one length one after another, those that are shorter with zeros in front. */
 const partRecord = bytesRecord("cert-revoked-serials", 1);

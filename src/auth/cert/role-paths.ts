@@ -1,13 +1,13 @@
 // auth/<mount>/certs: manages the roles.
-import { refuse } from "#base/vault-error.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { holdsCertificates } from "#crypto/certificate-check.ts";
-import { readCertificates } from "#crypto/x509/certificate.ts";
-import { namesPath } from "#kit/list-names.ts";
-import { withSent } from "#kit/setting.ts";
-import { describeTokens, NEW_ROLE_TOKENS, tokensAfter } from "#kit/token-settings.ts";
-import { isWebAddress } from "#kit/web-address.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
+import { readCertificates } from "#lib/crypto/x509/certificate.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { withSent } from "#sdk/framework/setting.ts";
+import { describeTokens, NEW_ROLE_TOKENS, tokensAfter } from "#sdk/framework/token-settings.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { Cert } from "./cert.ts";
 import { ocspAddress } from "./ocsp-statuses.ts";
 import {

@@ -1,18 +1,18 @@
 // Roles: which certificates are trusted, what they must say, and the settings of the tokens.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type Certificate, readCertificates } from "#crypto/x509/certificate.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
   OLD_TOKEN_FIELDS,
   type RoleTokens,
   TOKEN_FIELDS,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 /** A client's certificate must meet every list that is not empty. */
 export const CONSTRAINT_FIELDS = {

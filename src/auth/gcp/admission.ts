@@ -1,9 +1,10 @@
 // Whether Google Cloud still knows who logs in and the role admits him. Asked at each login and renewal.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { GoogleApi, type GoogleCredentials } from "#clouds/gcp/google-api.ts";
-import { isCloudFailure } from "#clouds/refused-call.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
-import { CredentialError } from "#kit/secret-location.ts";
+
+import { GoogleApi, type GoogleCredentials } from "#integrations/clouds/gcp/google-api.ts";
+import { isCloudFailure } from "#integrations/clouds/refused-call.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { GcpLogin } from "./config.ts";
 import type { Role } from "./role.ts";
 import type { Machine } from "./signed-token.ts";

@@ -1,28 +1,41 @@
 // auth/<mount>/config: access to Google Cloud, aliases and metadata.
-import { refuse } from "#base/vault-error.ts";
-import { NO_AUTOMATIC_ROTATION, ROOT, rootKeyCredential } from "#clouds/access-keys/credentials.ts";
-import { ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
-import { accountKeyFacts } from "#clouds/gcp/account-key.ts";
+
+import {
+  NO_AUTOMATIC_ROTATION,
+  ROOT,
+  rootKeyCredential,
+} from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";
 import {
   describeFederation,
   FEDERATION_FIELDS,
   withFederationFields,
-} from "#clouds/gcp/federation-fields.ts";
-import { type FederatedAccount, GoogleApi, type GoogleCredentials } from "#clouds/gcp/google-api.ts";
-import { addsForeignEndpoint, type GoogleEndpoints, withEndpoints } from "#clouds/gcp/google-endpoints.ts";
-import { givenKey, ownKeys } from "#clouds/gcp-own-key.ts";
-import type { Credentials, ReadCredentials } from "#contract/effects/credentials.ts";
-import { textList, textMap } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { ignored, secretText, text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { KeySet } from "#kit/jwt/key-set.ts";
-import type { CachedByKey, OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#kit/setting.ts";
+} from "#integrations/clouds/gcp/federation-fields.ts";
+import {
+  type FederatedAccount,
+  GoogleApi,
+  type GoogleCredentials,
+} from "#integrations/clouds/gcp/google-api.ts";
+import {
+  addsForeignEndpoint,
+  type GoogleEndpoints,
+  withEndpoints,
+} from "#integrations/clouds/gcp/google-endpoints.ts";
+import { givenKey, ownKeys } from "#integrations/clouds/gcp-own-key.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { KeySet } from "#sdk/framework/jwt/key-set.ts";
+import type { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
+import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import { textList, textMap } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 const OF_ACCOUNT = ["project_id", "role", "service_account_id", "service_account_email"];
 const OF_MACHINE = [

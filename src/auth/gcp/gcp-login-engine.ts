@@ -1,19 +1,20 @@
 // gcp: service accounts and machines of Google Cloud with tokens that they or Google have signed.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { rotateRootPath } from "#clouds/access-keys/credentials.ts";
-import { federationOfVault } from "#clouds/gcp/federation-fields.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { KeySet } from "#kit/jwt/key-set.ts";
-import { CachedByKey, OncePerRequest } from "#kit/once-per-request.ts";
-import { settingsAt, tokenParameters } from "#kit/token-settings.ts";
-import { listOf, secondsOf } from "#vault-storage/values.ts";
+
+import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
+import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { KeySet } from "#sdk/framework/jwt/key-set.ts";
+import { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { type Admitted, admit, type Candidate } from "./admission.ts";
 import {
   adoptKey,

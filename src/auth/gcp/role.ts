@@ -1,16 +1,10 @@
 // auth/<mount>/role/:name: which accounts or machines get which tokens.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, ignored, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -18,7 +12,13 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { GcpLogin } from "./config.ts";
 
 /** `iam`: accounts log in. `gce`: machines do. */

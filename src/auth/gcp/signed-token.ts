@@ -1,10 +1,11 @@
 // The token of a login: signed by Google for a machine or an account, or by an account with one of its own
 // keys (https://cloud.google.com/iam/docs/reference/credentials/rest/v1/projects.serviceAccounts/signJwt).
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { type GoogleEndpoints, urlAt } from "#clouds/gcp/google-endpoints.ts";
-import { claimsOf, KeySet } from "#kit/jwt/key-set.ts";
-import { untimely } from "#kit/jwt/token-time.ts";
+
+import { type GoogleEndpoints, urlAt } from "#integrations/clouds/gcp/google-endpoints.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { claimsOf, KeySet } from "#sdk/framework/jwt/key-set.ts";
+import { untimely } from "#sdk/framework/jwt/token-time.ts";
 import type { GcpLogin } from "./config.ts";
 import { MAX_TOKEN_SECONDS, type Role } from "./role.ts";
 

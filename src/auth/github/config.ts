@@ -1,14 +1,7 @@
 // auth/<mount>/config: the organization whose members log in, and the settings of their tokens.
-import { refuse } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import type { Outside } from "#contract/outside.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -16,8 +9,15 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
-import { isWebAddress } from "#kit/web-address.ts";
+} from "#sdk/framework/token-settings.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { GithubApi } from "./github-api.ts";
 
 const fields = {

@@ -1,10 +1,10 @@
 // GitHub's REST API (docs.github.com/rest), as a login needs it: a token's owner, organizations, teams.
-import { utf8Text } from "#base/bytes.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { OutsideError, type OutsideExchange, type OutsideExchangeAnswer } from "#contract/outside.ts";
-import { allPages, nextPageOf, type Page } from "#kit/next-page.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { allPages, nextPageOf, type Page } from "#sdk/framework/next-page.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
+import { OutsideError, type OutsideExchange, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
 
 const PUBLIC = "https://api.github.com";
 const PER_PAGE = 100;

@@ -1,4 +1,4 @@
-import { type Description, TOKEN_RIGHTS } from "#contract/description.ts";
+import { type Description, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
 
 export const github: Description = {
   type: "github",

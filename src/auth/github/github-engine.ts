@@ -1,21 +1,21 @@
 // github: members of an organization at GitHub, with their teams.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { anyPolicies } from "#contract/fields/collections.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { type AnyPath, definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import { grantablePolicies, normalizePolicyName } from "#contract/policy-names.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import type { ReadView } from "#contract/view.ts";
-import { isWithin } from "#kit/bound-cidrs.ts";
-import { mappedLogins } from "#kit/granted-roles.ts";
-import { OncePerRequest } from "#kit/once-per-request.ts";
-import { requireSamePolicies, settingsAt, tokenParameters } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { isWithin } from "#sdk/framework/bound-cidrs.ts";
+import { mappedLogins } from "#sdk/framework/granted-roles.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { anyPolicies } from "#sdk/logical/fields/collections.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import { grantablePolicies, normalizePolicyName } from "#sdk/logical/policy-names.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { configPath, type Github, readConfig } from "./config.ts";
 import { GithubApi } from "./github-api.ts";
 

@@ -1,7 +1,7 @@
 // Claims of a token, and what a role demands of them. Reasons name claims, never their values.
 
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { MatchBudget } from "#base/match-budget.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 
 /** @param name of a claim, or a JSON pointer (RFC 6901) when it begins with a slash */
 export function claimAt(claims: JsonObject, name: string): JsonValue | undefined {

@@ -1,9 +1,9 @@
 // Finds the user of a login in the claims of the provider, and judges whether the role admits that user.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { untimely } from "#kit/jwt/token-time.ts";
-import { settingsAt } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { untimely } from "#sdk/framework/jwt/token-time.ts";
+import { settingsAt } from "#sdk/framework/token-settings.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { claimAt, scalarsOf, unmetClaim } from "./claims.ts";
 import type { JwtConfig } from "./jwt-config.ts";
 import type { Role } from "./role.ts";

@@ -1,13 +1,13 @@
 // auth/<mount>/config: whose tokens are taken. A write replaces all of it, as in Vault.
-import { refuse } from "#base/vault-error.ts";
-import { object, objects, pemList, textList } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, ignored, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { holdsCertificates } from "#crypto/certificate-check.ts";
-import { type KeySetPlace, parsePublicKeys, SIGNATURE_ALGORITHMS } from "#kit/jwt/key-set.ts";
-import { isWebAddress } from "#kit/web-address.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
+import { type KeySetPlace, parsePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   CONFIG_KEY,
   configRecord,

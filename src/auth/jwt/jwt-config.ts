@@ -1,8 +1,9 @@
 // The settings of a mount for its provider.
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { type KeySetPlace, SIGNATURE_ALGORITHMS } from "#kit/jwt/key-set.ts";
+
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { type KeySetPlace, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface JwtConfig {
   publicKeys: readonly string[];

@@ -1,5 +1,5 @@
 // The method has two names: "jwt" for programs with a signed token, "oidc" for people at a provider.
-import { type Description, type LoginField, rolesIn } from "#contract/description.ts";
+import { type Description, type LoginField, rolesIn } from "#sdk/logical/description.ts";
 
 const role: LoginField = {
   name: "role",

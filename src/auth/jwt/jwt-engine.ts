@@ -1,14 +1,14 @@
 // jwt, which is also called oidc: logins with tokens that a provider has signed, such as those of CI systems,
 // and logins of people by browser at their provider.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { defineEngine } from "#contract/engine.ts";
-import type { VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { KeySet } from "#kit/jwt/key-set.ts";
-import { KeySets } from "#kit/jwt/key-sets.ts";
-import { OncePerRequest } from "#kit/once-per-request.ts";
-import { tokenParameters } from "#kit/token-settings.ts";
-import { secondsOf } from "#vault-storage/values.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { KeySet } from "#sdk/framework/jwt/key-set.ts";
+import { KeySets } from "#sdk/framework/jwt/key-sets.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { tokenParameters } from "#sdk/framework/token-settings.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { secondsOf } from "#sdk/vault-format/values.ts";
 import { authUrlPath } from "./browser/auth-url-path.ts";
 import { callbackPath, pollPath } from "./browser/callback-path.ts";
 import { tidyLogins } from "./browser/login-progress.ts";

@@ -1,12 +1,12 @@
 // auth/<mount>/login: somebody logs in with a token that a provider has signed.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { claimsOf, type KeySetPlace, parsePublicKeys, signedClaims } from "#kit/jwt/key-set.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { claimsOf, type KeySetPlace, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { isProgramLogin, renewProgramLogin } from "./cel/program-grant.ts";
 import { faultOf, grantOf, type Identity, identityOf } from "./identity.ts";
 import { algorithmsOf, type JwtConfig, readConfig } from "./jwt-config.ts";

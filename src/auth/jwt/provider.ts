@@ -1,12 +1,12 @@
 // Conversations with an OpenID provider: discovery, and tokens for what a login has brought. openid-client
 // builds and reads the messages; they travel through the mount's way out.
 import type { Configuration, CustomFetch } from "openid-client";
-import { assert } from "#base/assert.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Outside } from "#contract/outside.ts";
-import type { KeySetPlace } from "#kit/jwt/key-set.ts";
+import { assert } from "#lib/base/assert.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { KeySetPlace } from "#sdk/framework/jwt/key-set.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { secretMethods, speaksOfClient } from "./client-secret.ts";
 import type { JwtConfig } from "./jwt-config.ts";
 

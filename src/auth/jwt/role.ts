@@ -1,20 +1,14 @@
 // auth/<mount>/role: which tokens of the provider, or which of its users, get which tokens of the server.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import { refuse } from "#base/vault-error.ts";
-import { object, textList, textMap } from "#contract/fields/collections.ts";
-import { type Field, type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import type { KeySet } from "#kit/jwt/key-set.ts";
-import type { KeySets } from "#kit/jwt/key-sets.ts";
-import type { Leeways } from "#kit/jwt/token-time.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import type { KeySet } from "#sdk/framework/jwt/key-set.ts";
+import type { KeySets } from "#sdk/framework/jwt/key-sets.ts";
+import type { Leeways } from "#sdk/framework/jwt/token-time.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -22,7 +16,13 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { object, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { scalarsOf } from "./claims.ts";
 import type { Provider } from "./provider.ts";
 

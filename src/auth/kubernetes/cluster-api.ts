@@ -1,7 +1,7 @@
 // Calls of the cluster's API: TokenReview, labels of a namespace, annotations of a service account.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { type Outside, type OutsideAnswer, OutsideError, type OutsideRequest } from "#contract/outside.ts";
-import { apiAddress } from "#kit/kubernetes/api-address.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
+import { type Outside, type OutsideAnswer, OutsideError, type OutsideRequest } from "#sdk/logical/outside.ts";
 import type { ClusterConfig } from "./config.ts";
 import type { Refusal, RefusalLog } from "./refusal-log.ts";
 import type { ReviewedAccount } from "./service-account.ts";

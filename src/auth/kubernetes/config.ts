@@ -1,18 +1,18 @@
 // auth/<mount>/config: how the cluster's API is reached. A write replaces all of it, as in Vault.
-import { pemFault } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import { pemList } from "#contract/fields/collections.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { Outside } from "#contract/outside.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { holdsCertificates } from "#crypto/certificate-check.ts";
-import { parsePublicKeys } from "#kit/jwt/key-set.ts";
-import { apiAddress } from "#kit/kubernetes/api-address.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { pemFault } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
+import { parsePublicKeys } from "#sdk/framework/jwt/key-set.ts";
+import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { pemList } from "#sdk/logical/fields/collections.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { RefusalLog } from "./refusal-log.ts";
 
 const END_LINE = "-----END CERTIFICATE-----";

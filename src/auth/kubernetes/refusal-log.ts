@@ -1,7 +1,7 @@
 // Tells operators which check refused a login and how to mend it. The client only learns what Vault tells it.
-import type { Logger } from "#base/logger.ts";
-import { PERMISSION_DENIED } from "#base/permission-denied.ts";
-import { VaultError } from "#base/vault-error.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 
 /** Pods try again for as long as they are refused: the same is said once in this time. */
 const QUIET_MS = 10_000;

@@ -1,17 +1,10 @@
 // auth/<mount>/role: which service accounts get which tokens.
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { parseSelector } from "#kit/kubernetes/label-selector.ts";
-import { requireYamlSize } from "#kit/parse-yaml.ts";
-import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
+import { requireYamlSize } from "#sdk/framework/parse-yaml.ts";
+import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -19,7 +12,14 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Kubernetes } from "./config.ts";
 
 const roleFields = {

@@ -1,5 +1,5 @@
 // The claims of a service account's token. Those from Secrets and projected ones have different claims.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 
 /** As the cluster knows it. */
 export interface ReviewedAccount {

@@ -1,35 +1,35 @@
 // auth/<mount>/config: the directory, how users and groups are found in it, and the settings of tokens.
-import type { Logger } from "#base/logger.ts";
-import { ignored } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { Outside } from "#contract/outside.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { keepBindPassword } from "#kit/directory/bind-password.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { keepBindPassword } from "#sdk/framework/directory/bind-password.ts";
 import {
   DIRECTORY_DEFAULTS,
   DIRECTORY_FIELDS,
   type DirectorySettings,
   describeDirectory,
   withDirectoryFields,
-} from "#kit/directory/settings.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
+} from "#sdk/framework/directory/settings.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import {
   describeRotation,
   NO_ROTATION,
   ROTATION_FIELDS,
   type RotationSchedule,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
+} from "#sdk/framework/rotation-schedule.ts";
 import {
   DEFAULT_ROLE_TOKEN_SETTINGS,
   describeTokenSettings,
   type RoleTokenSettings,
   TOKEN_FIELDS,
   withTokenFields,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { ignored } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 export interface Config {
   directory: DirectorySettings;

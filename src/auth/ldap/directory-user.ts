@@ -1,13 +1,20 @@
 // Asks the directory whether a password is right, and for the groups of its user.
-import { type Directory, type DirectoryEntry, type Outside, OutsideError } from "#contract/outside.ts";
-import { comparable, escapeNameValue, fillFilter, groupNameOf, sidText } from "#kit/directory/names.ts";
+
+import {
+  comparable,
+  escapeNameValue,
+  fillFilter,
+  groupNameOf,
+  sidText,
+} from "#sdk/framework/directory/names.ts";
 import {
   bindAccount,
   nameOfPrincipal,
   type SearchedDirectory,
   withSomeServer,
-} from "#kit/directory/server.ts";
-import type { DirectorySettings } from "#kit/directory/settings.ts";
+} from "#sdk/framework/directory/server.ts";
+import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
+import { type Directory, type DirectoryEntry, type Outside, OutsideError } from "#sdk/logical/outside.ts";
 import type { FoundUser } from "./config.ts";
 
 export interface Credentials {

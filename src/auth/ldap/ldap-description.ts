@@ -1,4 +1,4 @@
-import { type Description, PASSWORD_FIELDS, TOKEN_RIGHTS } from "#contract/description.ts";
+import { type Description, PASSWORD_FIELDS, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
 
 export const ldap: Description = {
   type: "ldap",

@@ -1,13 +1,14 @@
 // auth/<mount>/groups and users: policies of the directory's groups and users, and further groups of users.
-import { anyPolicies, textList } from "#contract/fields/collections.ts";
-import { givesAnyRight } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import { grantablePolicies } from "#contract/policy-names.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { comparable } from "#kit/directory/names.ts";
-import { mappedLogins } from "#kit/granted-roles.ts";
-import { namesPath, scanNames } from "#kit/list-names.ts";
+
+import { comparable } from "#sdk/framework/directory/names.ts";
+import { mappedLogins } from "#sdk/framework/granted-roles.ts";
+import { namesPath, scanNames } from "#sdk/framework/list-names.ts";
+import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
+import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import { grantablePolicies } from "#sdk/logical/policy-names.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { type Ldap, nameIn, readConfig } from "./config.ts";
 
 interface Mapping {

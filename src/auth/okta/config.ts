@@ -1,16 +1,9 @@
 // auth/<mount>/config: the Okta organization, and the settings of tokens.
-import { refuse } from "#base/vault-error.ts";
-import { type FieldValues, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { oktaAddress, oktaHost } from "#kit/okta-address.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#kit/setting.ts";
-import { kept } from "#kit/stored-secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { oktaAddress, oktaHost } from "#sdk/framework/okta-address.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
+import { kept } from "#sdk/framework/stored-secret.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -18,8 +11,15 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
-import { isSafeAddress } from "#kit/web-address.ts";
+} from "#sdk/framework/token-settings.ts";
+import { isSafeAddress } from "#sdk/framework/web-address.ts";
+import { type FieldValues, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 const fields = {
   org_name: setting("orgName", text("Name of the organization, the first part of its host.")),

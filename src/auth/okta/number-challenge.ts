@@ -1,13 +1,13 @@
 // auth/<mount>/verify/:nonce: if Okta shows several numbers on the phone, the client gets the one to tap here
 // while its login is pending. The number is stored, so any node can return it.
-import { utf8 } from "#base/bytes.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, reads } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { View } from "#contract/view.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { removeOver } from "#kit/remove-over.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { removeOver } from "#sdk/framework/remove-over.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, reads } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { View } from "#sdk/logical/view.ts";
 import type { Okta } from "./config.ts";
 
 interface Challenge {

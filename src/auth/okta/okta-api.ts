@@ -1,11 +1,11 @@
 // Okta's API for log-ins (developer.okta.com/docs/reference/api/authn): password, second factor, groups.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Pause } from "#base/clock.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { OutsideError, type OutsideExchange } from "#contract/outside.ts";
-import { allPages, nextPageOf, type Page } from "#kit/next-page.ts";
-import { oktaAddress } from "#kit/okta-address.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { allPages, nextPageOf, type Page } from "#sdk/framework/next-page.ts";
+import { oktaAddress } from "#sdk/framework/okta-address.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
+import { OutsideError, type OutsideExchange } from "#sdk/logical/outside.ts";
 import type { Config } from "./config.ts";
 
 /** Okta refuses the login. The message is for the user. */

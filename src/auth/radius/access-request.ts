@@ -1,8 +1,8 @@
 // A request to a RADIUS server to check a password (RFC 2865), and the validation of its response.
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { hmacMd5Of, md5Of } from "#crypto/hash-function.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacMd5Of, md5Of } from "#lib/crypto/hash-function.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 
 export const MAX_NAME_BYTES = 253;
 export const MAX_PASSWORD_BYTES = 128;

@@ -1,23 +1,23 @@
 // auth/<mount>/config: the RADIUS server, and the settings of tokens.
-import { refuse } from "#base/vault-error.ts";
-import { anyPolicies } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, secretText, text } from "#contract/fields/scalars.ts";
-import type { Outside } from "#contract/outside.ts";
-import { definePath, reads, writes } from "#contract/path.ts";
-import { grantablePolicies } from "#contract/policy-names.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { OncePerRequest } from "#kit/once-per-request.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { kept } from "#kit/stored-secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { kept } from "#sdk/framework/stored-secret.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { anyPolicies } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+import { definePath, reads, writes } from "#sdk/logical/path.ts";
+import { grantablePolicies } from "#sdk/logical/policy-names.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 const MAX_PORT = 65_535;
 const TIMEOUT_SECONDS = 10;

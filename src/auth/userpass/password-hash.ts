@@ -1,11 +1,11 @@
 // Makes the stored hash from the password or hash of a request.
-import { utf8Text } from "#base/bytes.ts";
-import type { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { PasswordHasher } from "#contract/mount-context.ts";
-import type { Request } from "#contract/request.ts";
-import { bcryptCostOf, MAX_BCRYPT_COST } from "#crypto/bcrypt-form.ts";
-import { OncePerRequest } from "#kit/once-per-request.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { bcryptCostOf, MAX_BCRYPT_COST } from "#lib/crypto/bcrypt-form.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 const MAX_PASSWORD_BYTES = 4096;
 

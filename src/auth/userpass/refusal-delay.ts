@@ -2,9 +2,9 @@
 // have any, a refusal therefore waits for the end of a fixed time step since the start of the login, so that
 // its time tells neither how a password is hashed nor whether the user exists (CVE-2025-6011).
 import { setTimeout as delay } from "node:timers/promises";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { bcryptCostOf } from "#crypto/bcrypt-form.ts";
+import { bcryptCostOf } from "#lib/crypto/bcrypt-form.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 /** A typical time of bcrypt. Slower machines are measured. */
 const STANDARD_MS_BY_ROUND = 0.1;

@@ -1,14 +1,8 @@
 // auth/<mount>/users: users with their passwords and the settings of their tokens.
-import { utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { secret, text } from "#contract/fields/scalars.ts";
-import type { PasswordHasher } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
 import {
   describeTokens,
   NEW_ROLE_TOKENS,
@@ -16,7 +10,13 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
   tokensAfter,
-} from "#kit/token-settings.ts";
+} from "#sdk/framework/token-settings.ts";
+import { secret, text } from "#sdk/logical/fields/scalars.ts";
+import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import { givesPassword, hashOf } from "./password-hash.ts";
 import { noteImported, type RefusalDelay } from "./refusal-delay.ts";
 

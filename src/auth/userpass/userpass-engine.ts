@@ -1,19 +1,19 @@
 // userpass: users with passwords.
-import { decodeBase64, EMPTY_BYTES, utf8, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { requireAwaited } from "#contract/awaited-request.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { secret } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { grantedRoles } from "#kit/granted-roles.ts";
-import { OncePerRequest } from "#kit/once-per-request.ts";
-import { requireSamePolicies, settingsAt, tokenParameters } from "#kit/token-settings.ts";
+import { decodeBase64, EMPTY_BYTES, utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { secret } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { requireShort } from "./password-hash.ts";
 import { RefusalDelay } from "./refusal-delay.ts";
 import {

@@ -1,11 +1,11 @@
 // Serves a request here if this node leads or can answer the read itself, and otherwise forwards it to the
 // leader. Without a leader it waits a little. If it surely was not executed, the next leader gets it again.
-import type { Clock, Pause } from "#base/clock.ts";
-import { type MaybePromise, orElse } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { requireAwaited } from "#contract/awaited-request.ts";
-import { isReadOperation } from "#contract/operation.ts";
-import type { Request } from "#contract/request.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
+import { type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
+import { isReadOperation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { ForwardError, Redirection, type RelayedAnswer } from "./outcome.ts";
 
 /** Another node that leads. */

@@ -1,6 +1,6 @@
 // Takes in a whole state from a member: part by part into a store of its own, verified against its own hash
 // before anybody may use it.
-import { type DialOptions, type DialTarget, dialPinned } from "#membership/network/pinned-dial.ts";
+import { type DialOptions, type DialTarget, dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import { GRPC_OK, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import type { StateWrite } from "#storage/state/applied-state.ts";

@@ -1,8 +1,9 @@
 // Fetches a whole state from another member into a directory of its own, which consensus then puts into use.
-import type { Clock } from "#base/clock.ts";
-import { parseHostPort } from "#membership/network/addresses.ts";
-import type { NodeCredentials } from "#membership/network/node-credentials.ts";
-import type { ClusterIds } from "#membership/node-file.ts";
+
+import { parseHostPort } from "#cluster/membership/network/addresses.ts";
+import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
+import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
 import { writeSecondState } from "#storage/level/second-state.ts";

@@ -1,7 +1,7 @@
 // The whole state in a shared store: written by the leader, so that the log behind it can be removed, and
 // read by a node that begins or lags far behind. Its parts are those that members send to each other.
-import { ByteWriter } from "#base/byte-writer.ts";
-import { concatBytes, uint32At, utf8, utf8Text } from "#base/bytes.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { concatBytes, uint32At, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { type SharedStore, SNAPSHOT_KEY, statePartKey } from "#storage/shared-log/shared-store.ts";

@@ -1,16 +1,16 @@
 // Checks the files that a configuration names for certificates, keys and other secrets, and reports problems
 // at the setting that names the file.
-import { utf8 } from "#base/bytes.ts";
-import { passphraseIn } from "#base/text-file.ts";
-import { decodeAesKeyFile } from "#crypto/aes-key-text.ts";
-import { type CertificateFault, inspectCertificatePair } from "#crypto/certificate-check.ts";
-import { readCertificates } from "#crypto/x509/certificate.ts";
-import type { SecretLocation } from "#kit/secret-location.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { passphraseIn } from "#lib/base/text-file.ts";
+import type { ProblemList } from "#lib/config-reader/config-problem.ts";
+import type { Settings } from "#lib/config-reader/read-context.ts";
+import { decodeAesKeyFile } from "#lib/crypto/aes-key-text.ts";
+import { type CertificateFault, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
+import { readCertificates } from "#lib/crypto/x509/certificate.ts";
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 import type { StaticSettings } from "#seals/static-settings.ts";
 import type { TransitSettings } from "#seals/transit/transit-settings.ts";
 import type { TlsOptions } from "../listener/tls.ts";
-import type { ProblemList } from "../reading/config-problem.ts";
-import type { Settings } from "../reading/read-context.ts";
 import type { SealOptions } from "../seal.ts";
 import { describeReadFault, type FileAccess } from "./file-access.ts";
 

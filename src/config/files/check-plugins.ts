@@ -1,6 +1,6 @@
 // Checks plugins that run as another user: he must exist, and may not read the configuration files.
 import { dirname } from "node:path";
-import { utf8Text } from "#base/bytes.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
 import type { PluginOptions } from "../plugins.ts";
 import type { FileProblems } from "./check-files.ts";
 import type { FileAccess } from "./file-access.ts";

@@ -1,9 +1,9 @@
 // Reads the files of -config and merges them into one object.
-import { HclError, type HclObject, type HclString } from "#base/hcl/ast.ts";
-import { parseHcl } from "#base/hcl/parse-hcl.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { decodeText, placeOfFault } from "#base/text-file.ts";
-import type { ProblemList } from "../reading/config-problem.ts";
+import { HclError, type HclObject, type HclString } from "#lib/base/hcl/ast.ts";
+import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { decodeText, placeOfFault } from "#lib/base/text-file.ts";
+import type { ProblemList } from "#lib/config-reader/config-problem.ts";
 import { describeReadFault, type FileAccess } from "./file-access.ts";
 
 export interface ConfigSource {

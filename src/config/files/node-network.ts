@@ -1,7 +1,7 @@
 // Lists this machine's addresses, and on Linux marks the interface of the default route.
 import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import type { NetworkAddress } from "../address/network-address.ts";
+import type { NetworkAddress } from "#lib/address/network-address.ts";
 
 export function nodeNetworkAddresses(): readonly NetworkAddress[] {
   const withDefaultRoute = defaultRouteInterfaces();

@@ -1,10 +1,10 @@
 // Trusted proxies, which tell a client's address (X-Forwarded-For or PROXY protocol) and its certificate.
 import { isIP } from "node:net";
-import type { HclValue } from "#base/hcl/ast.ts";
-import { unfit } from "#base/hcl/convert-hcl.ts";
-import { toWords } from "../reading/convert-value.ts";
-import { type KeyTable, used } from "../reading/key-table.ts";
-import type { SettingsOf, Stanza } from "../reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { toWords } from "#lib/config-reader/convert-value.ts";
+import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type CertificateDecoder = "URL" | "PEM" | "RFC9440";
 

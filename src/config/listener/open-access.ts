@@ -1,6 +1,6 @@
 // Paths that a listener serves without a token beyond Vault's defaults, and its restrictions on metrics.
-import { ignored, type KeyTable, type StanzaShape, used } from "../reading/key-table.ts";
-import type { Stanza } from "../reading/stanza.ts";
+import { ignored, type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface OpenAccess {
   readonly metricsWithoutToken: boolean;

@@ -1,7 +1,7 @@
 // Limits for requests to a listener: size, duration, and the structure of JSON before it is parsed.
-import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#base/json/json-limits.ts";
-import { type KeyTable, used } from "../reading/key-table.ts";
-import type { SettingsOf, Stanza } from "../reading/stanza.ts";
+import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#lib/base/json/json-limits.ts";
+import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type RequestLimits = SettingsOf<typeof readRequestLimits>;
 

@@ -1,9 +1,9 @@
 // custom_response_headers: headers that are added to responses: to all, by status class or by status.
-import { HclError, type HclItem, type HclPosition } from "#base/hcl/ast.ts";
-import { toTexts } from "#base/hcl/convert-hcl.ts";
-import { blocksOf, type HclBlock } from "#base/hcl/hcl-block.ts";
-import { type KeyTable, used } from "../reading/key-table.ts";
-import type { Stanza } from "../reading/stanza.ts";
+import { HclError, type HclItem, type HclPosition } from "#lib/base/hcl/ast.ts";
+import { toTexts } from "#lib/base/hcl/convert-hcl.ts";
+import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface ResponseHeaderRule {
   /** `default` for all responses, `2xx` for a class, `404` for one status. The most specific rule applies. */

@@ -1,9 +1,9 @@
 // tls_issuer: a pki mount of the cluster itself issues the listener's certificate.
 import { isIP } from "node:net";
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { type KeyTable, used } from "../reading/key-table.ts";
-import type { SettingsOf, Stanza } from "../reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type TlsIssuer = SettingsOf<typeof readTlsIssuer>;
 

@@ -1,9 +1,9 @@
 // TLS of a listener: files, versions, cipher suites and client certificates.
-import { opensslCipherNames } from "#base/cipher-suites.ts";
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { ignored, type KeyTable, refused, used } from "../reading/key-table.ts";
-import type { SettingsOf, Stanza } from "../reading/stanza.ts";
+import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { ignored, type KeyTable, refused, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { readTlsIssuer, TLS_ISSUER_KEYS } from "./tls-issuer.ts";
 
 export type TlsVersion = "TLSv1.2" | "TLSv1.3";

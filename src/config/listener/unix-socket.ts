@@ -1,8 +1,8 @@
 // The place of a listener "unix": its file, and who may use it.
 import { isAbsolute } from "node:path";
-import { toFileMode } from "../reading/convert-value.ts";
-import { type KeyTable, type StanzaShape, used } from "../reading/key-table.ts";
-import type { SettingsOf, Stanza } from "../reading/stanza.ts";
+import { toFileMode } from "#lib/config-reader/convert-value.ts";
+import { type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type SocketOptions = SettingsOf<typeof readSocket>;
 

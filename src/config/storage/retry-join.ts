@@ -1,11 +1,12 @@
 // retry_join: how a new node finds its cluster, and the certificates that it trusts there.
-import { utf8Text } from "#base/bytes.ts";
-import type { HclBlock } from "#base/hcl/hcl-block.ts";
-import { pemFault } from "#base/pem.ts";
-import type { Secret } from "#base/secret.ts";
-import { parseAdvertisedUrl } from "../address/host-port.ts";
-import { type StanzaShape, used } from "../reading/key-table.ts";
-import type { Stanza } from "../reading/stanza.ts";
+
+import { parseAdvertisedUrl } from "#lib/address/host-port.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { pemFault } from "#lib/base/pem.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 /** Selects the pods of the cluster. */
 export interface PodSearch {

@@ -1,6 +1,6 @@
 // What an entry of the audit log tells about a request: who, what, when, from where, and with what outcome.
 // Nothing else of it leaves the node: values, tokens and accessors stay in the log, also those of `log_raw`.
-import { isKvType } from "#contract/kv-type.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
 
 /** `login` also contains failed ones. */
 type Deed = "read" | "write" | "delete" | "login";

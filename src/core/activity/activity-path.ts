@@ -1,17 +1,17 @@
 // sys/internal/ui/activity: who did what in the cluster, from the audit logs of its nodes.
 
-import { parseDurationMs } from "#base/duration.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339, parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { idsFrom, namespaceCreatedAtMs } from "../namespace-record.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import { idsFrom, namespaceCreatedAtMs } from "../state/namespace-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   ACTIVITY_KINDS,
   type ActivityKind,

@@ -1,5 +1,5 @@
 // Which entries of the audit log are asked for.
-import { isKvType } from "#contract/kv-type.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
 import { changesRights, type RightsPaths } from "./rights-paths.ts";
 

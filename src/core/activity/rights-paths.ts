@@ -1,7 +1,7 @@
 // The API paths whose writes change permissions, taken from their declarations. The search runs on a thread
 // that loads no engine, so it gets them as patterns.
-import type { Fields } from "#contract/fields/field.ts";
-import type { AnyPath } from "#contract/path.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import type { ActivityEvent } from "./activity-event.ts";
 
 /** Declared patterns by `sys`, `identity` or `auth/<type>`. */

@@ -1,6 +1,6 @@
 // An enabled device on this thread: its salt, the format of its entries, and the destination.
-import { decodeBase64, EMPTY_BYTES } from "#base/bytes.ts";
-import { andThen, isPromise, type MaybePromise, orElse } from "#base/maybe-promise.ts";
+import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { andThen, isPromise, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { type AuditDevice, type AuditMeter, BacklogError } from "./audit-device.ts";
 import type { StoredDevice } from "./device-record.ts";
 import type { DeviceSettings } from "./device-settings.ts";

@@ -1,6 +1,6 @@
 // The audit entries of one turn: one append for each device, one result for all waiting requests.
-import { isPromise, type MaybePromise } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
+import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { ActiveDevice } from "./active-device.ts";
 import type { AuditMeter } from "./audit-device.ts";
 import type { EntryKind } from "./entry/audit-entry.ts";

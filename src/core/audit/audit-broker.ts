@@ -1,10 +1,10 @@
 // Writes every request and response to all enabled audit devices, and refuses requests that no device has
 // recorded. Each request thread has its own broker; all of them append to the same files.
-import { EMPTY_BYTES, utf8 } from "#base/bytes.ts";
-import { andThen, type MaybePromise, orElse } from "#base/maybe-promise.ts";
-import { timeSlices } from "#kit/time-slices.ts";
-import type { AuditLog, AuditOutcome, AuditSubject } from "../audit-log.ts";
-import type { CoreThread } from "../core-thread.ts";
+import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
+import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { ActiveDevice, entryOf, hashedValuesOf } from "./active-device.ts";
 import { AuditBatch, auditFailed } from "./audit-batch.ts";
 import type { AuditDevice, AuditMeter, Scheduler } from "./audit-device.ts";

@@ -1,5 +1,5 @@
 // The interface of audit destinations. test/core/audit/audit-device-contract.ts is the contract of each kind.
-import type { MaybePromise } from "#base/maybe-promise.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { EntryKind } from "./entry/audit-entry.ts";
 
 /** Lines were dropped because the queue is full. An empty append shows whether it still is. */

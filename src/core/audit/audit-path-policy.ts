@@ -2,7 +2,7 @@
 // a file that the server writes, including text from the client. This has allowed remote code execution
 // (CVE-2025-6000, CVE-2025-54997). See docs/decisions/audit-over-the-api.md.
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { VaultError } from "#base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { AuditFiles } from "./devices/torn-line.ts";
 
 export interface AuditPathRulesOptions {

@@ -1,8 +1,8 @@
 // The audit paths below `sys/`, except those of devices (`device-paths.ts`).
-import { refuse } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { hashedValuesOf } from "./active-device.ts";
 import type { AuditBroker } from "./audit-broker.ts";
 import { type AuditPathDependencies, devicePaths } from "./device-paths.ts";

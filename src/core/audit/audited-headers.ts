@@ -1,7 +1,7 @@
 // The request headers that audit entries include: only registered ones, each hashed or in plain text.
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { StateCache } from "../state-cache.ts";
+import type { StateCache } from "../state/state-cache.ts";
 
 export interface HeaderRule {
   hmac: boolean;

@@ -1,9 +1,9 @@
 // What the leader stores about the audit devices of its configuration file. Each needs a salt that survives
 // restarts and is the same on all nodes; until it has one, it records nothing. Their paths tell a standby
 // which devices it needs before it may serve reads.
-import { encodeBase64 } from "#base/bytes.ts";
-import type { Random } from "#base/random.ts";
-import type { Transaction } from "../transaction.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import type { Random } from "#lib/base/random.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   DECLARED_LIST_KEY,
   type DeviceRequest,

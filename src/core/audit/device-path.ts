@@ -1,5 +1,5 @@
 // Paths of audit devices, which become part of storage keys and metric names: so characters are restricted.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 const MAX_LENGTH = 128;
 const PLAIN = /^\w[\w.+-]*(?:\/\w[\w.+-]*)*\/$/;

@@ -1,14 +1,14 @@
 // sys/audit: lists, enables and disables devices.
-import { encodeBase64 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { andThen, type MaybePromise, orElse } from "#base/maybe-promise.ts";
-import type { Random } from "#base/random.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textMap } from "#contract/fields/collections.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { textMap } from "#sdk/logical/fields/collections.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { AuditBroker } from "./audit-broker.ts";
 import { devicePath, overlaps } from "./device-path.ts";
 import {

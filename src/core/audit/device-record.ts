@@ -1,6 +1,6 @@
 // Stored records of audit devices. The list of their paths is a guard record: every change of the set
 // rewrites it, so that no two devices overlap.
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
 /** A device as requested by a client or the configuration. */

@@ -1,6 +1,6 @@
 // The enabled devices, as this thread knows them: those of the configuration file and those enabled through
 // the API. Where both have the same path, the configuration's is used.
-import type { CachedRecord, StateCache } from "../state-cache.ts";
+import type { CachedRecord, StateCache } from "../state/state-cache.ts";
 import type { ActiveDevice } from "./active-device.ts";
 import {
   DECLARED_LIST_KEY,

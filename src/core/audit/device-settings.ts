@@ -1,6 +1,6 @@
 // Checks a device's type and options, in Vault's names. Those that matter but do nothing here are refused.
-import { refuse } from "#base/vault-error.ts";
-import { booleanOf } from "#contract/fields/scalars.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { booleanOf } from "#sdk/logical/fields/scalars.ts";
 import { devicePath } from "./device-path.ts";
 import type { DeviceRequest } from "./device-record.ts";
 import { type SocketTarget, type SyslogTarget, socketTarget, syslogTarget } from "./devices/socket-target.ts";

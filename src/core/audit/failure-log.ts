@@ -1,6 +1,6 @@
 // Reports a failing device in the log: at once when it begins and ends, and at intervals in between.
-import { VaultError } from "#base/vault-error.ts";
-import type { CoreThread } from "../core-thread.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 
 const REPEAT_MS = 10_000;
 

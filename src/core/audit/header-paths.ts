@@ -1,16 +1,16 @@
 // sys/config/auditing/request-headers: the request headers that audit entries include.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { requireEveryCase } from "../acl.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { requireEveryCase } from "../model/acl.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { HEADERS_KEY, type HeaderRule, headersIn, headersRecord } from "./audited-headers.ts";
 
 /** Limited, since each is looked up in every request. */

@@ -1,6 +1,6 @@
 // Paths of `sys/config/` that the core serves.
-import type { AnyPath } from "#contract/path.ts";
-import { systemPath, systemReads } from "../system-path.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { systemPath, systemReads } from "../model/system-path.ts";
 import { corsPaths } from "./cors-paths.ts";
 import { pageHeaderPaths } from "./page-header-paths.ts";
 

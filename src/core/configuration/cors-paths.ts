@@ -1,11 +1,11 @@
 // sys/config/cors: the origins whose web pages may call the API.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { allowedHeaders, CORS_KEY, corsRecord } from "./cors.ts";
 
 /** Every preflight is answered with all headers, and every browser request is compared with all origins. */

@@ -1,5 +1,5 @@
 // The CORS settings as stored: encrypted, and the same on every node.
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
 /** The record exists only while CORS is enabled. */

@@ -1,6 +1,6 @@
 // The current value of a cluster-wide setting.
-import type { RecordKind } from "#contract/record.ts";
-import type { StateCache } from "../state-cache.ts";
+import type { RecordKind } from "#sdk/logical/record.ts";
+import type { StateCache } from "../state/state-cache.ts";
 
 interface SettingOptions {
   cache: StateCache;

@@ -1,19 +1,19 @@
 // sys/config/ui/headers: additional HTTP headers for the web UI.
 
-import { refuse } from "#base/vault-error.ts";
-import { wholeTexts } from "#contract/fields/collections.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { requireEveryCase } from "../acl.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { requireEveryCase } from "../model/acl.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { PAGE_HEADERS_KEY, type PageHeaders, pageHeadersRecord } from "./page-headers.ts";
 
 /** Every response for the web UI contains all of them, and clients accept about 16 KiB of headers. */

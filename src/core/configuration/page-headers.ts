@@ -1,5 +1,5 @@
 // The stored HTTP headers that operators add to the web UI.
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
 /** Values by header name, in the form `X-Frame-Options`. */

@@ -1,9 +1,9 @@
 // The errors that clients get for failed acts. Once the intent is committed, no error may mean "not
 // executed", since clients would retry it.
-import { VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError, UNSENT_FAILURES } from "#contract/outside.ts";
-import { REFUSALS } from "../outside-work.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError, UNSENT_FAILURES } from "#sdk/logical/outside.ts";
+import { REFUSALS } from "../model/outside-work.ts";
 
 /** If an engine rejects the request itself, nothing was sent yet. */
 export function wasSent(error: unknown): boolean {

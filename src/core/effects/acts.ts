@@ -1,16 +1,16 @@
 // Runs acts on other servers: a few at a time, by a deadline, while the client waits and this node leads.
-import { PAUSE_ENDED } from "#base/clock.ts";
-import type { Act } from "#contract/effects/act.ts";
-import type { ReadCredentials } from "#contract/effects/credentials.ts";
-import type { Connection } from "#contract/effects/intent.ts";
-import { OutsideError } from "#contract/outside.ts";
-import type { MountViews } from "#contract/view.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { storedAt } from "../mount-entry.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import { ACT_MS, type ActConditions, type ActRunner } from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import { Transaction } from "../transaction.ts";
+import { PAUSE_ENDED } from "#lib/base/clock.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { Connection } from "#sdk/logical/effects/intent.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import type { MountViews } from "#sdk/logical/view.ts";
+import { ACT_MS, type ActConditions, type ActRunner } from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { storedAt } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import { Transaction } from "../state/transaction.ts";
 import { type ConnectionSlots, DEFAULT_WIDTH } from "./connection-slots.ts";
 
 const CLIENT_CHECK_MS = 250;

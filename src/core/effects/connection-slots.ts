@@ -1,6 +1,6 @@
 // Limits how many acts use a server at the same time, across all threads of this node. Each server has a
 // counter in shared memory, found by the hash of its name. Two servers with the same counter share the limit.
-import { utf8 } from "#base/bytes.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 
 const CELLS = 4096;
 const NODE_CELL = CELLS;

@@ -1,12 +1,12 @@
 // The stored record of a password that Coffer changes on another server.
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import type { Credential } from "#contract/effects/credentials.ts";
-import type { Connection } from "#contract/effects/intent.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { Credential } from "#sdk/logical/effects/credentials.ts";
+import type { Connection } from "#sdk/logical/effects/intent.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { markRecord, workKey } from "../outside-work.ts";
-import type { Transaction } from "../transaction.ts";
+import { markRecord, workKey } from "../model/outside-work.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 export interface CredentialEntry extends Connection {
   current?: string;

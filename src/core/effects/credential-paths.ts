@@ -1,14 +1,14 @@
 // sys/internal/ui/credentials: the age and next rotation of credentials and keys, without their values. A row
 // is shown only if the caller may read the path that it comes from.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { commandLine } from "#base/shell-word.ts";
-import type { CredentialKind } from "#contract/effects/credential-kind.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { credentialPrefix, credentialRecord } from "./credential-entry.ts";
 
 type MountOf = (transaction: Transaction, namespace: string, accessor: string) => MountEntry | undefined;

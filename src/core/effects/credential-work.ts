@@ -1,10 +1,8 @@
 // Changes passwords that are due, and completes changes that a request or a former leader left unfinished.
 // Those use the same new value, since it may already be active.
-import type { Secret } from "#base/secret.ts";
-import type { Act } from "#contract/effects/act.ts";
-import type { Credential } from "#contract/effects/credentials.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { namespaceKey, namespaceRecord } from "../namespace-record.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import {
   ABANDONED_AFTER_MS,
   type ActRunner,
@@ -12,9 +10,11 @@ import {
   type OutsideWork,
   type OutsideWorker,
   refusalIn,
-} from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type CredentialEntry, shownCredential, textOf } from "./credential-entry.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 

@@ -1,11 +1,11 @@
 // A request that a plugin executes, once. If its outcome cannot be committed, the plugin is to undo it.
-import type { Logger } from "#base/logger.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import type { Effect } from "#contract/path.ts";
-import type { Answer, SettleEffect, StartedEffect } from "../answer.ts";
-import type { ActRunner } from "../outside-work.ts";
-import type { EffectOrigin } from "../services.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Answer, SettleEffect, StartedEffect } from "../model/answer.ts";
+import type { ActRunner } from "../model/outside-work.ts";
+import type { EffectOrigin } from "../model/services.ts";
 import { failureOf, wasSent } from "./act-failure.ts";
 
 /** Limit of parallel requests to one mount, so that a plugin that hangs does not block other mounts. */

@@ -1,13 +1,13 @@
 // Records which cluster may change external systems. A copy that was restored elsewhere, such as in staging,
 // has no external effects until an operator releases it. After an import or a storage migration, only changes
 // to accounts wait (docs/decisions/effects.md).
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import { CLUSTER_KEY, clusterRecord } from "../cluster-record.ts";
-import { OWNER_KEY, type OwnerRecord, ownerRecord } from "../effects-owner-record.ts";
-import { LATE_MS } from "../outside-work.ts";
-import type { StateCache } from "../state-cache.ts";
-import type { Transaction } from "../transaction.ts";
+import { LATE_MS } from "../model/outside-work.ts";
+import { CLUSTER_KEY, clusterRecord } from "../state/cluster-record.ts";
+import { OWNER_KEY, type OwnerRecord, ownerRecord } from "../state/effects-owner-record.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** Exists once data of another cluster was restored here. Version 0.1.0 ignores it. */
 const COPY_KEY = clusterKey("core", "restored-copy");

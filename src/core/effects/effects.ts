@@ -1,15 +1,15 @@
 // Effects of requests on other servers: the intent is committed, the act runs once, its outcome is committed,
 // and only then the client gets its answer. After a crash, the record is due and the leader cleans up.
-import { VaultError } from "#base/vault-error.ts";
-import type { Credentials } from "#contract/effects/credentials.ts";
-import type { Effect } from "#contract/path.ts";
-import type { StartedEffect } from "../answer.ts";
-import { ChangeUnderWay } from "../change-under-way.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { ABANDONED_AFTER_MS } from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import type { EffectOrigin, EffectService } from "../services.ts";
-import { Transaction } from "../transaction.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { StartedEffect } from "../model/answer.ts";
+import { ChangeUnderWay } from "../model/change-under-way.ts";
+import { ABANDONED_AFTER_MS } from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { EffectOrigin, EffectService } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { Transaction } from "../state/transaction.ts";
 import { DelegatedRequest } from "./delegated-request.ts";
 import type { EffectsOwner } from "./effects-owner.ts";
 import { MountCredentials } from "./mount-credentials.ts";

@@ -1,14 +1,14 @@
 // The credentials of one mount in a transaction: the engine's access to them, and the steps of a change.
-import { VaultError } from "#base/vault-error.ts";
-import type { CredentialKind } from "#contract/effects/credential-kind.ts";
-import type { Credential, CredentialInForce, Credentials } from "#contract/effects/credentials.ts";
-import type { Connection, CredentialChange } from "#contract/effects/intent.ts";
-import type { MountViews } from "#contract/view.ts";
-import { eventOfRequest } from "../event-note.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import { ABANDONED_AFTER_MS, announceWork, LATE_MS, retryRefused } from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import type { Transaction } from "../transaction.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
+import type { Credential, CredentialInForce, Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { Connection, CredentialChange } from "#sdk/logical/effects/intent.ts";
+import type { MountViews } from "#sdk/logical/view.ts";
+import { ABANDONED_AFTER_MS, announceWork, LATE_MS, retryRefused } from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import { eventOfRequest } from "../state/event-note.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   type CredentialEntry,
   type CredentialPlace,

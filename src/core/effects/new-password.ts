@@ -1,14 +1,14 @@
 // The change of a password on another server, from the recorded next value to the answer. If the outcome is
 // unknown, the leader completes the change.
-import { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import type { CredentialChange } from "#contract/effects/intent.ts";
-import type { Effect } from "#contract/path.ts";
-import type { Answer, SettleEffect, StartedEffect } from "../answer.ts";
-import type { EffectOrigin } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
-import type { Transactor } from "../transactor.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Answer, SettleEffect, StartedEffect } from "../model/answer.ts";
+import type { EffectOrigin } from "../model/services.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Transactor } from "../state/transactor.ts";
 import { failureOf, wasSent } from "./act-failure.ts";
 import { type CredentialEntry, textOf } from "./credential-entry.ts";
 import { MountCredentials } from "./mount-credentials.ts";

@@ -1,14 +1,14 @@
 // The creation of an account on another server, from the recorded lease to the answer.
-import { VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import type { NewAccount } from "#contract/effects/intent.ts";
-import type { Effect } from "#contract/path.ts";
-import type { Answer, GrantedLease, SettleEffect, StartedEffect } from "../answer.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { dropAccount } from "../drop-account.ts";
-import { LeaseFailure } from "../lease.ts";
-import { ABANDONED_AFTER_MS, type ActRunner } from "../outside-work.ts";
-import type { AccountLeases, EffectOrigin } from "../services.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import type { NewAccount } from "#sdk/logical/effects/intent.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Answer, GrantedLease, SettleEffect, StartedEffect } from "../model/answer.ts";
+import { dropAccount } from "../model/drop-account.ts";
+import { LeaseFailure } from "../model/lease.ts";
+import { ABANDONED_AFTER_MS, type ActRunner } from "../model/outside-work.ts";
+import type { AccountLeases, EffectOrigin } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { failureOf, wasSent } from "./act-failure.ts";
 
 /** Accounts are valid a little longer than their leases, since clocks differ. */

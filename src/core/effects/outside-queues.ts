@@ -1,10 +1,16 @@
 // The leader's work on other servers, one queue each in the store. When a server does not answer, its queue
 // pauses, and then tries one task after the other. Waiting tasks cost neither writes nor memory.
-import { VaultError } from "#base/vault-error.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { OUTSIDE_PREFIX, type OutsideWorker, parseWorkKey, WORK_GUARD, workPrefix } from "../outside-work.ts";
+import {
+  OUTSIDE_PREFIX,
+  type OutsideWorker,
+  parseWorkKey,
+  WORK_GUARD,
+  workPrefix,
+} from "../model/outside-work.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 
 const CHECK_INTERVAL_MS = 1000;
 /** Changes that follow each other quickly are handled together. */

@@ -1,11 +1,11 @@
 // An act without a recorded intent, as nothing remains to clean up: a query, or an account's renewal.
-import { VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
-import type { Effect } from "#contract/path.ts";
-import type { Answer, SettleEffect, StartedEffect } from "../answer.ts";
-import { type ActRunner, RetryAct } from "../outside-work.ts";
-import type { EffectOrigin } from "../services.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Answer, SettleEffect, StartedEffect } from "../model/answer.ts";
+import { type ActRunner, RetryAct } from "../model/outside-work.ts";
+import type { EffectOrigin } from "../model/services.ts";
 
 /** Limit on repetitions after conflicts. */
 const MAX_ACTS = 5;

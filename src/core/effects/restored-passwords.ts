@@ -1,10 +1,10 @@
 // After a restore, other servers may have newer passwords than the data. Those that Coffer manages for others
 // are applied again. One with which an engine itself logs in is only reported if its server refuses it.
-import type { AnyEngine } from "#contract/engine.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { namespaceIds } from "../namespace-record.ts";
-import { announceWork, type FindMountOf } from "../outside-work.ts";
-import type { Transaction } from "../transaction.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import { announceWork, type FindMountOf } from "../model/outside-work.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { namespaceIds } from "../state/namespace-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   type CredentialEntry,
   credentialPrefix,

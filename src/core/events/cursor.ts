@@ -1,6 +1,6 @@
 // A position in the stream of events, valid on all nodes: the next log entry, and how many of its events were
 // delivered. A recovery after a lost quorum starts a new log, so it also has the lineage.
-import { refuse, VaultError } from "#base/vault-error.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
 
 export interface Cursor {
   /** Index of the next log entry. */

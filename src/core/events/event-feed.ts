@@ -2,9 +2,9 @@
 // position in the ring; those at the same position share decoding and filtering. A subscriber that is too
 // slow is disconnected with the cursor of the first event that it missed.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Clock, Pause } from "#base/clock.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { EventRingReader } from "#storage/shared/event-ring.ts";
-import type { Acl } from "../acl.ts";
+import type { Acl } from "../model/acl.ts";
 import { type Cursor, tooOld, writeCursor } from "./cursor.ts";
 import { type EventMessage, type MessageOrigin, messagesOf } from "./event-message.ts";
 import { type EventBatch, EventPage, type IsHidden } from "./event-page.ts";

@@ -1,6 +1,6 @@
 // An event as subscribers receive it: a CloudEvent (version 1.0) in Vault's format, with a cursor.
 import type { EntryEvents } from "#storage/shared/event-ring.ts";
-import { decodeEvents, type EventNote, namespacePath } from "../event-note.ts";
+import { decodeEvents, type EventNote, namespacePath } from "../state/event-note.ts";
 import { type Cursor, writeCursor } from "./cursor.ts";
 
 export interface EventMessage {

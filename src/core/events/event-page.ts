@@ -1,6 +1,6 @@
 // The events between two positions of the ring, filtered once for all with equal subscription and rights.
-import type { Acl } from "../acl.ts";
-import { dataPathFromRoot, type EventNote } from "../event-note.ts";
+import type { Acl } from "../model/acl.ts";
+import { dataPathFromRoot, type EventNote } from "../state/event-note.ts";
 import type { EventMessage } from "./event-message.ts";
 import type { Subscription } from "./subscription.ts";
 

@@ -1,13 +1,13 @@
 // sys/events/subscribe/:type. The leader authorizes and audits the subscription like any read. The node that
 // received the request then delivers the events, over a WebSocket or by long polling.
 
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { readCursor } from "./cursor.ts";
 import { Subscription, type SubscriptionTerms } from "./subscription.ts";
 

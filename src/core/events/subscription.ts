@@ -1,8 +1,8 @@
 // What a subscriber asked for: event types, namespaces and a filter. The right to receive an event is checked
 // separately for each one, with the current policies.
-import { matchesGlob } from "#base/glob.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { type EventNote, namespacePath } from "../event-note.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { type EventNote, namespacePath } from "../state/event-note.ts";
 import type { EventMessage } from "./event-message.ts";
 import {
   type CompiledFilter,

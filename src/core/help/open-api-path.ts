@@ -1,10 +1,10 @@
 // sys/internal/specs/openapi: all paths that the caller may reach, as one document for API explorers and
 // client generators.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { boolean } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { OpenMount } from "../route.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { boolean } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { OpenMount } from "../model/route.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { openApiOf, type PathGroup, pathParameter } from "./open-api.ts";
 
 const FIELDS = { generic_mount_paths: boolean("Use a parameter for the mount path.") };

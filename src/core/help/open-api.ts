@@ -1,10 +1,10 @@
 // Builds an OpenAPI 3.0.2 document from declared paths, with the extensions that Vault's user interface and
 // client generators read.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { VAULT_VERSION } from "#base/version.ts";
-import type { Field, Fields } from "#contract/fields/field.ts";
-import type { DeclaredOperation } from "#contract/operation.ts";
-import type { Access, AnyPath } from "#contract/path.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { VAULT_VERSION } from "#lib/base/version.ts";
+import type { Field, Fields } from "#sdk/logical/fields/field.ts";
+import type { DeclaredOperation } from "#sdk/logical/operation.ts";
+import type { Access, AnyPath } from "#sdk/logical/path.ts";
 
 const INFO = {
   title: "Vault API",

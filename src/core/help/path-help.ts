@@ -1,10 +1,10 @@
 // `?help=1`: describes a path or a mount, as text and as OpenAPI.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Engine } from "#contract/engine.ts";
-import type { Field, Fields } from "#contract/fields/field.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Route } from "../route.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import type { Field, Fields } from "#sdk/logical/fields/field.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Route } from "../model/route.ts";
 import { openApiOf } from "./open-api.ts";
 
 function pathText(path: AnyPath<unknown>, relative: string): string {

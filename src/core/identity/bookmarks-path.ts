@@ -1,12 +1,12 @@
 // sys/internal/ui/bookmarks: the secrets that a person has pinned, or opened lately, on the web page. Names
 // can be confidential, so they are kept here and not in browsers.
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import { wholeTexts } from "#contract/fields/collections.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { wholeTexts } from "#sdk/logical/fields/collections.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../system-path.ts";
+import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 
 interface Bookmarks {
   readonly pinned: readonly string[];

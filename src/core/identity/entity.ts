@@ -1,12 +1,12 @@
 // An entity: a person or program, with the names by which auth methods know it.
 import { isDeepStrictEqual } from "node:util";
-import { jsonRecord } from "#contract/record.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { AccessGrant } from "../access-grant.ts";
-import type { CallerAlias } from "../caller-identity.ts";
-import type { MountEntry } from "../mount-entry.ts";
+import type { AccessGrant } from "../model/access-grant.ts";
+import type { CallerAlias } from "../model/caller-identity.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
 import type { Metadata } from "./metadata.ts";
 
 /** A user of one auth mount. */

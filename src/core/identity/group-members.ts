@@ -1,9 +1,9 @@
 // The members of a group. An entity's record lists its groups, and an index lists the members of a group. So
 // a login that joins an external group writes no record that other logins also write.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { refuse } from "#base/vault-error.ts";
-import type { JobEntry, JobKind } from "../job-record.ts";
-import type { Transaction } from "../transaction.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { JobEntry, JobKind } from "../state/job-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type Group, groupsHolding } from "./group.ts";
 import type { Identity } from "./identity.ts";
 import type { IdentityRecords } from "./identity-records.ts";

@@ -1,8 +1,9 @@
 // A group of entities and groups. Operators set members of an internal group, logins of an external one.
-import { ROOT_POLICY } from "#contract/policy-names.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { type Alias, type Entity, NAME_BYTES } from "./entity.ts";
 import type { Metadata } from "./metadata.ts";

@@ -1,6 +1,6 @@
 // The built-in engine `identity`, mounted once at `identity/`.
-import type { Engine } from "#contract/engine.ts";
-import type { JobService } from "../services.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import type { JobService } from "../model/services.ts";
 import { forgetRequests } from "./access/access-request.ts";
 import { decisionPaths } from "./access/decision-paths.ts";
 import { ownRequestPaths } from "./access/own-request-paths.ts";

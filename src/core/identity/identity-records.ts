@@ -1,6 +1,6 @@
 // Entities and groups as one transaction sees them, found by id, name, alias or membership.
 import { storageKey } from "#storage/key-areas.ts";
-import type { Transaction } from "../transaction.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type Entity, entityKey, entityRecord, mergedKey } from "./entity.ts";
 import { type Group, type GroupsOfEntity, groupKey, groupRecord, groupsAbove, memberKey } from "./group.ts";
 import { IndexedRecords } from "./indexed-records.ts";

@@ -1,5 +1,5 @@
 // Values of an entity, its aliases and its groups for templates in policies.
-import type { TemplateContext, TemplateExpression } from "../caller-identity.ts";
+import type { TemplateContext, TemplateExpression } from "../model/caller-identity.ts";
 import type { Entity } from "./entity.ts";
 import type { Group } from "./group.ts";
 import type { Metadata } from "./metadata.ts";

@@ -1,8 +1,8 @@
 // The identity service of one thread: who is behind a token, and which entity a login belongs to.
-import { utf8 } from "#base/bytes.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import type { OutsideExchange } from "#contract/outside.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import type { OutsideExchange } from "#sdk/logical/outside.ts";
 import type {
   CallerIdentity,
   FactoredLogin,
@@ -12,11 +12,11 @@ import type {
   ReportedGroups,
   TemplateContext,
   TokenIdentity,
-} from "../caller-identity.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { type MountEntry, storedAt } from "../mount-entry.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/caller-identity.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { type MountEntry, storedAt } from "../state/mount-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type Entity, mergedKey, newAlias, newEntity, seenAt } from "./entity.ts";
 import { missingFactor } from "./factors/missing-factor.ts";
 import { FactorServices } from "./factors/services/factor-services.ts";

@@ -1,6 +1,6 @@
 // Records of one kind with their index keys. Both are always written and removed together.
-import { jsonRecord, type RecordKind } from "#contract/record.ts";
-import type { Transaction } from "../transaction.ts";
+import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** Maps a name, an alias or a former id to the record. */
 export const idRecord = jsonRecord<{ id: string }>("identity-index", 1);

@@ -1,7 +1,7 @@
 // A thread's cache of the entities behind recent tokens. Policies of groups and templates are computed once
 // for each version of their records, so a request needs one lookup.
-import type { CallerIdentity } from "../caller-identity.ts";
-import type { StateCache } from "../state-cache.ts";
+import type { CallerIdentity } from "../model/caller-identity.ts";
+import type { StateCache } from "../state/state-cache.ts";
 import { entityKey, entityRecord, isEntityKey, mergedKey } from "./entity.ts";
 import { groupKey, groupRecord, groupsAbove, unitedPolicies } from "./group.ts";
 import { IdentityTemplates } from "./identity-templates.ts";

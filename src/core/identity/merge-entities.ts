@@ -1,5 +1,5 @@
 // Merges entities into one: it takes over their aliases and groups, and their tokens count as its own.
-import { refuse, VaultError } from "#base/vault-error.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
 import type { Alias, Entity } from "./entity.ts";
 import type { IdentityRecords } from "./identity-records.ts";
 

@@ -1,11 +1,11 @@
 // Checks what clients attach to entities, groups and aliases: names, metadata, policies.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import {
   type GrantablePolicyNames,
   holdsRoot,
   normalizePolicyNames,
   refuseRoot,
-} from "#contract/policy-names.ts";
+} from "#sdk/logical/policy-names.ts";
 
 export type Metadata = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 // Removes the aliases of a disabled auth mount, and restores them when it is recovered.
 // Their entities and groups stay.
-import type { MountDependents } from "../lease.ts";
-import type { Transaction } from "../transaction.ts";
+import type { MountDependents } from "../model/lease.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { Alias } from "./entity.ts";
 import { currentEntity, type Identity } from "./identity.ts";
 import type { IdentityRecords } from "./identity-records.ts";

@@ -1,14 +1,14 @@
 // Runs the periodic tasks of engines, such as key rotations, on one thread of the leader. Writes commit only
 // while the mount is unchanged, and never those of a former leader, so a task need not stop at once.
-import type { JsonObject } from "#base/json/raw-json.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { PeriodicLeaderTask } from "../leader-task.ts";
-import { type MountEntry, storedAt } from "../mount-entry.ts";
-import { beginMountJob } from "../mount-job.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import type { OpenMount } from "../route.ts";
-import type { Transaction } from "../transaction.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { PeriodicLeaderTask } from "../state/leader-task.ts";
+import { type MountEntry, storedAt } from "../state/mount-entry.ts";
+import { beginMountJob } from "../state/mount-job.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 const EVERY_MS = 60_000;
 /** Some tasks wait for other servers. */

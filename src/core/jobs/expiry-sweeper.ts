@@ -1,12 +1,12 @@
 // Revokes what has expired, each second on one thread of the leader, in the order of the expiry index. So
 // there are no timers, and nothing to load after a failover. Every use of a token also checks its expiry, so
 // a late sweep does not extend it.
-import { VaultError } from "#base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { EXPIRY_PREFIX } from "#storage/key-areas.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { type Expiring, type ExpiryHandler, expiryHorizon, parseExpiryKey } from "../expiry.ts";
-import { PeriodicLeaderTask } from "../leader-task.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { type Expiring, type ExpiryHandler, expiryHorizon, parseExpiryKey } from "../state/expiry.ts";
+import { PeriodicLeaderTask } from "../state/leader-task.ts";
 
 /** A fixed interval, because Node timers of more than 2^31 ms fire immediately. */
 const EVERY_MS = 1000;

@@ -1,10 +1,10 @@
 // Runs recorded jobs step by step on one thread of the leader. Each step is a proposal that commits only
 // while the job's record is unchanged, so two runners cannot both advance a job, and a former leader cannot
 // advance any. A failed job is retried later without blocking the others.
-import type { CoreThread } from "../core-thread.ts";
-import { JOB_PREFIX, type JobKind, JobPostponed, jobRecord } from "../job-record.ts";
-import { LeaderTask } from "../leader-task.ts";
-import type { Transaction } from "../transaction.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { JOB_PREFIX, type JobKind, JobPostponed, jobRecord } from "../state/job-record.ts";
+import { LeaderTask } from "../state/leader-task.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** Short pause, so that several changes in a row are handled together. */
 const CHECK_INTERVAL_MS = 20;

@@ -1,11 +1,11 @@
 // Durable jobs: work that needs more than one log entry. Any thread can record a job and wait for it
 // (`Jobs`); one thread of the leader runs them (`JobRunner`).
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { jobKey, recordJob } from "../job-record.ts";
-import type { JobService, NewJob } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
-import { waitUntil } from "../wait-until.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { JobService, NewJob } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { jobKey, recordJob } from "../state/job-record.ts";
+import type { Transaction } from "../state/transaction.ts";
+import { waitUntil } from "../state/wait-until.ts";
 
 export type JobsOptions = Pick<CoreThread, "store" | "monotonicMs" | "pause">;
 

@@ -1,12 +1,12 @@
 // Runs the durable jobs of engines, one step at a time.
-import type { EngineJob } from "#contract/engine.ts";
-import { type JobEntry, type JobKind, JobPostponed } from "../job-record.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import { MOUNT_JOB, type MountJobState } from "../mount-job.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import type { OpenMount } from "../route.ts";
-import type { StateCache } from "../state-cache.ts";
-import type { Transaction } from "../transaction.ts";
+import type { EngineJob } from "#sdk/logical/engine.ts";
+import type { OpenMount } from "../model/route.ts";
+import { type JobEntry, type JobKind, JobPostponed } from "../state/job-record.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import { MOUNT_JOB, type MountJobState } from "../state/mount-job.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 export interface MountJobsOptions {
   readonly cache: StateCache;

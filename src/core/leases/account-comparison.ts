@@ -1,18 +1,19 @@
 // Compares leases with the accounts that they stand for. Other servers are only asked, and politely: for a
 // list where they have one, else one question after the other, with pauses. Who gives no answer is not asked
 // again.
-import type { OutsideSecret } from "#contract/effects/leased-secret.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { randomBelow } from "#crypto/random-text.ts";
+
+import { randomBelow } from "#lib/crypto/random-text.ts";
+import type { OutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
-import type { ComparedAccounts, Found } from "../compared-accounts.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { knownAfterMs } from "../drop-account.ts";
-import { type MountEntry, pathFromRoot, storedAt } from "../mount-entry.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import { type ActRunner, type FindMountOf, refusalIn } from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import { Transaction } from "../transaction.ts";
+import { knownAfterMs } from "../model/drop-account.ts";
+import { type ActRunner, type FindMountOf, refusalIn } from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { type MountEntry, pathFromRoot, storedAt } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import { Transaction } from "../state/transaction.ts";
 import { type LeasedAccount, leaseRecord } from "./lease-entry.ts";
 import { findLease, type StoredLease } from "./lease-records.ts";
 

@@ -1,17 +1,17 @@
 // sys/leases, sys/leases/count and sys/leases/tidy: leases that cannot be revoked. sys/leases/release: ends
 // the hold on changes to other servers after a restore.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { irrevocableKey } from "./lease-entry.ts";
 import { findLease } from "./lease-records.ts";
 import type { Leases } from "./leases.ts";

@@ -1,13 +1,13 @@
 // Revokes leases in a transaction. The commit deletes a secret in the mount's own storage. For an account on
 // another server, its queue gets a task, and the lease stays until the account is dropped.
-import { VaultError } from "#base/vault-error.ts";
-import type { Credentials } from "#contract/effects/credentials.ts";
-import type { StoredSecret } from "#contract/effects/leased-secret.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import { type ActRunner, announceWork, type FindMountOf } from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import type { Transaction } from "../transaction.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { StoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { type ActRunner, announceWork, type FindMountOf } from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { changeLease, removeLease, type StoredLease } from "./lease-records.ts";
 
 /** Maximum number of leases per transaction. */

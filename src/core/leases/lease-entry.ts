@@ -1,13 +1,13 @@
 // The stored record of a lease, under its id. Index keys are derived from it, so that they always match.
-import { utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { Connection } from "#contract/effects/intent.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { sha256Text } from "#crypto/sha256.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import type { Connection } from "#sdk/logical/effects/intent.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
-import { expiryKey } from "../expiry.ts";
-import { workKey } from "../outside-work.ts";
+import { workKey } from "../model/outside-work.ts";
+import { expiryKey } from "../state/expiry.ts";
 
 /** The account on another server. */
 export interface LeasedAccount extends Connection {

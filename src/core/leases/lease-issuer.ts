@@ -1,16 +1,16 @@
 // Issues leases: in one step for secrets in the mount's storage, in two for accounts on other servers.
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { NewAccount } from "#contract/effects/intent.ts";
-import type { SecretGrant } from "#contract/grants.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import type { GrantedLease } from "../answer.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import type { LeaseOrigin } from "../services.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
-import { decideTtl } from "../ttl.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import type { NewAccount } from "#sdk/logical/effects/intent.ts";
+import type { SecretGrant } from "#sdk/logical/grants.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import type { GrantedLease } from "../model/answer.ts";
+import type { LeaseOrigin } from "../model/services.ts";
+import { decideTtl } from "../model/ttl.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { accountKey, type LeaseEntry } from "./lease-entry.ts";
 import { addLease, changeLease, findLease } from "./lease-records.ts";
 

@@ -1,16 +1,14 @@
 // sys/leases/*, and the older sys/renew, sys/revoke, …, for leases of engines and for tokens.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import type { AnyPath, Effect } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { requireStoredPath } from "../acl.ts";
-import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../lease.ts";
-import { namespaceKey } from "../namespace-record.ts";
-import { requireInNoNamespace } from "../other-namespaces.ts";
-import { foldLoginName } from "../revoked-paths.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath, Effect } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { requireStoredPath } from "../model/acl.ts";
+import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../model/lease.ts";
+import { requireInNoNamespace } from "../model/other-namespaces.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -18,7 +16,9 @@ import {
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
+} from "../model/system-path.ts";
+import { namespaceKey } from "../state/namespace-record.ts";
+import { foldLoginName } from "../state/revoked-paths.ts";
 import { SCAN_FIELDS, scanLeases } from "./scan-leases.ts";
 
 const BY_ID = {

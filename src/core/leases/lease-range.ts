@@ -1,11 +1,11 @@
 // All leases below a path: revoked by an operator, or because their mount is disabled or moved. There may be
 // millions, so a durable job handles them in bounded steps.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import type { JobEntry, JobKind } from "../job-record.ts";
-import type { RevokedRange } from "../lease.ts";
-import type { JobService } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import type { RevokedRange } from "../model/lease.ts";
+import type { JobService } from "../model/services.ts";
+import type { JobEntry, JobKind } from "../state/job-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type LeaseEnding, MAX_ENDED } from "./lease-ending.ts";
 import { leaseKey } from "./lease-entry.ts";
 import { findLease } from "./lease-records.ts";

@@ -1,6 +1,6 @@
 // Writes leases with their indexes.
-import { markRecord } from "../outside-work.ts";
-import type { Transaction } from "../transaction.ts";
+import { markRecord } from "../model/outside-work.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { indexKeys, type LeaseEntry, leaseKey, leaseRecord, tokenGuardKey } from "./lease-entry.ts";
 
 export function findLease(transaction: Transaction, namespace: string, id: string): LeaseEntry | undefined {

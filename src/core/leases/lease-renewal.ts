@@ -1,21 +1,27 @@
 // Renews leases. If another server stores the account's expiry, that is extended first: an account may live
 // slightly longer than its lease, never shorter. Parallel renewals may arrive in any order; then it is sent
 // again.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import type { ExtendedSecret, LeaseTerms, OutsideSecret } from "#contract/effects/leased-secret.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
-import type { Effect } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { MountViews } from "#contract/view.ts";
-import type { CoreThread } from "../core-thread.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import { ABANDONED_AFTER_MS, type ActRunner, type FindMountOf, LATE_MS, RetryAct } from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import type { SystemWriteCall } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
-import { decideTtl } from "../ttl.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExtendedSecret, LeaseTerms, OutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { MountViews } from "#sdk/logical/view.ts";
+import {
+  ABANDONED_AFTER_MS,
+  type ActRunner,
+  type FindMountOf,
+  LATE_MS,
+  RetryAct,
+} from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { SystemWriteCall } from "../model/system-path.ts";
+import { decideTtl } from "../model/ttl.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { LeaseEntry } from "./lease-entry.ts";
 import { changeLease, findLease, type StoredLease } from "./lease-records.ts";
 

@@ -1,10 +1,10 @@
 // Waits until leases are revoked. Other servers may be slow, refuse, or not answer.
-import { VaultError } from "#base/vault-error.ts";
-import { OutsideError } from "#contract/outside.ts";
-import type { CoreThread } from "../core-thread.ts";
-import type { Wait } from "../lease.ts";
-import { type ActRunner, type FindMountOf, retryRefused } from "../outside-work.ts";
-import { waitUntil } from "../wait-until.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import type { Wait } from "../model/lease.ts";
+import { type ActRunner, type FindMountOf, retryRefused } from "../model/outside-work.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { waitUntil } from "../state/wait-until.ts";
 import { type LeaseEntry, leaseKey, leaseRecord } from "./lease-entry.ts";
 
 /** Then it checks whether the server answers at all: failed connections are not in the lease's record. */

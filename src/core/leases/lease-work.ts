@@ -1,9 +1,8 @@
 // Revokes accounts on other servers from the queue of each server, and repeats the expiry of live ones after
 // parallel renewals. Each step is recorded before the server is contacted, so that any leader can continue,
 // and no request can settle a lease whose account is being dropped.
-import { type Act, type Refusal, RefusedAct } from "#contract/effects/act.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { dropAccount, knownAfterMs } from "../drop-account.ts";
+import { type Act, type Refusal, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { dropAccount, knownAfterMs } from "../model/drop-account.ts";
 import {
   type ActRunner,
   type FindMountOf,
@@ -11,9 +10,10 @@ import {
   type OutsideWork,
   type OutsideWorker,
   refusalIn,
-} from "../outside-work.ts";
-import type { OpenMount } from "../route.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/outside-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { LeaseEntry } from "./lease-entry.ts";
 import { changeLease, findLease, removeLease, type StoredLease } from "./lease-records.ts";
 

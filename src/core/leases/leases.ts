@@ -1,14 +1,10 @@
 // The lease service: leased secrets of engines, for the other parts of the core.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { NewAccount } from "#contract/effects/intent.ts";
-import type { SecretGrant } from "#contract/grants.ts";
-import type { Effect } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { GrantedLease } from "../answer.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { postponedRevocationMs } from "../effects-owner-record.ts";
-import { type Expiring, type ExpiryHandler, expiryKey } from "../expiry.ts";
-import { type JobKind, JobPostponed } from "../job-record.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { NewAccount } from "#sdk/logical/effects/intent.ts";
+import type { SecretGrant } from "#sdk/logical/grants.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { GrantedLease } from "../model/answer.ts";
 import type {
   Lease,
   LeaseSource,
@@ -18,13 +14,17 @@ import type {
   RevokedRange,
   TokenLeaseRevoker,
   Wait,
-} from "../lease.ts";
-import { TransactionView } from "../mount-view.ts";
-import { markRecord, type OutsideWorker, retryRefused, waitingServers } from "../outside-work.ts";
-import type { AccountLeases, JobService, LeaseOrigin } from "../services.ts";
-import type { SystemWriteCall } from "../system-path.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/lease.ts";
+import { markRecord, type OutsideWorker, retryRefused, waitingServers } from "../model/outside-work.ts";
+import type { AccountLeases, JobService, LeaseOrigin } from "../model/services.ts";
+import type { SystemWriteCall } from "../model/system-path.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { postponedRevocationMs } from "../state/effects-owner-record.ts";
+import { type Expiring, type ExpiryHandler, expiryKey } from "../state/expiry.ts";
+import { type JobKind, JobPostponed } from "../state/job-record.ts";
+import { TransactionView } from "../state/mount-view.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { LeaseEnding, type LeaseEndingOptions, MAX_ENDED } from "./lease-ending.ts";
 import { expiryOf, irrevocableKey, leaseKey, leasesElsewhereKey, tokenGuardKey } from "./lease-entry.ts";
 import { LeaseIssuer } from "./lease-issuer.ts";

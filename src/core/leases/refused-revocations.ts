@@ -1,9 +1,15 @@
 // Retries revocations that a server has refused, after an operator has changed its connection's settings.
-import type { Logger } from "#base/logger.ts";
-import { announceWork, type OutsideWork, type OutsideWorker, queuePrefix, workKey } from "../outside-work.ts";
-import type { Committed } from "../proposer.ts";
-import type { Transaction } from "../transaction.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import {
+  announceWork,
+  type OutsideWork,
+  type OutsideWorker,
+  queuePrefix,
+  workKey,
+} from "../model/outside-work.ts";
+import type { Committed } from "../state/proposer.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Transactor } from "../state/transactor.ts";
 import { changeLease, findLease } from "./lease-records.ts";
 
 const PAGE = 100;

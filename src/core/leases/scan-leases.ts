@@ -1,11 +1,11 @@
 // Lists all leases below a path with their owners and times, for the web UI.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Lease, LeaseSource } from "../lease.ts";
-import type { SystemReadCall } from "../system-path.ts";
-import { tokenKey, tokenRecord } from "../token-entry.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Lease, LeaseSource } from "../model/lease.ts";
+import type { SystemReadCall } from "../model/system-path.ts";
+import { tokenKey, tokenRecord } from "../state/token-entry.ts";
 
 export const SCAN_FIELDS = {
   after: text("Scan: return leases after this one."),

@@ -1,7 +1,7 @@
 // Interfaces of the user lockout: names, and the node's counters of failed logins.
-import { utf8 } from "#base/bytes.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import type { LockoutRule } from "./lockout-rule.ts";
 
 export interface LoginName {

@@ -1,19 +1,19 @@
 // sys/locked-users: lists the users that are locked out on this node, and unlocks them.
-import { withoutAccents } from "#base/accents.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { shownNamespace } from "../namespace-record.ts";
+import { withoutAccents } from "#lib/base/accents.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import { shownNamespace } from "../state/namespace-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { LockedNames } from "./failure-counters.ts";
 import type { Lockout } from "./lockout.ts";
 

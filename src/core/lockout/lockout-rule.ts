@@ -1,5 +1,5 @@
 // How many failed logins lock a user out, and how long: by the mount's setting, or the server's for its type.
-import type { MountEntry } from "../mount-entry.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
 
 export interface LockoutRule {
   threshold: number;

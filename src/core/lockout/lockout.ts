@@ -1,9 +1,9 @@
 // The lockouts of one request thread: finds a mount's rule, counts failures on this node, stores locks.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { CoreThread } from "../core-thread.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import type { LockoutService } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { LockoutService } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type FailureCounters, type LockedNames, type LoginName, shortened } from "./failure-counters.ts";
 import { type DefaultLockouts, type LockoutRule, lockoutRuleOf } from "./lockout-rule.ts";
 import type { StoredLocks } from "./stored-locks.ts";

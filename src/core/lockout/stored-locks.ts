@@ -1,14 +1,14 @@
 // User lockouts in the replicated state, which restarts and changes of leader do not end. Only locks are
 // written, not each failure, and simultaneous locks share a write, so wrong passwords cannot overload the
 // cluster.
-import { utf8 } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { type ExpiryHandler, expiryKey } from "../expiry.ts";
-import { markRecord } from "../outside-work.ts";
-import type { Transaction } from "../transaction.ts";
+import { markRecord } from "../model/outside-work.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { type ExpiryHandler, expiryKey } from "../state/expiry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { LoginName } from "./failure-counters.ts";
 
 interface Lock extends LoginName {

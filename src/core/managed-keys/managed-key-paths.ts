@@ -1,22 +1,22 @@
 // sys/managed-keys/:type/:name: keys in hardware modules that mounts may use.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { verifyEcdsa } from "#crypto/ecdsa/ecdsa.ts";
-import { digestOf } from "#crypto/hash-function.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { verifyRsa } from "#crypto/rsa/signature.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { allowedManagedKeys, type MountEntry } from "../mount-entry.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
+import { digestOf } from "#lib/crypto/hash-function.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { verifyRsa } from "#lib/crypto/rsa/signature.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import { allowedManagedKeys, type MountEntry } from "../state/mount-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   changedTarget,
   deletedKeyKey,

@@ -1,9 +1,9 @@
 // The record of a managed key: where it is, and what may be done with it.
-import { refuse } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, secretText, text } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 
 /** With the numbers of PKCS#11. */

@@ -1,10 +1,5 @@
 // Managed keys for engines: each mount finds those that it may use.
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { ManagedKey, ManagedKeyReference } from "#contract/managed-keys.ts";
-import { decodeFixed, encodeDer } from "#crypto/ecdsa/rs-signature.ts";
-import { describeHash, isHashName } from "#crypto/hash-function.ts";
+
 import type {
   AnswerOf,
   KeyAddress,
@@ -13,10 +8,16 @@ import type {
   OperationName,
   TokenHash,
   TokenQuestion,
-} from "#pkcs11/token-work.ts";
-import { allowedManagedKeys, type MountEntry, storedAt } from "../mount-entry.ts";
-import type { StateCache } from "../state-cache.ts";
-import type { Transactor } from "../transactor.ts";
+} from "#integrations/pkcs11/token-work.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { decodeFixed, encodeDer } from "#lib/crypto/ecdsa/rs-signature.ts";
+import { describeHash, isHashName } from "#lib/crypto/hash-function.ts";
+import type { ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
+import { allowedManagedKeys, type MountEntry, storedAt } from "../state/mount-entry.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transactor } from "../state/transactor.ts";
 import {
   curveOf,
   type ManagedKeyRecord,

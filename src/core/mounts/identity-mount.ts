@@ -1,7 +1,7 @@
 // The mount `identity/`. The leader adds it to clusters that were created before it existed.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { mountKey } from "../mount-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { mountKey } from "../state/mount-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type NewMount, writeNewMount } from "./write-mount.ts";
 
 export const IDENTITY_MOUNT = {

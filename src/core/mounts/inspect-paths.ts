@@ -1,12 +1,12 @@
 // sys/internal/inspect/router: all mounts and the storage prefixes of their data, for support.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
 import { shownPath } from "./mount-info.ts";
 import type { Mounts } from "./mounts.ts";
 

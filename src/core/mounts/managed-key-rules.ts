@@ -1,9 +1,9 @@
 // Policies restrict top-level parameters, but a new mount has `allowed_managed_keys` inside `config`. Without
 // this check, enabling a mount would bypass a rule that holds for tuning one.
-import { nameList } from "#contract/fields/collections.ts";
-import type { Request } from "#contract/request.ts";
-import { type Acl, type AclQuestion, requireAllowed } from "../acl.ts";
-import { allowedManagedKeys, type MountConfig } from "../mount-entry.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { type Acl, type AclQuestion, requireAllowed } from "../model/acl.ts";
+import { allowedManagedKeys, type MountConfig } from "../state/mount-entry.ts";
 
 interface Call {
   readonly acl: Acl | undefined;

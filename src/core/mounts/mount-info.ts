@@ -1,6 +1,6 @@
 // A mount as the API shows it: TTLs as whole seconds, options as null or a map of strings.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { allowedManagedKeys, type MountEntry } from "../mount-entry.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { allowedManagedKeys, type MountEntry } from "../state/mount-entry.ts";
 import { BUILTIN_VERSION } from "./plugins/catalog-paths.ts";
 
 /** Without `auth/` for auth mounts. */

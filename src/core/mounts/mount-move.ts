@@ -1,17 +1,17 @@
 // Moves a mount as a durable job, so that no login or lease of the old path is left. An auth mount changes
 // its path at once and is disabled until its logins' tokens are revoked. A secrets engine keeps its path
 // until its leases are revoked; if a server refuses that or is silent, it goes on where it was.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { type JobEntry, type JobKind, JobPostponed, jobKey } from "../job-record.ts";
-import type { MountLeases } from "../lease.ts";
-import { type MountEntry, mountKey, mountRecord } from "../mount-entry.ts";
-import { revokePath } from "../revoked-paths.ts";
-import type { JobService } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
+import type { MountLeases } from "../model/lease.ts";
+import type { JobService } from "../model/services.ts";
+import { type JobEntry, type JobKind, JobPostponed, jobKey } from "../state/job-record.ts";
+import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
+import { revokePath } from "../state/revoked-paths.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { MountRemoval } from "./mount-removal.ts";
 import type { Mounts } from "./mounts.ts";
 

@@ -1,7 +1,7 @@
 // Checks the paths of mounts. No mount's path may be the prefix of another's, and some names are reserved.
-import { withoutSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { MAX_MOUNT_SEGMENTS } from "../route.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { MAX_MOUNT_SEGMENTS } from "../model/route.ts";
 
 const MAX_PATH_LENGTH = 500;
 /** Built-in mounts, and `audit`, which Vault reserves. */

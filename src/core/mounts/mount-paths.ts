@@ -1,22 +1,22 @@
 // sys/mounts and sys/auth: the same handlers for secrets engines and auth methods. Terraform recognizes a
 // missing mount by Vault's error text.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { object, textMap } from "#contract/fields/collections.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { requireNoneDenied } from "../acl.ts";
-import { type MountEntry, PLUGIN_TYPE } from "../mount-entry.ts";
-import type { MountedPlugin } from "../mounted-plugin.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { object, textMap } from "#sdk/logical/fields/collections.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { requireNoneDenied } from "../model/acl.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
+} from "../model/system-path.ts";
+import { type MountEntry, PLUGIN_TYPE } from "../state/mount-entry.ts";
+import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import { requireAllowedManagedKeys } from "./managed-key-rules.ts";
 import { eventOfMount, mountInfo, shownPath } from "./mount-info.ts";
 import { mountPath, requireFreeName } from "./mount-names.ts";

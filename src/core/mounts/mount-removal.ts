@@ -1,15 +1,15 @@
 // Removes a mount as a durable job. The first proposal deletes it from the mount table, which frees its path
 // and invalidates its tokens. Bounded steps then delete those tokens and its data. After a crash the job
 // continues.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { type JobEntry, type JobKind, JobPostponed, jobKey, jobRecord } from "../job-record.ts";
-import type { MountDependents, MountLeases } from "../lease.ts";
-import { type MountEntry, mountKey, mountRecord } from "../mount-entry.ts";
-import { revokePath } from "../revoked-paths.ts";
-import type { JobService } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
+import type { MountDependents, MountLeases } from "../model/lease.ts";
+import type { JobService } from "../model/services.ts";
+import { type JobEntry, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
+import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
+import { revokePath } from "../state/revoked-paths.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { Mounts } from "./mounts.ts";
 
 const BATCH = 200;

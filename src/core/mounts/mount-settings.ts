@@ -1,17 +1,17 @@
 // Parses the settings of a mount as leniently as Vault does: durations as text or number, "system" for the
 // system's default. Pure.
-import { parseDurationSeconds } from "#base/duration.ts";
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { itemsIn } from "#contract/fields/collections.ts";
-import type { TokenSettings } from "#contract/grants.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { itemsIn } from "#sdk/logical/fields/collections.ts";
+import type { TokenSettings } from "#sdk/logical/grants.ts";
+import { refuseBounds } from "../model/unknown-parameter.ts";
 import {
   allowedManagedKeys,
   DEFAULT_MOUNT_CONFIG,
   type MountConfig,
   type UserLockoutConfig,
-} from "../mount-entry.ts";
-import { refuseBounds } from "../unknown-parameter.ts";
+} from "../state/mount-entry.ts";
 
 const TOKEN_TYPES: readonly TokenSettings["type"][] = [
   "default-service",

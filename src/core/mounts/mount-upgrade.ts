@@ -1,11 +1,11 @@
 // Converts the stored data of a mount when its options change (kv v1 to v2), as a durable job.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { JobEntry, JobKind } from "../job-record.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import type { JobService } from "../services.ts";
-import type { Transaction } from "../transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { JobService } from "../model/services.ts";
+import type { JobEntry, JobKind } from "../state/job-record.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { Mounts } from "./mounts.ts";
 
 export interface UpgradeState extends JsonObject {

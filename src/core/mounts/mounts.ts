@@ -1,9 +1,9 @@
 // The mount table: enables, tunes, moves and finds mounts. A mount is stored by path and its data by UUID, so
 // a move changes one record. It writes a guard for each path above it, which prevents overlapping mounts.
-import { refuse } from "#base/vault-error.ts";
-import type { AnyEngine } from "#contract/engine.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
-import type { EngineCatalog } from "../engine-catalog.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import type { EngineCatalog } from "../model/engine-catalog.ts";
 import {
   engineKey,
   MAX_MOUNTS,
@@ -12,10 +12,10 @@ import {
   mountKey,
   mountRecord,
   pathFromRoot,
-} from "../mount-entry.ts";
-import { namespaceKey } from "../namespace-record.ts";
-import type { StateCache } from "../state-cache.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../state/mount-entry.ts";
+import { namespaceKey } from "../state/namespace-record.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { pathAndAbove } from "./mount-names.ts";
 import {
   bumpMountsGuard,

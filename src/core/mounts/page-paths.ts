@@ -1,9 +1,9 @@
 // Paths that Vault's web UI, and programs modelled on it, read around a login. Custom messages and feature
 // flags exist only in other editions of Vault, so the answers are empty.
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { namespaceKey } from "../namespace-record.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import { namespaceKey } from "../state/namespace-record.ts";
 
 function openPath(pattern: string, summary: string, reply: Reply): AnyPath<unknown> {
   return systemPath({

@@ -1,24 +1,24 @@
 // sys/remount. The data of a mount is stored by its UUID, so a move is one write. It may have to wait until
 // the tokens and leases of the old path are revoked, so clients poll the status.
-import { assert } from "#base/assert.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { requireNoneDenied } from "../acl.ts";
-import { eventOfRequest } from "../event-note.ts";
-import { requireNamespaceUnlocked } from "../namespace-record.ts";
-import { findNamespace } from "../other-namespaces.ts";
+import { assert } from "#lib/base/assert.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { requireNoneDenied } from "../model/acl.ts";
+import { findNamespace } from "../model/other-namespaces.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import { eventOfRequest } from "../state/event-note.ts";
+import { requireNamespaceUnlocked } from "../state/namespace-record.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { eventOfMount } from "./mount-info.ts";
 import { type MountMove, migrationKey, migrationRecord } from "./mount-move.ts";
 import { mountPath, requireFreeName } from "./mount-names.ts";

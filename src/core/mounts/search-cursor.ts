@@ -1,8 +1,8 @@
 // The cursor of the secret search. It names the last secret that was checked, which the caller may not be
 // allowed to see, so it is encrypted, and padded to hide the length of that name.
-import type { Barrier } from "#barrier/barrier.ts";
-import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 export type CursorCipher = Pick<Barrier, "encrypt" | "tryDecrypt">;
 

@@ -1,18 +1,18 @@
 // sys/internal/ui/secrets: names and custom metadata of secrets in all mounts, for the search of the web UI.
 // One request covers any number of small mounts; `after` continues after its last name.
-import type { JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { formatRfc3339, parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { boolean, integer, text } from "#contract/fields/scalars.ts";
-import type { Operation } from "#contract/operation.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { SearchedNames } from "#contract/searched-names.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { Requests } from "../dispatcher.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { SearchedNames } from "#sdk/logical/searched-names.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import type { Requests } from "../model/dispatcher.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
 import type { Mounts } from "./mounts.ts";
 import { type CursorCipher, decodeCursor, encodeCursor } from "./search-cursor.ts";
 

@@ -1,17 +1,17 @@
 // sys/mounts/:path/tune and sys/auth/:path/tune: reads and changes the settings of a mount.
 
-import { type JsonObject, type JsonValue, RawJson } from "#base/json/raw-json.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { textMap } from "#contract/fields/collections.ts";
-import { allowing, type Field, narrowing } from "#contract/fields/field.ts";
-import { ignored, jsonOf, text } from "#contract/fields/scalars.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Parameter } from "#contract/request.ts";
-import { requireNoneDenied, requireStoredPath } from "../acl.ts";
-import type { MountConfig, MountEntry } from "../mount-entry.ts";
-import type { MountedPlugin } from "../mounted-plugin.ts";
-import type { SystemReadCall, SystemWriteCall } from "../system-path.ts";
+import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textMap } from "#sdk/logical/fields/collections.ts";
+import { allowing, type Field, narrowing } from "#sdk/logical/fields/field.ts";
+import { ignored, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
+import { requireNoneDenied, requireStoredPath } from "../model/acl.ts";
+import type { SystemReadCall, SystemWriteCall } from "../model/system-path.ts";
+import type { MountConfig, MountEntry } from "../state/mount-entry.ts";
+import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import { requireManagedKeysAt } from "./managed-key-rules.ts";
 import { eventOfMount, shownPath, tuneInfo } from "./mount-info.ts";
 import { pathAndAbove } from "./mount-names.ts";

@@ -1,15 +1,15 @@
 // sys/internal/ui/mounts: the mounts that the caller may reach, and the preflight request of `vault kv`
 // commands and templates. Needs no token, but the answer depends on it.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { aclIn } from "../acl-of-other-namespace.ts";
-import { type MountEntry, pathFromRoot } from "../mount-entry.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { aclIn } from "../model/acl-of-other-namespace.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import { type MountEntry, pathFromRoot } from "../state/mount-entry.ts";
 import { mountInfo, publicInfo, shownPath } from "./mount-info.ts";
 import type { Mounts } from "./mounts.ts";
 import type { Place } from "./namespaces/locate.ts";

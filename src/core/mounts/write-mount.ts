@@ -1,7 +1,8 @@
 // Writes the records of a new mount: by path, by accessor, and the guards that prevent overlaps.
-import { jsonRecord } from "#contract/record.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
 import {
   DEFAULT_MOUNT_CONFIG,
@@ -9,9 +10,9 @@ import {
   type MountEntry,
   mountKey,
   mountRecord,
-} from "../mount-entry.ts";
-import type { MountedPlugin } from "../mounted-plugin.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../state/mount-entry.ts";
+import type { MountedPlugin } from "../state/mounted-plugin.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { pathAndAbove } from "./mount-names.ts";
 
 const guardRecord = jsonRecord<{ changedAtMs: number }>("mounts-guard", 1);

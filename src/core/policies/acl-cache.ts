@@ -1,6 +1,6 @@
 // Caches compiled ACLs by the names of their policies. The cache is a tree with one level per name, since two
 // different lists of names could have the same joined text.
-import type { Acl } from "../acl.ts";
+import type { Acl } from "../model/acl.ts";
 
 export interface CachedAcl {
   readonly acl: Acl;

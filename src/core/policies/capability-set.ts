@@ -1,5 +1,5 @@
 // The capabilities of a rule as bits, since every request checks them.
-import type { Capability, Operation } from "#contract/operation.ts";
+import type { Capability, Operation } from "#sdk/logical/operation.ts";
 
 /** Bits of `CAPABILITY_BITS`. With DENY no other bit is set. */
 export type CapabilitySet = number;

@@ -1,14 +1,14 @@
 // The policies of one thread: compiles a caller's ACL, and names what permitted writes depend on.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { GivenPaths, Scope } from "#contract/giver.ts";
-import { ROOT_POLICY } from "#contract/policy-names.ts";
-import { timeSlices } from "#kit/time-slices.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import type { GivenPaths, Scope } from "#sdk/logical/giver.ts";
+import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Check } from "#storage/consensus.ts";
-import type { Acl } from "../acl.ts";
-import type { TemplateContext } from "../caller-identity.ts";
-import { canWaitForPolicies, PoliciesLoading } from "../policies-loading.ts";
-import type { PolicyHolder } from "../policy-holder.ts";
-import type { StateCache } from "../state-cache.ts";
+import type { Acl } from "../model/acl.ts";
+import type { TemplateContext } from "../model/caller-identity.ts";
+import { canWaitForPolicies, PoliciesLoading } from "../model/policies-loading.ts";
+import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";

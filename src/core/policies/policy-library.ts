@@ -1,8 +1,8 @@
 // Reads policies from storage and caches their parsed form. ACLs are always compiled from the stored version:
 // a cached record might be older than the condition of a write.
-import { VaultError } from "#base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { StoredValue } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
 import { type ParsedPolicy, parsePolicy, parsePolicyInSlices } from "./document/parse-policy.ts";
 import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";

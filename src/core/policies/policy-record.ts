@@ -1,5 +1,5 @@
 // How policies are stored, and the guard record that every change of a policy bumps.
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
 
 export interface PolicyRecord {

@@ -1,6 +1,6 @@
 // The policies of one caller, collected one at a time until one is invalid or a limit is exceeded.
 import type { Check } from "#storage/consensus.ts";
-import type { TemplateContext } from "../caller-identity.ts";
+import type { TemplateContext } from "../model/caller-identity.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
 import { renderTemplate } from "./document/path-template.ts";
 import { POLICY_LIMITS } from "./document/policy-limits.ts";

@@ -1,8 +1,8 @@
 // Changes stored policies.
-import { DEFAULT_POLICY } from "#contract/policy-names.ts";
+import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
-import type { Transaction } from "../transaction.ts";
-import type { Transactor } from "../transactor.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Transactor } from "../state/transactor.ts";
 import { DEFAULT_POLICY_TEXT } from "./built-in-policies.ts";
 import type { Policies } from "./policies.ts";
 import {

@@ -1,6 +1,6 @@
 // Explains access to a path: which rules of which policies apply.
-import type { Capability } from "#contract/operation.ts";
-import type { TemplateContext } from "../caller-identity.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
+import type { TemplateContext } from "../model/caller-identity.ts";
 import { wordsOf } from "./capability-set.ts";
 import { renderTemplate } from "./document/path-template.ts";
 import type { Rule } from "./document/rule.ts";

@@ -1,22 +1,22 @@
 // sys/quotas: rate limits for clients.
-import { withoutSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AnyEngine } from "#contract/engine.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, number, seconds, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { type MountEntry, pathFromRoot } from "../mount-entry.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, number, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/system-path.ts";
+import { type MountEntry, pathFromRoot } from "../state/mount-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   DEFAULT_QUOTA_SETTINGS,
   GROUPINGS,

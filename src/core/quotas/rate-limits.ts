@@ -1,16 +1,16 @@
 // Rate limits for clients. If several limits match a request, only the most specific one applies. Each node
 // counts the requests that it serves.
 
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Request } from "#contract/request.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { type MountEntry, pathFromRoot, storedAt } from "../mount-entry.ts";
-import { viewsOfMount } from "../mount-view.ts";
-import type { Route } from "../route.ts";
-import type { TokenService } from "../services.ts";
-import { Transaction } from "../transaction.ts";
+import type { Route } from "../model/route.ts";
+import type { TokenService } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { type MountEntry, pathFromRoot, storedAt } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import { Transaction } from "../state/transaction.ts";
 import type { CountedRequest, RequestCounters, RequestRate } from "./request-counters.ts";
 
 export interface RateLimit {

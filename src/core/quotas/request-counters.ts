@@ -1,9 +1,9 @@
 // Counts each client's requests under each limit, in memory that all threads share. A cell has the end of the
 // interval, a part of the client's hash, and the count, in 64 bits that change atomically. Pure: time is
 // passed in.
-import { utf8 } from "#base/bytes.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { sha256Prefix } from "#crypto/sha256.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { sha256Prefix } from "#lib/crypto/sha256.ts";
 
 const CELLS = 65_536;
 /** Each client uses one of this many adjacent cells. */

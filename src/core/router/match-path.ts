@@ -1,8 +1,8 @@
 // Finds the declared path of a request and captures its segments. Patterns are compiled once for each engine.
 // Literal segments take precedence over captured ones, longer patterns over shorter ones.
-import { assert } from "#base/assert.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { PRINTABLE_NAME } from "../printable-name.ts";
+import { assert } from "#lib/base/assert.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { PRINTABLE_NAME } from "../model/printable-name.ts";
 
 interface Segment {
   literal: string | undefined;

@@ -1,8 +1,8 @@
 // Paths that each node serves itself, even sealed: found without the mount table, which is encrypted.
-import type { Engine } from "#contract/engine.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { DEFAULT_MOUNT_CONFIG, type MountEntry, SYSTEM_MOUNT } from "../mount-entry.ts";
-import type { OpenMount, Route } from "../route.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { OpenMount, Route } from "../model/route.ts";
+import { DEFAULT_MOUNT_CONFIG, type MountEntry, SYSTEM_MOUNT } from "../state/mount-entry.ts";
 import { PathMatcher } from "./match-path.ts";
 
 const ENTRY: MountEntry = {

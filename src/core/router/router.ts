@@ -1,11 +1,11 @@
 // Finds the mount of a request's path and the engine that is open for it on this thread. Looks up ever longer
 // prefixes of the path. Mounts never overlap, so the first match is the right one.
-import type { Engine } from "#contract/engine.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { EngineCatalog } from "../engine-catalog.ts";
-import { engineKey, type MountEntry, mountKey, mountRecord } from "../mount-entry.ts";
-import { MAX_MOUNT_SEGMENTS, type OpenMount, type Route } from "../route.ts";
-import type { CachedRecord, StateCache } from "../state-cache.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { EngineCatalog } from "../model/engine-catalog.ts";
+import { MAX_MOUNT_SEGMENTS, type OpenMount, type Route } from "../model/route.ts";
+import { engineKey, type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
+import type { CachedRecord, StateCache } from "../state/state-cache.ts";
 import { PathMatcher } from "./match-path.ts";
 
 /** Maximum number of open engines per thread. The oldest one is closed, and reopened when needed. */

@@ -1,8 +1,8 @@
 // Unseals a node by its seal, once: it retries until the service that protects the root key is reachable, and
 // the node has joined a cluster. Sealed by an operator, it stays so until it is restarted or unsealed by
 // hand.
-import type { Logger } from "#base/logger.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import type { SealManager } from "./seal-manager.ts";
 
 export interface AutoUnsealerOptions extends Pick<CoreThread, "logger" | "pause"> {

@@ -1,13 +1,13 @@
 // sys/health and sys/leader: queried on every node by load balancers, probes and the CLI.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339, ZERO_TIME } from "#base/rfc3339.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Field } from "#contract/fields/field.ts";
-import { boolean, integer } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { redacted } from "../redacted.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { redacted } from "../model/redacted.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { clusterSealConfig, type LeaderView, type NodePort } from "./node-port.ts";
 import { sealBackendPath } from "./seal-paths.ts";
 

@@ -1,5 +1,5 @@
 // The parameters of sys/init, checked against the kind of seal. Pure.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { countProblem } from "./seal-records.ts";
 
 /** Number of shares of the unseal key (shamir) or of the recovery key (a seal that unseals automatically). */

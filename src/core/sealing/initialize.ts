@@ -1,21 +1,21 @@
 // Prepares the writes of `sys/init`: keys, the wrapped root key, and the first records of every module, all
 // in one proposal, so that one of two initializations succeeds. Only ciphertext leaves the thread that makes
 // the keys.
-import { KEYRING_KEY, Keyring } from "#barrier/keyring.ts";
-import { encodeBase64, utf8 } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { PgpKey } from "#crypto/pgp-key.ts";
-import { randomBase62, randomUuid } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import type { ShareCounts } from "#crypto/shamir/share-counts.ts";
+import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
+import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { PgpKey } from "#lib/crypto/pgp-key.ts";
+import { randomBase62, randomUuid } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import type { ShareCounts } from "#lib/crypto/shamir/share-counts.ts";
 import type { Seal } from "#seals/seal.ts";
 import { createShamirSeal, splitKey } from "#seals/shamir-seal.ts";
 import type { ShareTexts } from "#seals/shares.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";
-import { CLUSTER_KEY, clusterRecord } from "../cluster-record.ts";
-import { Transaction } from "../transaction.ts";
+import { CLUSTER_KEY, clusterRecord } from "../state/cluster-record.ts";
+import { Transaction } from "../state/transaction.ts";
 import type { InitRequest } from "./init-request.ts";
 import { privateBarrier } from "./private-barrier.ts";
 import { recoveryCopy } from "./recovery-copy.ts";

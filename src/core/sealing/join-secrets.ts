@@ -1,13 +1,13 @@
 // Secrets that a node needs to join, encrypted so that only a holder of the cluster's seal can open them.
-import type { Clock } from "#base/clock.ts";
-import { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { sealForHolders } from "#seals/holder-secret.ts";
 import type { Seal } from "#seals/seal.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
 import type { KvReader } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "./seal-records.ts";
 import { mayOpenAny, wrappedRootKeys } from "./site-root-key.ts";
 

@@ -1,7 +1,7 @@
 // Rotates the barrier's key on the leader, by age or by number of encryptions. The count is reserved in
 // blocks in advance, so that it may be too high after a crash of the leader, but never too low.
-import type { CoreThread } from "../core-thread.ts";
-import type { Transaction } from "../transaction.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { EncryptionCounter } from "./encryption-counter.ts";
 import {
   DEFAULT_ROTATION,

@@ -1,7 +1,7 @@
 // What the sealing paths need from their node: state that belongs to this node and is not replicated.
-import type { MaybePromise } from "#base/maybe-promise.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { SiteRole } from "#storage/shared/node-status.ts";
-import type { ClusterIdentity } from "../cluster-record.ts";
+import type { ClusterIdentity } from "../state/cluster-record.ts";
 import type { InitRequest } from "./init-request.ts";
 import type { Initialization } from "./initialize.ts";
 import type { KeyUse, UnsealProgress } from "./seal-manager.ts";

@@ -1,7 +1,7 @@
 // A cluster that accepts this node once it has proved access to the seal, by unseal keys or by its configured
 // seal. The proof is to decrypt a secret that the cluster has encrypted with the seal.
-import type { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { openAsHolder } from "#seals/holder-secret.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
 import { withShamirSeal } from "#seals/shamir-seal.ts";

@@ -1,10 +1,10 @@
 // A barrier with keys that no other thread sees, for reads and writes before the node is unsealed.
-import { Barrier, loadKeyring } from "#barrier/barrier.ts";
-import { KEY_MEMORY_BYTES, KeyMemory } from "#barrier/key-memory.ts";
-import { KEYRING_KEY } from "#barrier/keyring.ts";
-import { openRecord } from "#barrier/sealed-record.ts";
-import type { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
+import { Barrier, loadKeyring } from "#core/barrier/barrier.ts";
+import { KEY_MEMORY_BYTES, KeyMemory } from "#core/barrier/key-memory.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { openRecord } from "#core/barrier/sealed-record.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 

@@ -1,8 +1,8 @@
 // An optional copy of the root key, encrypted with the recovery key. With it, recovery keys can unseal the
 // cluster when the seal is lost. Without it, they only authorize operations.
-import type { Barrier } from "#barrier/barrier.ts";
-import type { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
 import { withShamirSeal } from "#seals/shamir-seal.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";

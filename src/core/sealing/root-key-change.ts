@@ -1,17 +1,22 @@
 // Replaces the root key in one proposal: the keyring encrypted with the new key, the new key wrapped by the
 // seal, and the new key encrypted with the old one, for nodes that still have that.
-import type { KeyMemory } from "#barrier/key-memory.ts";
-import { KEYRING_KEY } from "#barrier/keyring.ts";
-import { encodeUpgrade, MAX_UPGRADES, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "#barrier/root-key-upgrade.ts";
-import { sealRecord } from "#barrier/sealed-record.ts";
-import { concatBytes, sameBytes } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import type { KeyMemory } from "#core/barrier/key-memory.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import {
+  encodeUpgrade,
+  MAX_UPGRADES,
+  ROOT_KEY_UPGRADE_KEY,
+  upgradesOf,
+} from "#core/barrier/root-key-upgrade.ts";
+import { sealRecord } from "#core/barrier/sealed-record.ts";
+import { concatBytes, sameBytes } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Seal } from "#seals/seal.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { renewedRecoveryCopy } from "./recovery-copy.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "./seal-records.ts";
 import type { SealedProposal } from "./seal-watch.ts";

@@ -1,20 +1,20 @@
 // sys/key-status, sys/rotate and sys/rotate/config: manual and automatic rotation of the barrier's key.
-import { formatDuration } from "#base/duration.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { boolean, integer, seconds } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { CoreThread } from "../core-thread.ts";
-import type { StateCache } from "../state-cache.ts";
+import { formatDuration } from "#lib/base/duration.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, integer, seconds } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
+} from "../model/system-path.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { StateCache } from "../state/state-cache.ts";
 import {
   DEFAULT_ROTATION,
   MAX_OPERATIONS,

@@ -1,12 +1,12 @@
 // Rotation of the barrier's key: new records use the new key, older keys still decrypt. Keys rotate on
 // request, by age, and before so many records that random nonces might repeat (NIST SP 800-38D §8.3: 2^32).
-import { MAX_TERMS } from "#barrier/key-memory.ts";
-import { KEYRING_KEY, Keyring } from "#barrier/keyring.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord, type RecordKind } from "#contract/record.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { MAX_TERMS } from "#core/barrier/key-memory.ts";
+import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { Transaction } from "../transaction.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** 90 % of 2^32, like Vault. */
 export const MAX_OPERATIONS = 3_865_470_566;

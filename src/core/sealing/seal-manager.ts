@@ -1,19 +1,19 @@
 // Unsealing and sealing of this node, on the thread that also keeps the progress of entered shares. Decrypted
 // keys are only stored in the shared key memory.
 import { setTimeout as delay } from "node:timers/promises";
-import { Barrier, loadKeyring } from "#barrier/barrier.ts";
-import type { KeyMemory } from "#barrier/key-memory.ts";
-import { KEYRING_KEY } from "#barrier/keyring.ts";
-import { DamagedRecordError } from "#barrier/sealed-record.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { Barrier, loadKeyring } from "#core/barrier/barrier.ts";
+import type { KeyMemory } from "#core/barrier/key-memory.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyBytes, decodeKeyText } from "#seals/key-text.ts";
 import type { Seal } from "#seals/seal.ts";
 import { joinShares, openShamirSeal, SHAMIR, shamirSealUnder } from "#seals/shamir-seal.ts";
 import { ShareProgress } from "#seals/shares.ts";
 import type { KvReader } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import {
   describeUnwrapFailure,
   openBySeal,

@@ -1,14 +1,14 @@
 // Moves the root key from one seal to another: operators enter the old seal's keys on a sealed node with the
 // new seal in its configuration, which unseals it. The stored records change in one proposal, once such a
 // node leads. So nodes can be restarted one by one, and nothing changes before that proposal.
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
 import type { Seal } from "#seals/seal.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import { joinShares, SHAMIR, withShamirSeal } from "#seals/shamir-seal.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { StoredValue, Write } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { describeUnwrapFailure } from "./pending-join.ts";
 import { withStoredKeyring } from "./private-barrier.ts";
 import { openRecoveryCopy, RECOVERY_COPY_KEY } from "./recovery-copy.ts";

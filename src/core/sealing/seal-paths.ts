@@ -1,13 +1,13 @@
 // sys/init, sys/seal-status, sys/unseal and sys/seal: bare bodies, served by sealed nodes, too.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { pemList } from "#contract/fields/collections.ts";
-import { boolean, integer, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { redacted } from "../redacted.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { pemList } from "#sdk/logical/fields/collections.ts";
+import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { redacted } from "../model/redacted.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { initRequest } from "./init-request.ts";
 import { clusterSealConfig, type NodePort } from "./node-port.ts";
 import type { UnsealProgress } from "./seal-manager.ts";

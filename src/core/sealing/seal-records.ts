@@ -1,11 +1,11 @@
 // The seal's stored records. "Plain" ones are not encrypted by the barrier, since sealed nodes read them.
-import type { Barrier } from "#barrier/barrier.ts";
-import type { Secret } from "#base/secret.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { equalSecrets } from "#crypto/equal.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { KvReader } from "#storage/kv-store.ts";
-import { CLUSTER_KEY } from "../cluster-record.ts";
-import { RECOVERY_KEY_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "../seal-keys.ts";
+import { CLUSTER_KEY } from "../state/cluster-record.ts";
+import { RECOVERY_KEY_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "../state/seal-keys.ts";
 
 /** Plain: the configuration of the seal. */
 export interface SealConfig {

@@ -1,12 +1,12 @@
 // Watches the seals of a node that unseals itself. Logs when they are unreachable or cannot decrypt the root
 // key: the node would stay sealed after a restart. Wraps the root key again after a change of keys or seals.
-import type { KeyMemory } from "#barrier/key-memory.ts";
-import { Secret } from "#base/secret.ts";
+import type { KeyMemory } from "#core/barrier/key-memory.ts";
+import { Secret } from "#lib/base/secret.ts";
 import type { SealSet } from "#seals/seal-set.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
 import type { StoredValue, Write } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { describeUnwrapFailure } from "./pending-join.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "./seal-records.ts";

@@ -1,9 +1,9 @@
 // Delivers new shares to their holders: plain, or each encrypted to its holder's PGP key. The plaintext is
 // the share's hexadecimal text, as in Vault, so the decrypted text can be entered as it is.
-import { encodeBase64, encodeHex, utf8 } from "#base/bytes.ts";
-import type { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { PgpKey, PgpKeyError } from "#crypto/pgp-key.ts";
+import { encodeBase64, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { PgpKey, PgpKeyError } from "#lib/crypto/pgp-key.ts";
 import { encodeShares, type ShareTexts } from "#seals/shares.ts";
 
 export function readPgpKeys(texts: readonly string[]): Promise<PgpKey[]> {

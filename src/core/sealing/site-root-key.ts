@@ -1,23 +1,23 @@
 // The root key as the seals of one site have wrapped it. The leader may lack those, so each site looks after
 // its own copy, and a lost key service keeps only that site sealed. A copy from before a change of the root
 // key leads to the new one by the upgrade records.
-import type { KeyMemory } from "#barrier/key-memory.ts";
-import { openUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "#barrier/root-key-upgrade.ts";
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import type { Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { integer, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
+import type { KeyMemory } from "#core/barrier/key-memory.ts";
+import { openUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "#core/barrier/root-key-upgrade.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
 import type { SealSet } from "#seals/seal-set.ts";
 import { copiesIn, mayOpen } from "#seals/sealed-copies.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
-import { systemPath, systemWrites } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import { systemPath, systemWrites } from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
 import { ROOT_KEY_KEY } from "./seal-records.ts";
 

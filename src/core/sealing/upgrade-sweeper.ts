@@ -1,9 +1,9 @@
 // Deletes the upgrade records that a change of the root key leaves behind, as soon as no node and no site
 // needs them, since they reveal the new root key to anyone who has the old one.
-import { ROOT_KEY_UPGRADE_KEY, upgradeMadeAtMs, upgradesOf } from "#barrier/root-key-upgrade.ts";
-import { concatBytes } from "#base/bytes.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { PeriodicLeaderTask } from "../leader-task.ts";
+import { ROOT_KEY_UPGRADE_KEY, upgradeMadeAtMs, upgradesOf } from "#core/barrier/root-key-upgrade.ts";
+import { concatBytes } from "#lib/base/bytes.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { PeriodicLeaderTask } from "../state/leader-task.ts";
 import { SITE_ROOT_KEYS } from "./site-root-key.ts";
 
 /** The other unsealed members. When they connect, they prove which root key they have. */

@@ -1,12 +1,12 @@
 // sys/internal/counters/activity: the number of distinct clients, in Vault's format.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339, parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { activityKey, monthBefore, monthOf } from "./client-activity.ts";
 
 const FIELDS = {

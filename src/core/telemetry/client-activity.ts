@@ -1,13 +1,13 @@
 // Records the active clients of each month: entities, and tokens without one, which count once for each set
 // of policies, as in Vault; neither root tokens nor wrapping tokens. Each client causes one write a month.
-import { utf8 } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { sha256Text } from "#crypto/sha256.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { CoreThread } from "../core-thread.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** An empty record: only the key matters. */
 const clientRecord = jsonRecord<Record<string, never>>("client-activity", 1);

@@ -1,12 +1,12 @@
 // sys/internal/counters: numbers of stored tokens and entities, counted for each request. sys/experiments:
 // always empty.
-import { VaultError } from "#base/vault-error.ts";
-import type { AnyPath } from "#contract/path.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { namespaceIds } from "../namespace-record.ts";
-import { systemPath, systemReads } from "../system-path.ts";
-import { tokenKey } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { systemPath, systemReads } from "../model/system-path.ts";
+import { namespaceIds } from "../state/namespace-record.ts";
+import { tokenKey } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 export function counterPaths(): AnyPath<unknown>[] {
   return [

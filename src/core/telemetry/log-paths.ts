@@ -1,9 +1,9 @@
 // sys/loggers: reads and changes the log levels of this node until the next start or SIGHUP.
-import type { LogLevel } from "#base/logger.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { systemPath, systemReads } from "../system-path.ts";
+import type { LogLevel } from "#lib/base/logger.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { systemPath, systemReads } from "../model/system-path.ts";
 import type { LoggerService } from "./telemetry-service.ts";
 
 /** The names of log levels that Vault accepts, in any case, with or without spaces around them. */

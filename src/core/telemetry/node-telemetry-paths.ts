@@ -1,11 +1,11 @@
 // Metrics, logs and state of a node, for operators. The node that is asked answers itself. Every path needs a
 // token, unless a listener allows metrics or in-flight requests without one.
-import type { LogFormat } from "#base/log-line.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
+import type { LogFormat } from "#lib/base/log-line.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { loggerPaths, logLevelOf } from "./log-paths.ts";
 import { profilePaths } from "./profile-paths.ts";
 import type { TelemetryService } from "./telemetry-service.ts";

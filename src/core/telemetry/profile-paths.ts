@@ -1,10 +1,10 @@
 // sys/pprof: profiles of this node. Those that exist only in Go are refused with a list of the others.
-import { utf8 } from "#base/bytes.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { systemPath, systemReads } from "../system-path.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { systemPath, systemReads } from "../model/system-path.ts";
 import type { ProfileKind, TelemetryService } from "./telemetry-service.ts";
 
 const FIELDS = {

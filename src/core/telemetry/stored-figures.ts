@@ -1,9 +1,9 @@
 // Counts mounts and the bytes of their records, again only when the mount table has changed. Paths and sizes
 // are not encrypted, so a sealed node can count them too.
 import type { KvReader } from "#storage/kv-store.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { JOB_PREFIX } from "../job-record.ts";
-import { MAX_MOUNTS, MOUNTS_GUARD, MOUNTS_PREFIX, mountRecord } from "../mount-entry.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { JOB_PREFIX } from "../state/job-record.ts";
+import { MAX_MOUNTS, MOUNTS_GUARD, MOUNTS_PREFIX, mountRecord } from "../state/mount-entry.ts";
 
 export interface MountFigure {
   readonly kind: "auth" | "logical";

@@ -1,9 +1,9 @@
 // Services that the telemetry paths need from their node.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { LogFormat } from "#base/log-line.ts";
-import type { LogLevel } from "#base/logger.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { LogFormat } from "#lib/base/log-line.ts";
+import type { LogLevel } from "#lib/base/logger.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 
 /** The format in which a client wants metrics. */
 export interface MetricsRequest {

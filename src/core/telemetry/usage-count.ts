@@ -1,13 +1,13 @@
 // Counts tokens, leases and secrets for metrics, on one thread of the leader. It reads page by page with a
 // pause after each, so that counting a million tokens takes minutes but delays no request. Changes during a
 // count may or may not be included.
-import { VaultError } from "#base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { EXPIRY_PREFIX, storageKey } from "#storage/key-areas.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { eventNamespace } from "../event-note.ts";
-import { parseExpiryKey } from "../expiry.ts";
-import { type MountEntry, pathFromRoot, storedAt, storedMounts } from "../mount-entry.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { eventNamespace } from "../state/event-note.ts";
+import { parseExpiryKey } from "../state/expiry.ts";
+import { type MountEntry, pathFromRoot, storedAt, storedMounts } from "../state/mount-entry.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import { ttlBucket } from "./ttl-bucket.ts";
 
 /** At most 5,000 decrypted records or 50,000 listed keys a second. */

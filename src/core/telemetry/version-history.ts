@@ -1,13 +1,13 @@
 // sys/version-history: the versions that this cluster has run. A leader records its version when it first
 // leads with it.
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { StateCache } from "../state-cache.ts";
-import { systemPath, systemReads } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
-import type { Transactor } from "../transactor.ts";
+import { systemPath, systemReads } from "../model/system-path.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Transactor } from "../state/transactor.ts";
 
 interface RunVersion {
   /** The version as clients see it. */

@@ -1,4 +1,4 @@
-import { oneError, VaultError } from "#base/vault-error.ts";
+import { oneError, VaultError } from "#lib/base/vault-error.ts";
 
 /** Terraform searches it for "invalid accessor". */
 export function badAccessor(reason: "missing accessor" | "invalid accessor"): VaultError {

@@ -3,13 +3,13 @@
 //
 // Secret scanners such as gitleaks recognize ids of 138 to 300 characters, so the entry has a compact
 // encoding: common strings as an index, UUIDs as 16 bytes.
-import type { Barrier } from "#barrier/barrier.ts";
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
-import { decodeBase64Url, decodeHex, encodeBase64Url, encodeHex, utf8, utf8Text } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { TokenEntry } from "../token-entry.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { decodeBase64Url, decodeHex, encodeBase64Url, encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 
 const BATCH_PREFIX = "hvb.";
 /** Prefix of batch tokens of OpenBao, and of imported Vaults before 1.10. */

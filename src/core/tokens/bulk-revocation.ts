@@ -1,8 +1,9 @@
 // Revokes the tokens of a mount's logins and those of a namespace, some in each transaction.
-import { JobPostponed } from "../job-record.ts";
-import type { MountDependents } from "../lease.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+
+import type { MountDependents } from "../model/lease.ts";
+import { JobPostponed } from "../state/job-record.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { TokenRecords } from "./token-records.ts";
 import { RevocationBudget } from "./token-removal.ts";
 import type { TokenRevocation } from "./token-revocation.ts";

@@ -1,10 +1,10 @@
 // The fields of auth/token/create. Durations are declared as text, so that an error names the field.
-import { describeDurationFault, parseDurationSeconds } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import { itemsIn, textMap } from "#contract/fields/collections.ts";
-import { type Field, type FieldValues, narrowing, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, integer, jsonOf, secretText, text } from "#contract/fields/scalars.ts";
-import { normalizePolicyNames, type PolicyNames } from "#contract/policy-names.ts";
+import { describeDurationFault, parseDurationSeconds } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { itemsIn, textMap } from "#sdk/logical/fields/collections.ts";
+import { type Field, type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, jsonOf, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { normalizePolicyNames, type PolicyNames } from "#sdk/logical/policy-names.ts";
 
 const MAX_NAMES = 1024;
 

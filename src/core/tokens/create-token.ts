@@ -1,16 +1,16 @@
 // auth/token/create, create-orphan and create/<role>: decides policies and TTL of the new token.
-import { formatDurationShort } from "#base/duration.ts";
-import { matchesAtEnds } from "#base/glob.ts";
-import { invalidToken, permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
-import { DEFAULT_POLICY, normalizePolicyNames, ROOT_POLICY } from "#contract/policy-names.ts";
-import type { IdentityService } from "../caller-identity.ts";
-import { hasSudo } from "../given-policies.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import type { SystemWriteCall } from "../system-path.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
-import { decideTtl } from "../ttl.ts";
+import { formatDurationShort } from "#lib/base/duration.ts";
+import { matchesAtEnds } from "#lib/base/glob.ts";
+import { invalidToken, permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import { DEFAULT_POLICY, normalizePolicyNames, ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import type { IdentityService } from "../model/caller-identity.ts";
+import { hasSudo } from "../model/given-policies.ts";
+import type { SystemWriteCall } from "../model/system-path.ts";
+import { decideTtl } from "../model/ttl.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import { CREATE_BY_ROLE_FIELDS, type NewTokenRequest, readNewTokenRequest } from "./create-fields.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { PolicyService } from "./services.ts";

@@ -3,14 +3,14 @@
 // their token while it is valid and the auth method still gives them. Every policy that they have or had can
 // restrict the result.
 
-import { VaultError } from "#base/vault-error.ts";
-import type { Giver, GiverToken } from "#contract/giver.ts";
-import { ROOT_POLICY } from "#contract/policy-names.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Giver, GiverToken } from "#sdk/logical/giver.ts";
+import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Check } from "#storage/consensus.ts";
-import type { LiveGrant } from "../access-grant.ts";
-import type { Acl } from "../acl.ts";
-import { aclIn } from "../acl-of-other-namespace.ts";
-import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../caller-identity.ts";
+import type { LiveGrant } from "../model/access-grant.ts";
+import type { Acl } from "../model/acl.ts";
+import { aclIn } from "../model/acl-of-other-namespace.ts";
+import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
 import {
   DelegatedAcl,
   type Delegation,
@@ -18,13 +18,13 @@ import {
   type GrantHolder,
   mayWritePolicies,
   type Reach,
-} from "../delegation.ts";
-import { LimitedAcl } from "../limited-acl.ts";
-import { type LoginRecords, wasDeletedSince } from "../login-records.ts";
-import { namespaceKey, namespaceRecord } from "../namespace-record.ts";
-import type { PolicyHolder } from "../policy-holder.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+} from "../model/delegation.ts";
+import { LimitedAcl } from "../model/limited-acl.ts";
+import { type LoginRecords, wasDeletedSince } from "../model/login-records.ts";
+import type { PolicyHolder } from "../model/policy-holder.ts";
+import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { foreignAncestors } from "./foreign-ancestors.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { PolicyService } from "./services.ts";

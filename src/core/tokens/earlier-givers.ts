@@ -1,8 +1,8 @@
 // Broker services of version 0.1.0 do not name the token that wrote them. So that an upgrade does not stop
 // them, a valid token with the same display name, entity and policies stands in for it.
-import type { Giver } from "#contract/giver.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { Giver } from "#sdk/logical/giver.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { Delegations } from "./delegations.ts";
 import type { TokenFinder } from "./token-finder.ts";
 

@@ -1,10 +1,10 @@
 // Revokes expired tokens with their descendants; tokens without children are removed many at a time.
-import type { MountLimits } from "#contract/mount-context.ts";
-import { postponedRevocationMs } from "../effects-owner-record.ts";
-import type { Expiring, ExpiryHandler } from "../expiry.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
-import { decideTtl } from "../ttl.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import { decideTtl } from "../model/ttl.ts";
+import { postponedRevocationMs } from "../state/effects-owner-record.ts";
+import type { Expiring, ExpiryHandler } from "../state/expiry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { isExpired, type TokenRecords } from "./token-records.ts";
 import { RevocationBudget } from "./token-removal.ts";
 import type { TokenRevocation } from "./token-revocation.ts";

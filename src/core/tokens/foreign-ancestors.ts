@@ -1,6 +1,6 @@
 // A token that is created in a namespace below its parent's has no entity, since entities belong to one
 // namespace. It still acts for the user behind that parent.
-import type { TokenEntry } from "../token-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 
 const MAX_DEPTH = 1000;
 

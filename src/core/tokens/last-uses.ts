@@ -1,13 +1,13 @@
 // When tokens were last used: noted in memory, and written in batches every five minutes.
-import { refuse } from "#base/vault-error.ts";
-import { jsonOf } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { systemPath, systemWrites } from "../system-path.ts";
-import { type TokenEntry, tokenKey } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { systemPath, systemWrites } from "../model/system-path.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { type TokenEntry, tokenKey } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** Log time in milliseconds, by stored token name. */
 export type NotedUses = Readonly<Record<string, number>>;

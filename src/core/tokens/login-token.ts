@@ -1,20 +1,20 @@
 // The token for a successful login: what the auth method grants, within the limits of its mount.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AuthGrant, TokenSettings } from "#contract/grants.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { isWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import type { AuthGrant, TokenSettings } from "#sdk/logical/grants.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import {
   DEFAULT_POLICY,
   type GrantablePolicyNames,
   holdsRoot,
   normalizePolicyNames,
   refuseRoot,
-} from "#contract/policy-names.ts";
-import { isWithin, parseCidrs } from "#kit/bound-cidrs.ts";
-import type { MintedToken } from "../answer.ts";
-import type { LoginOrigin } from "../services.ts";
-import { decideTtl } from "../ttl.ts";
+} from "#sdk/logical/policy-names.ts";
+import type { MintedToken } from "../model/answer.ts";
+import type { LoginOrigin } from "../model/services.ts";
+import { decideTtl } from "../model/ttl.ts";
 import type { TokenSpec } from "./token-issuer.ts";
 
 /** @throws VaultError for `root`; permission_denied for a client outside of token_bound_cidrs */

@@ -1,16 +1,16 @@
 // auth/token/lookup, lookup-self, lookup-accessor and accessors.
 
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { boolean, integer, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { IdentityService } from "../caller-identity.ts";
-import { secondsLeft } from "../lease.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../system-path.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { IdentityService } from "../model/caller-identity.ts";
+import { secondsLeft } from "../model/lease.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import { badAccessor } from "./bad-accessor.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import { lastUseKey, lastUseRecord } from "./last-uses.ts";

@@ -1,13 +1,13 @@
 // Batch tokens of a Vault whose data was imported. They were never stored: the id is the token itself,
 // encrypted by the old server's barrier. Its keys are kept until the last of these tokens has expired.
-import { decodeBase64, decodeBase64Url, encodeBase64, utf8 } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { ROOT_POLICY } from "#contract/policy-names.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { decodeBase64, decodeBase64Url, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import { Message } from "#sdk/vault-format/message.ts";
+import { VaultBarrier } from "#sdk/vault-format/vault-barrier.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import { Message } from "#vault-storage/message.ts";
-import { VaultBarrier } from "#vault-storage/vault-barrier.ts";
-import type { TokenEntry } from "../token-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 
 interface OldBatchKeys {
   /** In base64, by key term. */

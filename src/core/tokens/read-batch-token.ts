@@ -1,10 +1,10 @@
 // Reads a batch token: the entry in its id, and where its namespace lies.
-import type { Barrier } from "#barrier/barrier.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { RecordKind } from "#contract/record.ts";
-import { mountKey, mountRecord, SYSTEM_MOUNT } from "../mount-entry.ts";
-import { namespaceKey, namespaceRecord } from "../namespace-record.ts";
-import type { TokenEntry } from "../token-entry.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { RecordKind } from "#sdk/logical/record.ts";
+import { mountKey, mountRecord, SYSTEM_MOUNT } from "../state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 import { decodeBatchToken } from "./batch-token.ts";
 import { decodeOldBatchToken, OLD_BATCH_KEY, oldBatchRecord } from "./old-batch-tokens.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";

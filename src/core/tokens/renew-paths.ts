@@ -1,10 +1,10 @@
 // auth/token/renew, renew-self and renew-accessor.
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import { seconds, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemWriteCall, systemPath, systemWrites } from "../system-path.ts";
-import type { TokenEntry } from "../token-entry.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 import { badAccessor } from "./bad-accessor.ts";
 import type { TokenFinder } from "./token-finder.ts";
 import type { TokenRenewal } from "./token-renewal.ts";

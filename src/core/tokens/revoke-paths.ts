@@ -1,17 +1,17 @@
 // auth/token/revoke, revoke-self, revoke-orphan and revoke-accessor. Once committed, the token is unusable.
 // The answer comes when its descendants are revoked too, or after a minute, while the revocation continues.
 
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { revocationWait } from "../lease.ts";
-import { requireInNoNamespace, requireNotElsewhere } from "../other-namespaces.ts";
-import type { JobService } from "../services.ts";
-import { type SystemAccess, type SystemWriteCall, systemPath, systemWrites } from "../system-path.ts";
-import type { RevocationMode, TokenEntry } from "../token-entry.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { revocationWait } from "../model/lease.ts";
+import { requireInNoNamespace, requireNotElsewhere } from "../model/other-namespaces.ts";
+import type { JobService } from "../model/services.ts";
+import { type SystemAccess, type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
+import type { RevocationMode, TokenEntry } from "../state/token-entry.ts";
 import { badAccessor } from "./bad-accessor.ts";
 import { isBatchId } from "./batch-token.ts";
 import type { TokenFinder } from "./token-finder.ts";

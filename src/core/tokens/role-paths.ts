@@ -1,14 +1,14 @@
 // auth/token/roles.
-import type { MountLimits } from "#contract/mount-context.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
+} from "../model/system-path.ts";
 import { ROLE_FIELDS, withRoleFields } from "./token-role-fields.ts";
 import {
   NEW_ROLE,

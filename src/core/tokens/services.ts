@@ -1,16 +1,16 @@
 // Services that the tokens use: policies, mounts, login renewal and cubbyholes.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Scope } from "#contract/giver.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Scope } from "#sdk/logical/giver.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { Check } from "#storage/consensus.ts";
-import type { Acl } from "../acl.ts";
-import type { TemplateContext } from "../caller-identity.ts";
-import type { AuthMounts } from "../login-records.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import type { PolicyHolder } from "../policy-holder.ts";
-import type { SystemWriteCall } from "../system-path.ts";
-import type { TokenEntry } from "../token-entry.ts";
+import type { Acl } from "../model/acl.ts";
+import type { TemplateContext } from "../model/caller-identity.ts";
+import type { AuthMounts } from "../model/login-records.ts";
+import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { SystemWriteCall } from "../model/system-path.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 
 export interface PolicyService {
   /** @param templates of the caller's entity */

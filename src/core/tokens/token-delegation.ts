@@ -1,11 +1,11 @@
 // Delegation as handlers use it: naming the caller as a giver, and reading with a giver's permissions.
-import { permissionDenied } from "#base/permission-denied.ts";
-import type { Giver, Scope } from "#contract/giver.ts";
-import type { TokenCreator } from "#contract/token-origin.ts";
-import type { Delegation, GrantHolder, Reach } from "../delegation.ts";
-import type { Principal } from "../principal.ts";
-import type { DelegationService, RequestPlace } from "../services.ts";
-import { tokenKey, tokenRecord } from "../token-entry.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import type { Giver, Scope } from "#sdk/logical/giver.ts";
+import type { TokenCreator } from "#sdk/logical/token-origin.ts";
+import type { Delegation, GrantHolder, Reach } from "../model/delegation.ts";
+import type { Principal } from "../model/principal.ts";
+import type { DelegationService, RequestPlace } from "../model/services.ts";
+import { tokenKey, tokenRecord } from "../state/token-entry.ts";
 import { EarlierGivers, type EarlierGiversOptions } from "./earlier-givers.ts";
 import { originOf } from "./token-origin.ts";
 

@@ -1,10 +1,10 @@
 // Finds tokens that a request names by id or accessor. A lookup does not count as a use.
-import type { Barrier } from "#barrier/barrier.ts";
-import { utf8 } from "#base/bytes.ts";
-import { namespaceKey, namespaceRecord } from "../namespace-record.ts";
-import type { RequestPlace } from "../services.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { RequestPlace } from "../model/services.ts";
+import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { isBatchId } from "./batch-token.ts";
 import { readBatchToken } from "./read-batch-token.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";

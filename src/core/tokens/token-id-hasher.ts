@@ -1,13 +1,12 @@
 // The id of a token is never stored: its records are named by a keyed hash of the id. The key is the
 // cluster's salt, an encrypted record that each thread caches until the node is sealed.
-import { encodeBase64Url } from "#base/bytes.ts";
-import { bytesRecord } from "#contract/record.ts";
-import { hmacSha256, sha256Text } from "#crypto/sha256.ts";
-
+import { encodeBase64Url } from "#lib/base/bytes.ts";
+import { hmacSha256, sha256Text } from "#lib/crypto/sha256.ts";
+import { bytesRecord } from "#sdk/logical/record.ts";
+import { vaultTokenId } from "#sdk/vault-format/token-id.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import { vaultTokenId } from "#vault-storage/token-id.ts";
 
-import type { StateCache } from "../state-cache.ts";
+import type { StateCache } from "../state/state-cache.ts";
 
 export const TOKEN_SALT_KEY = clusterKey("core", "token-salt");
 export const tokenSaltRecord = bytesRecord("token-salt", 1);

@@ -1,23 +1,23 @@
 // Identifies the token of every request. What is derived from a cached entry stays with it, so that a known
 // token costs one digest and a few lookups, and allocates nothing while its policies are unchanged.
 
-import { utf8 } from "#base/bytes.ts";
-import type { Connection } from "#base/connection.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { invalidToken, permissionDenied } from "#base/permission-denied.ts";
-import type { Grantee } from "#contract/other-paths.ts";
-import { ROOT_POLICY } from "#contract/policy-names.ts";
-import type { Caller } from "#contract/request.ts";
-import { type Addresses, addressesIn, holdsAddress } from "#kit/bound-cidrs.ts";
-import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../caller-identity.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { LimitedAcl } from "../limited-acl.ts";
-import { namespaceKey, namespaceRecord } from "../namespace-record.ts";
-import { Principal, type PrincipalKind } from "../principal.ts";
-import type { Presented, RequestPlace } from "../services.ts";
-import type { CachedRecord } from "../state-cache.ts";
-import { parseTemplateExpression } from "../template-expression.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Connection } from "#lib/base/connection.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { invalidToken, permissionDenied } from "#lib/base/permission-denied.ts";
+import { type Addresses, addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
+import type { Grantee } from "#sdk/logical/other-paths.ts";
+import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import type { Caller } from "#sdk/logical/request.ts";
+import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
+import { LimitedAcl } from "../model/limited-acl.ts";
+import { Principal, type PrincipalKind } from "../model/principal.ts";
+import type { Presented, RequestPlace } from "../model/services.ts";
+import { parseTemplateExpression } from "../model/template-expression.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
+import type { CachedRecord } from "../state/state-cache.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Delegations } from "./delegations.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import { readBatchToken } from "./read-batch-token.ts";

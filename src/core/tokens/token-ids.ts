@@ -1,5 +1,5 @@
 // Ids of tokens as clients see them, and the names under which tokens are stored.
-import { randomBase62 } from "#crypto/random-text.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
 
 const RANDOM_LENGTH = 24;
 const SERVICE_PREFIX = "hvs.";

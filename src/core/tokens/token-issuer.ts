@@ -1,16 +1,16 @@
 // Issues tokens. Service tokens are stored; the id of a batch token is its own entry. The caller has already
 // decided what the token may do, and the type of `policies` allows `root` only where the caller may grant it.
-import type { Barrier } from "#barrier/barrier.ts";
-import { encodeBase64Url, utf8 } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { GrantablePolicyNames } from "#contract/policy-names.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
-import type { MintedToken } from "../answer.ts";
-import { withIdentityPolicies } from "../caller-identity.ts";
-import { type TokenEntry, tokenKey } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { encodeBase64Url, utf8 } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import type { GrantablePolicyNames } from "#sdk/logical/policy-names.ts";
+import type { MintedToken } from "../model/answer.ts";
+import { withIdentityPolicies } from "../model/caller-identity.ts";
+import { type TokenEntry, tokenKey } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { encodeBatchToken } from "./batch-token.ts";
 import { TOKEN_SALT_KEY, type TokenIdHasher, tokenSaltRecord } from "./token-id-hasher.ts";
 import { MAX_TOKEN_BYTES, newAccessor, newServiceTokenId } from "./token-ids.ts";

@@ -1,13 +1,13 @@
 // Tokens as leases. A lease id is the path that created the token and the token's stored name; one that never
 // expires has no lease. Only operators go by path, so there is no index: a prefix reads all tokens.
-import { refuse } from "#base/vault-error.ts";
-import type { JobEntry, JobKind } from "../job-record.ts";
-import type { Lease, LeaseSource, RevokedRange, Wait } from "../lease.ts";
-import { foldLoginName, revokePath } from "../revoked-paths.ts";
-import type { JobService } from "../services.ts";
-import type { SystemWriteCall } from "../system-path.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Lease, LeaseSource, RevokedRange, Wait } from "../model/lease.ts";
+import type { JobService } from "../model/services.ts";
+import type { SystemWriteCall } from "../model/system-path.ts";
+import type { JobEntry, JobKind } from "../state/job-record.ts";
+import { foldLoginName, revokePath } from "../state/revoked-paths.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { newAccessor } from "./token-ids.ts";
 import type { TokenRecords } from "./token-records.ts";
 import { RevocationBudget } from "./token-removal.ts";

@@ -1,8 +1,13 @@
 // Decides whether a token is revoked through its path or an ancestor, before a job has reached the token
 // itself. Results stay valid until `epoch` changes, so a known token costs one comparison.
-import { isRevokedByPath, isRevokedPathKey, type RecordReader, revocationStamp } from "../revoked-paths.ts";
-import type { StateCache } from "../state-cache.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
+import {
+  isRevokedByPath,
+  isRevokedPathKey,
+  type RecordReader,
+  revocationStamp,
+} from "../state/revoked-paths.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 
 /** Bounds the work for one request. A token with a more distant revoked ancestor waits for the job. */
 const MAX_DEPTH = 1000;

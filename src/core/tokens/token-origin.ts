@@ -1,7 +1,7 @@
 // The tokens from which a token descends. An orphan stores them, since it has no parent to follow, so that
 // nobody can approve their own request with a token that they created.
-import { MAX_ORIGIN, type TokenCreator } from "#contract/token-origin.ts";
-import type { TokenEntry } from "../token-entry.ts";
+import { MAX_ORIGIN, type TokenCreator } from "#sdk/logical/token-origin.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 
 /** `token` and its creators, nearest first. The list is cut after one more than `MAX_ORIGIN`. */
 export function originOf(

@@ -1,6 +1,6 @@
 // Removes a disabled token and makes its children orphans, in bounded steps.
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { originOf } from "./token-origin.ts";
 import type { TokenRecords } from "./token-records.ts";
 import { RevocationBudget, type TokenRemoval, type TreePosition } from "./token-removal.ts";

@@ -1,10 +1,10 @@
 // All paths below auth/token/.
-import type { AnyPath } from "#contract/path.ts";
-import type { IdentityService } from "../caller-identity.ts";
-import type { MountEntry } from "../mount-entry.ts";
-import type { JobService } from "../services.ts";
-import type { StateCache } from "../state-cache.ts";
-import { systemPath, systemWrites } from "../system-path.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { IdentityService } from "../model/caller-identity.ts";
+import type { JobService } from "../model/services.ts";
+import { systemPath, systemWrites } from "../model/system-path.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { StateCache } from "../state/state-cache.ts";
 import { CREATE_BY_ROLE_FIELDS, CREATE_FIELDS } from "./create-fields.ts";
 import { type CreateCall, TokenCreation } from "./create-token.ts";
 import { lookupPaths } from "./lookup-paths.ts";

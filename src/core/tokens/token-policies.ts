@@ -1,6 +1,6 @@
 // Decides the policies of a new token from normalized names.
-import { MatchBudget } from "#base/match-budget.ts";
-import { refuse } from "#base/vault-error.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import {
   DEFAULT_POLICY,
   type GrantablePolicyNames,
@@ -8,8 +8,8 @@ import {
   type PolicyNames,
   ROOT_POLICY,
   refuseRoot,
-} from "#contract/policy-names.ts";
-import { notGivable } from "../given-policies.ts";
+} from "#sdk/logical/policy-names.ts";
+import { notGivable } from "../model/given-policies.ts";
 import type { RootPolicies } from "./token-issuer.ts";
 import type { TokenRole } from "./token-roles.ts";
 

@@ -1,12 +1,12 @@
 // A token's entry and its indexes by accessor, parent, login mount and expiry. They are always written and
 // removed together.
-import { utf8 } from "#base/bytes.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
-import { expiryKey } from "../expiry.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { expiryKey } from "../state/expiry.ts";
+import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { lastUseKey } from "./last-uses.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";
 

@@ -1,8 +1,8 @@
 // Removes one token without children, with its cubbyhole, leases and indexes.
-import type { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { TokenLeaseRevoker } from "../lease.ts";
-import type { RevocationMode, TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { TokenLeaseRevoker } from "../model/lease.ts";
+import type { RevocationMode, TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { CubbyholePrefix } from "./services.ts";
 import type { TokenRecords } from "./token-records.ts";
 

@@ -1,12 +1,12 @@
 // Renews tokens on the current terms of their role, or of the auth method that issued them.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { oneError, refuse, VaultError } from "#base/vault-error.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
-import type { MintedToken } from "../answer.ts";
-import type { IdentityService } from "../caller-identity.ts";
-import type { SystemWriteCall } from "../system-path.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import { decideTtl, type TtlInput } from "../ttl.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { oneError, refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
+import type { MintedToken } from "../model/answer.ts";
+import type { IdentityService } from "../model/caller-identity.ts";
+import type { SystemWriteCall } from "../model/system-path.ts";
+import { decideTtl, type TtlInput } from "../model/ttl.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { LoginRenewal } from "./services.ts";
 import { shownToken, withIdentity } from "./token-issuer.ts";

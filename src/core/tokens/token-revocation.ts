@@ -1,10 +1,10 @@
 // Revokes tokens. A token without children is removed in one proposal. Any other is first disabled, so that
 // it cannot be used or create children; a durable job then removes its descendants in bounded steps.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { JobEntry, JobKind } from "../job-record.ts";
-import type { JobService } from "../services.ts";
-import type { RevocationMode, TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { JobService } from "../model/services.ts";
+import type { JobEntry, JobKind } from "../state/job-record.ts";
+import type { RevocationMode, TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { TokenOrphaning } from "./token-orphaning.ts";
 import { type TokenRecords, tokenProblem } from "./token-records.ts";
 import { RevocationBudget, type TokenRemoval, type TreePosition } from "./token-removal.ts";

@@ -1,11 +1,11 @@
 // Fields of auth/token/roles/<name>. A write changes the given fields only. Some fields have an older name,
 // which is still accepted and then also shown.
-import { refuse } from "#base/vault-error.ts";
-import { anyPolicies, textList } from "#contract/fields/collections.ts";
-import { type FieldValues, givesAnyRight, narrowing, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { grantablePolicies, normalizePolicyNames } from "#contract/policy-names.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, givesAnyRight, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { grantablePolicies, normalizePolicyNames } from "#sdk/logical/policy-names.ts";
 import type { OldRoleField, TokenRole } from "./token-roles.ts";
 
 export const ROLE_FIELDS = {

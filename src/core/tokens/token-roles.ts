@@ -1,9 +1,9 @@
 // Roles of auth/token/create/<role>: which tokens callers may create with them.
-import type { TokenSettings } from "#contract/grants.ts";
-import { jsonRecord } from "#contract/record.ts";
+import type { TokenSettings } from "#sdk/logical/grants.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { StateCache } from "../state-cache.ts";
-import type { Transaction } from "../transaction.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 export interface TokenRole {
   name: string;

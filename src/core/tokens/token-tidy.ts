@@ -1,13 +1,13 @@
 // auth/token/tidy: repairs the indexes of tokens page by page: deletes dangling entries, revokes children
 // without a parent, adds missing entries. A healthy cluster needs none; the log has the number of repairs.
-import type { Logger } from "#base/logger.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { JobEntry, JobKind } from "../job-record.ts";
-import type { JobService } from "../services.ts";
-import { type SystemWriteCall, systemPath, systemWrites } from "../system-path.ts";
-import { tokenKey, tokenRecord } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { JobService } from "../model/services.ts";
+import { type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
+import type { JobEntry, JobKind } from "../state/job-record.ts";
+import { tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import {
   accessorKey,
   accessorRecord,

@@ -1,8 +1,8 @@
 // Removes a disabled token with all its descendants, leaves first. The walk is iterative, stops within the
 // bounds of a transaction, continues where it stopped, and tolerates cycles in the index. Valid descendants
 // are disabled in an earlier transaction, so that none gets children while they are listed.
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { TokenRecords } from "./token-records.ts";
 import type { TreePosition } from "./token-removal.ts";
 import { RevocationBudget, type TokenRemoval } from "./token-removal.ts";

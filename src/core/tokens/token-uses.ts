@@ -1,9 +1,9 @@
 // Counts the uses of tokens that have a limit. Each use is a proposal that commits only if no other use was
 // committed in between, so exactly one of many parallel requests gets the last use.
-import { invalidToken } from "#base/permission-denied.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
-import type { Transactor } from "../transactor.ts";
+import { invalidToken } from "#lib/base/permission-denied.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Transactor } from "../state/transactor.ts";
 import { type TokenRecords, tokenProblem } from "./token-records.ts";
 
 /** Runs the work for one key in sequence, for different keys in parallel. */

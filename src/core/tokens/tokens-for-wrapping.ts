@@ -1,8 +1,8 @@
 // Tokens of wrapped responses. Only this file can give a token the policy `response-wrapping`, so the path
 // that such a token names can be trusted.
-import { assert } from "#base/assert.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { assert } from "#lib/base/assert.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { CubbyholePrefix } from "./services.ts";
 import type { TokenFinder } from "./token-finder.ts";
 import type { TokenIssuer, WrappingPolicies } from "./token-issuer.ts";

@@ -1,21 +1,18 @@
 // The token service of one thread: identifies tokens, counts uses, issues tokens for logins, and declares the
 // API paths.
-import { utf8Text } from "#base/bytes.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import type { Secret } from "#base/secret.ts";
-import type { Engine } from "#contract/engine.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import type { Grantee } from "#contract/other-paths.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { MintedToken } from "../answer.ts";
-import { type IdentityService, withIdentityPolicies } from "../caller-identity.ts";
-import type { CoreThread } from "../core-thread.ts";
-import type { ExpiryHandler } from "../expiry.ts";
-import type { JobKind } from "../job-record.ts";
-import type { LeaseSource, MountDependents, TokenLeaseRevoker } from "../lease.ts";
-import { LoginRecords } from "../login-records.ts";
-import type { PolicyHolder } from "../policy-holder.ts";
-import type { Principal } from "../principal.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import type { Grantee } from "#sdk/logical/other-paths.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { MintedToken } from "../model/answer.ts";
+import { type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
+import type { LeaseSource, MountDependents, TokenLeaseRevoker } from "../model/lease.ts";
+import { LoginRecords } from "../model/login-records.ts";
+import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { Principal } from "../model/principal.ts";
 import type {
   IssuedLogin,
   JobService,
@@ -23,9 +20,12 @@ import type {
   Presented,
   RequestPlace,
   TokenService,
-} from "../services.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import { Transaction } from "../transaction.ts";
+} from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { ExpiryHandler } from "../state/expiry.ts";
+import type { JobKind } from "../state/job-record.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import { Transaction } from "../state/transaction.ts";
 import { mountLogins, revokeTokensOf } from "./bulk-revocation.ts";
 import { Delegations } from "./delegations.ts";
 import { ExpiredTokens } from "./expired-tokens.ts";

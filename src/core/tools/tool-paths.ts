@@ -1,7 +1,8 @@
 // sys/tools: hashes and random bytes for clients without a library for them. Nothing is stored.
-import type { AnyPath } from "#contract/path.ts";
-import { hashTool, randomTool } from "#kit/hash-and-random.ts";
-import { systemPath, systemReads } from "../system-path.ts";
+
+import { hashTool, randomTool } from "#sdk/framework/hash-and-random.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { systemPath, systemReads } from "../model/system-path.ts";
 
 export function toolPaths(): AnyPath<unknown>[] {
   return [

@@ -1,6 +1,6 @@
 // Decides what the reports of all nodes mean, and what to do about it.
-import type { Check, CheckStatus } from "#base/check.ts";
-import type { ComparedAccounts, Found } from "../compared-accounts.ts";
+import type { Check, CheckStatus } from "#lib/base/check.ts";
+import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CheckedMember } from "./missing-reports.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
 

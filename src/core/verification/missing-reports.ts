@@ -1,7 +1,7 @@
 // Members that have not reported on a check: which are still worth waiting for, and why the others are
 // silent.
-import type { Check } from "#base/check.ts";
-import { KNOWS_SITES } from "#base/feature-levels.ts";
+import type { Check } from "#lib/base/check.ts";
+import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import type { Verification } from "./verification-record.ts";
 
 /** As the leader sees it. */

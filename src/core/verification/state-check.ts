@@ -1,7 +1,7 @@
 // Reads every record of a state that stands still: is it what the log has written, and does it decrypt?
-import type { Barrier } from "#barrier/barrier.ts";
-import { KEYRING_KEY } from "#barrier/keyring.ts";
-import { DamagedRecordError } from "#barrier/sealed-record.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
 import { isOutsideKeyring, type KeyArea } from "#storage/key-areas.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";

@@ -1,15 +1,15 @@
 // sys/verification: nodes check their data and themselves while they serve. The leader says what follows.
-import { type CheckStatus, groupOf } from "#base/check.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonOf, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import type { ComparedAccounts } from "../compared-accounts.ts";
-import type { CoreThread } from "../core-thread.ts";
-import { systemPath, systemReads, systemWrites } from "../system-path.ts";
-import type { Transaction } from "../transaction.ts";
+import { type CheckStatus, groupOf } from "#lib/base/check.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { jsonOf, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
+import type { ComparedAccounts } from "../state/compared-accounts.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { type ClusterFacts, judge } from "./judge.ts";
 import { awaitedMembers, silentMembers } from "./missing-reports.ts";
 import {

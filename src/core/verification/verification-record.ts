@@ -1,7 +1,7 @@
 // What the nodes found when they last checked themselves: one record, which a new check replaces.
-import { jsonRecord } from "#contract/record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { ComparedAccounts } from "../compared-accounts.ts";
+import type { ComparedAccounts } from "../state/compared-accounts.ts";
 
 export interface NodeReport {
   readonly records: number;

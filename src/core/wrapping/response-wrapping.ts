@@ -1,16 +1,16 @@
 // Response wrapping: the response is stored in the cubbyhole of a new single-use token, and the client gets
 // that token instead. If unwrapping fails, someone else may have read the response.
-import { decodeBase64, encodeBase64, utf8Text } from "#base/bytes.ts";
-import { encodeJson } from "#base/json/json-text.ts";
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { cubbyholeRecord } from "#kit/cubbyhole-record.ts";
-import { type Answer, endStream } from "../answer.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { type Answer, endStream } from "../model/answer.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import type { WrappingJwt } from "./wrapping-jwt.ts";
 import type { WrappingTokens } from "./wrapping-tokens.ts";
 

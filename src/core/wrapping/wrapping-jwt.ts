@@ -1,12 +1,12 @@
 // Wrapping tokens as signed JWTs (`X-Vault-Wrap-Format: jwt`): their signature proves, without a request,
 // that this cluster issued them. The key is created with the first one.
-import { decodeBase64Url, EMPTY_BYTES, utf8, utf8Text } from "#base/bytes.ts";
-import { bytesRecord } from "#contract/record.ts";
-import { AsymmetricKey, generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { isCompactSigned, signCompact } from "#crypto/jws.ts";
+import { decodeBase64Url, EMPTY_BYTES, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { isCompactSigned, signCompact } from "#lib/crypto/jws.ts";
+import { bytesRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 const KEY = clusterKey("core", "wrapping-jwt-key");
 const keyRecord = bytesRecord("wrapping-jwt-key", 1);

@@ -1,20 +1,20 @@
 // sys/wrapping: wraps data of the caller, and unwraps, rewraps and looks up wrapping tokens.
-import { permissionDenied } from "#base/permission-denied.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { secretText } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { objectOf } from "#kit/json/body-object.ts";
-import { requireNamespaceUnlocked } from "../namespace-record.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { objectOf } from "#sdk/framework/json/body-object.ts";
+import { secretText } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../system-path.ts";
-import type { TokenEntry } from "../token-entry.ts";
+} from "../model/system-path.ts";
+import { requireNamespaceUnlocked } from "../state/namespace-record.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
 import type { ResponseWrapping } from "./response-wrapping.ts";
 import type { WrappingJwt } from "./wrapping-jwt.ts";
 import type { WrappingTokens } from "./wrapping-tokens.ts";

@@ -1,6 +1,6 @@
 // What wrapping needs from the token service. `core/tokens` implements it.
-import type { TokenEntry } from "../token-entry.ts";
-import type { Transaction } from "../transaction.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 export interface NewWrappingToken {
   namespace: string;

@@ -1,4 +1,4 @@
-import { type Description, rolesIn } from "#contract/description.ts";
+import { type Description, rolesIn } from "#sdk/logical/description.ts";
 
 const ROTATION = "rotation_period rotation_schedule rotation_window";
 

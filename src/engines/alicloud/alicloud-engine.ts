@@ -1,16 +1,17 @@
 // alicloud: users and sessions of Alibaba Cloud that end by themselves, and access keys that are rotated.
-import { VaultError } from "#base/vault-error.ts";
-import { rotateRootPath } from "#clouds/access-keys/credentials.ts";
-import { staticUserPaths } from "#clouds/access-keys/static-user-paths.ts";
-import { explainedToSender } from "#clouds/refused-call.ts";
-import { defineStoredSecret, makesSecret } from "#contract/effects/leased-secret.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type OperationDeclaration, type ReadCall } from "#contract/path.ts";
-import type { VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { listOf, secondsOf } from "#vault-storage/values.ts";
+
+import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
+import { staticUserPaths } from "#integrations/clouds/access-keys/static-user-paths.ts";
+import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type OperationDeclaration, type ReadCall } from "#sdk/logical/path.ts";
+import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { ALICLOUD, AliCloudMount, configPath, part } from "./alicloud-mount.ts";
 import { rootCredential, staticCredential } from "./credentials.ts";
 import { ramUser } from "./ram-user.ts";

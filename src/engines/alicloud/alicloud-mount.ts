@@ -1,33 +1,34 @@
 // alicloud/config, and calls of RAM and STS with its keys.
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { ROOT } from "#clouds/access-keys/credentials.ts";
-import { type AccessKey, ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
-import { aliCloudCredentialSource } from "#clouds/alicloud/alicloud-credentials.ts";
+
+import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
+import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import {
   type AliCloudCredentials,
   aliCloudRefusal,
   aliCloudRequest,
-} from "#clouds/alicloud/alicloud-request.ts";
-import { CloudAccount } from "#clouds/cloud-account.ts";
-import { answeredObject } from "#clouds/metadata-service.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
-import type { ReadCredentials } from "#contract/effects/credentials.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+} from "#integrations/clouds/alicloud/alicloud-request.ts";
+import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { answeredObject } from "#integrations/clouds/metadata-service.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import {
   describeRotation,
   NO_ROTATION,
   ROTATION_FIELDS,
   type RotationSchedule,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
-import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#kit/setting.ts";
-import { isWebAddress } from "#kit/web-address.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 interface Views {
   readonly settings: ReadView;

@@ -1,11 +1,12 @@
 // The access key with which the engine works, and those of static roles.
-import { refuse } from "#base/vault-error.ts";
-import { rootKeyCredential, staticUserCredential } from "#clouds/access-keys/credentials.ts";
-import type { AccessKey } from "#clouds/access-keys/key-ring.ts";
-import type { UserKeys } from "#clouds/access-keys/key-rotation.ts";
-import { userKeysBy } from "#clouds/access-keys/user-keys.ts";
-import { explained } from "#clouds/refused-call.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
+
+import { rootKeyCredential, staticUserCredential } from "#integrations/clouds/access-keys/credentials.ts";
+import type { AccessKey } from "#integrations/clouds/access-keys/key-ring.ts";
+import type { UserKeys } from "#integrations/clouds/access-keys/key-rotation.ts";
+import { userKeysBy } from "#integrations/clouds/access-keys/user-keys.ts";
+import { explained } from "#integrations/clouds/refused-call.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import {
   type AliCloudClients,
   type AliCloudMount,

@@ -1,10 +1,11 @@
 // A user of RAM who lives as long as his lease.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { asInvalid, explained } from "#clouds/refused-call.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { defineOutsideSecret } from "#contract/effects/leased-secret.ts";
-import { afterFirstStep } from "#kit/server-api.ts";
+
+import { asInvalid, explained } from "#integrations/clouds/refused-call.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { afterFirstStep } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { type AliCloudClient, type AliCloudMount, isAbsent, itemsOf } from "./alicloud-mount.ts";
 import { createKey } from "./credentials.ts";
 import { type RoleRecord, storedRoles } from "./role-paths.ts";

@@ -1,14 +1,14 @@
 // alicloud/role/:name
-import { utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { wholeTexts } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { json, seconds, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { orNull, type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { json, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { AliCloudMount } from "./alicloud-mount.ts";
 
 export interface ManagedPolicy extends JsonObject {

@@ -2,19 +2,24 @@
 //
 // config/  how AWS is reached, and the keys with which the engine works
 // roles/   what new credentials may do; creds/ makes them
-import { refuse } from "#base/vault-error.ts";
-import { rootKeyCredential, rotateRootPath, staticUserCredential } from "#clouds/access-keys/credentials.ts";
-import { secretOf } from "#clouds/access-keys/key-ring.ts";
-import { staticUserPaths } from "#clouds/access-keys/static-user-paths.ts";
-import { owners, STATIC, staticRoles } from "#clouds/access-keys/static-user-record.ts";
-import { userKeys } from "#clouds/aws-user-keys.ts";
-import { explained } from "#clouds/refused-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import { defineEngine } from "#contract/engine.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { NO_ROTATION } from "#kit/rotation-schedule.ts";
-import { parametersOf } from "#kit/setting.ts";
-import { listOf, secondsOf, timeMsOf } from "#vault-storage/values.ts";
+
+import {
+  rootKeyCredential,
+  rotateRootPath,
+  staticUserCredential,
+} from "#integrations/clouds/access-keys/credentials.ts";
+import { secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { staticUserPaths } from "#integrations/clouds/access-keys/static-user-paths.ts";
+import { owners, STATIC, staticRoles } from "#integrations/clouds/access-keys/static-user-record.ts";
+import { userKeys } from "#integrations/clouds/aws-user-keys.ts";
+import { explained } from "#integrations/clouds/refused-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { NO_ROTATION } from "#sdk/framework/rotation-schedule.ts";
+import { parametersOf } from "#sdk/framework/setting.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { AwsMount } from "./aws-mount.ts";
 import { leasePath } from "./config/lease-path.ts";
 import { rootPath } from "./config/root-path.ts";

@@ -1,17 +1,18 @@
 // A mount of the aws engine on one thread: calls of IAM and STS with the keys of config/root.
-import { refuse } from "#base/vault-error.ts";
-import { ROOT } from "#clouds/access-keys/credentials.ts";
-import { ringOf } from "#clouds/access-keys/key-ring.ts";
-import { type AwsApi, iamApi, queryAws, stsApi } from "#clouds/aws/aws-query.ts";
-import type { AwsCredentials } from "#clouds/aws/aws-request.ts";
-import { awsMountAccount, firstReached } from "#clouds/aws/mount-account.ts";
-import { staticAwsAccount } from "#clouds/aws/static-account.ts";
-import type { AwsClient, KeyClients } from "#clouds/aws-user-keys.ts";
-import type { CloudAccount } from "#clouds/cloud-account.ts";
-import type { ReadCredentials } from "#contract/effects/credentials.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { ReadView } from "#contract/view.ts";
-import { CachedByKey } from "#kit/once-per-request.ts";
+
+import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { type AwsApi, iamApi, queryAws, stsApi } from "#integrations/clouds/aws/aws-query.ts";
+import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
+import { awsMountAccount, firstReached } from "#integrations/clouds/aws/mount-account.ts";
+import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
+import type { AwsClient, KeyClients } from "#integrations/clouds/aws-user-keys.ts";
+import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { CachedByKey } from "#sdk/framework/once-per-request.ts";
+import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type RootRecord, readRoot } from "./config/root-record.ts";
 
 interface Views {

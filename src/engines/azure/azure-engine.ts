@@ -1,15 +1,16 @@
 // azure: service principals that live as long as their leases, and passwords of existing applications.
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { rotateRootPath } from "#clouds/access-keys/credentials.ts";
-import { makesSecret } from "#contract/effects/leased-secret.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type OperationDeclaration, type ReadCall } from "#contract/path.ts";
-import type { VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { parametersOf } from "#kit/setting.ts";
-import { listOf, secondsOf } from "#vault-storage/values.ts";
+
+import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { parametersOf } from "#sdk/framework/setting.ts";
+import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type OperationDeclaration, type ReadCall } from "#sdk/logical/path.ts";
+import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { AZURE, AzureMount, configFields, configPath, rootCredential } from "./azure-mount.ts";
 import { applicationPassword, leaseTerms, lifetimeOf, MARK, servicePrincipal } from "./new-credentials.ts";
 import { type AzureGroup, type AzureRole, type RoleRecord, rolePaths, storedRoles } from "./role-paths.ts";

@@ -1,30 +1,35 @@
 // azure/config, and calls of Microsoft Graph and Azure Resource Manager as its application.
-import { refuse } from "#base/vault-error.ts";
-import { ROOT, rootKeyCredential } from "#clouds/access-keys/credentials.ts";
-import { ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
-import { type AzureClient, type AzurePart, azureClient } from "#clouds/azure/azure-client.ts";
-import { azureCloud } from "#clouds/azure/azure-cloud.ts";
-import { mountAccount } from "#clouds/azure/mount-account.ts";
-import { givenSecret, ownSecrets } from "#clouds/azure-own-secret.ts";
-import type { CloudAccount } from "#clouds/cloud-account.ts";
-import type { Act } from "#contract/effects/act.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, ignored, seconds, secretText, text } from "#contract/fields/scalars.ts";
-import type { IdentityTokenRequest, MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { describeIdentity, IDENTITY_TOKEN_FIELDS, withIdentityFields } from "#kit/identity-token-fields.ts";
-import { CachedByKey } from "#kit/once-per-request.ts";
+
+import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { type AzureClient, type AzurePart, azureClient } from "#integrations/clouds/azure/azure-client.ts";
+import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
+import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
+import { givenSecret, ownSecrets } from "#integrations/clouds/azure-own-secret.ts";
+import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import {
+  describeIdentity,
+  IDENTITY_TOKEN_FIELDS,
+  withIdentityFields,
+} from "#sdk/framework/identity-token-fields.ts";
+import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import {
   describeWholeRotation,
   NO_ROTATION,
   ROTATION_FIELDS,
   type RotationSchedule,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 /** The name of the queue for calls of Azure. */
 export const AZURE = "azure";

@@ -1,14 +1,15 @@
 // New credentials, which live as long as their lease: a service principal, or a password of an application.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { addPassword, passwordsOf, removePassword } from "#clouds/azure/application.ts";
-import { type AzureClient, filterFor, listAzure } from "#clouds/azure/azure-client.ts";
-import { azureCloud } from "#clouds/azure/azure-cloud.ts";
-import { eventually } from "#clouds/eventually.ts";
-import { explained, explainedToSender } from "#clouds/refused-call.ts";
-import { unlessAbsent } from "#clouds/service-call.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { defineOutsideSecret, type LeaseTerms } from "#contract/effects/leased-secret.ts";
-import { afterFirstStep } from "#kit/server-api.ts";
+
+import { addPassword, passwordsOf, removePassword } from "#integrations/clouds/azure/application.ts";
+import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
+import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
+import { eventually } from "#integrations/clouds/eventually.ts";
+import { explained, explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { unlessAbsent } from "#integrations/clouds/service-call.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { afterFirstStep } from "#sdk/framework/server-api.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret, type LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import { AZURE, type AzureMount } from "./azure-mount.ts";
 import { type RoleRecord, storedRoles } from "./role-paths.ts";
 

@@ -1,18 +1,19 @@
 // azure/roles/:name
-import type { JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { encodedPath } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { type AzureClient, filterFor, listAzure } from "#clouds/azure/azure-client.ts";
-import { explainedToSender } from "#clouds/refused-call.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, json, seconds, text } from "#contract/fields/scalars.ts";
-import type { ReadCall, WriteCall } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { constant, type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+
+import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
+import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { constant, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, json, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { AzureClients, AzureMount } from "./azure-mount.ts";
 
 /** With the names that answers give them. */

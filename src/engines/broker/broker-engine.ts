@@ -5,7 +5,7 @@
 // use/        whether a program may send a request, its credential, and who used what
 // approvals/  requests that wait for a person
 // proxy/      what the proxy asks for, with its own token and the program's
-import { defineEngine } from "#contract/engine.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
 import { approvalPaths } from "./approvals/approval-paths.ts";
 import type { BrokerMount } from "./broker-mount.ts";
 import { forgetSome } from "./forget.ts";

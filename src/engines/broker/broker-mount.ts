@@ -1,4 +1,4 @@
 // What the paths of a mount share.
-import type { MountContext } from "#contract/mount-context.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
 
 export type BrokerMount = Pick<MountContext, "path" | "pause" | "commitPart">;

@@ -1,5 +1,5 @@
 // Removes what is over: questions and decisions, credentials that were lent, and uses of former weeks.
-import type { View } from "#contract/view.ts";
+import type { View } from "#sdk/logical/view.ts";
 import { APPROVAL_FOLDER, findApproval } from "./approvals/approval.ts";
 import { findLent, LENT_FOLDER } from "./use/lent-credential.ts";
 import { firstKeptUse } from "./use/used.ts";

@@ -6,7 +6,7 @@
 // releases/      what readers get: publish, compare, roll back, a part of the instances first
 // apollo/        the protocol of Apollo's clients, and its open API for scripts
 // effective/     a read: releases of several levels as one, with secrets in place of references
-import { defineEngine } from "#contract/engine.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
 import { notificationPath, servicesPath } from "./apollo/notification-path.ts";
 import { openItemPaths, openReleasePaths } from "./apollo/open-api/content-paths.ts";
 import { openNamespacePaths } from "./apollo/open-api/namespace-paths.ts";

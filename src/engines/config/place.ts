@@ -1,8 +1,8 @@
 // Where content lies: a namespace in a cluster of its application.
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { ReadView } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type Definition, findDefinition, requireDefinition } from "./namespaces/definition.ts";
 
 export const placeFields = {

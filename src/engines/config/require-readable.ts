@@ -1,7 +1,7 @@
 // For requests that expose released settings under another path than their own.
-import { VaultError } from "#base/vault-error.ts";
-import type { OtherPaths } from "#contract/other-paths.ts";
-import type { ReadCall } from "#contract/path.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
 import type { Layer } from "./effective/layers.ts";
 import type { PlaceNames } from "./place.ts";
 

@@ -1,14 +1,19 @@
 // consul/config/access, and calls of Consul's API (developer.hashicorp.com/consul/api-docs/acl/tokens).
-import { refuse } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { ACCESS_FIELDS, type ServerAccess, serverOf, withAccessFields } from "#kit/server-access.ts";
-import { type ApiCall, callApi } from "#kit/server-api.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import {
+  ACCESS_FIELDS,
+  type ServerAccess,
+  serverOf,
+  withAccessFields,
+} from "#sdk/framework/server-access.ts";
+import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface ConsulMount {
   readonly context: MountContext;

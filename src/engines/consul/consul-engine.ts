@@ -1,15 +1,15 @@
 // consul: ACL tokens of Consul that live as long as their leases.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#contract/effects/leased-secret.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall } from "#contract/path.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { ApiRefusal, isFound } from "#kit/server-api.ts";
-import { parametersOf } from "#kit/setting.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { ApiRefusal, isFound } from "#sdk/framework/server-api.ts";
+import { parametersOf } from "#sdk/framework/setting.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall } from "#sdk/logical/path.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { accessPath, CONSUL, type ConsulMount, callConsul } from "./access.ts";
 import { type RoleRecord, roleFields, rolePaths, storedRoles } from "./role-paths.ts";
 

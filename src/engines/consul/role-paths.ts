@@ -1,11 +1,11 @@
 // consul/roles/:name
-import { refuse } from "#base/vault-error.ts";
-import { textList, wholeTexts } from "#contract/fields/collections.ts";
-import { narrowing, oldNameOf } from "#contract/fields/field.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { constant, type SettingsOf, setting, settingsOf, unlessEmpty } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { constant, type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
+import { textList, wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { ConsulMount } from "./access.ts";
 
 const OLD_TOKENS = "policy and token_type apply only to Consul before 1.11: use consul_policies";

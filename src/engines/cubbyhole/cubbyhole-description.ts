@@ -1,4 +1,4 @@
-import type { Description } from "#contract/description.ts";
+import type { Description } from "#sdk/logical/description.ts";
 
 export const cubbyhole: Description = {
   type: "cubbyhole",

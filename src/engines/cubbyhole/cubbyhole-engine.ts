@@ -1,13 +1,13 @@
 // cubbyhole: secrets that only one token can access; even root cannot read those of another. When a token is
 // revoked, the token service deletes everything below `<cubbyhole id>/`.
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { cubbyholeRecord } from "#kit/cubbyhole-record.ts";
-import { objectOf } from "#kit/json/body-object.ts";
-import { scanNames } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
+import { objectOf } from "#sdk/framework/json/body-object.ts";
+import { scanNames } from "#sdk/framework/list-names.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 
 const pathFields = { path: text("Path of the secret.") };
 type Call = ReadCall<typeof pathFields>;

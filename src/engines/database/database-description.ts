@@ -1,4 +1,4 @@
-import { type Description, type FieldGroupDescription, rolesIn } from "#contract/description.ts";
+import { type Description, type FieldGroupDescription, rolesIn } from "#sdk/logical/description.ts";
 
 const CREDENTIAL: FieldGroupDescription = [
   "Passwords and keys",

@@ -5,12 +5,12 @@
 // static/      accounts that exist already, whose passwords change
 // plugins/     the kinds of databases
 // statements/  puts names and passwords into the statements of roles
-import { decodeBase64, EMPTY_BYTES, utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { defineEngine } from "#contract/engine.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { changeOfVault, rotationOfVault } from "#kit/rotation-schedule.ts";
-import { listOf, secondsOf } from "#vault-storage/values.ts";
+import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { changeOfVault, rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { account } from "./accounts/account.ts";
 import { credsPath } from "./accounts/creds-path.ts";
 import { configPaths } from "./config/config-paths.ts";

@@ -1,10 +1,10 @@
 // A mount of the database engine on one thread: its sessions with servers, and new names and passwords.
-import { utf8Text } from "#base/bytes.ts";
-import { parseDurationMs } from "#base/duration.ts";
-import type { Credential, ReadCredentials } from "#contract/effects/credentials.ts";
-import { valuesToTry } from "#contract/effects/credentials.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { ReadView } from "#contract/view.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import { valuesToTry } from "#sdk/logical/effects/credentials.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type ConnectionRecord, ROOT, requireKnown, widthOf } from "./config/connection-record.ts";
 import { pluginOf } from "./plugins/all.ts";
 import { type DatabasePlugin, type Line, LoginRefused, type Session } from "./plugins/plugin.ts";

@@ -1,8 +1,8 @@
 // Which roles a service account has on which resources, as people write it: HCL or JSON, also in base64.
-import { HclError, type HclPosition } from "#base/hcl/ast.ts";
-import { HclReader } from "#base/hcl/hcl-block.ts";
-import { parseHcl } from "#base/hcl/parse-hcl.ts";
-import { refuse } from "#base/vault-error.ts";
+import { HclError, type HclPosition } from "#lib/base/hcl/ast.ts";
+import { HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { callsOf } from "./iam-resource.ts";
 
 /** Roles by the name of the resource. */

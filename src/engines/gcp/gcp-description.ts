@@ -1,4 +1,4 @@
-import { type Description, rolesIn } from "#contract/description.ts";
+import { type Description, rolesIn } from "#sdk/logical/description.ts";
 
 export const gcp: Description = {
   type: "gcp",

@@ -1,9 +1,8 @@
 // gcp: keys that live as long as their leases, and tokens, of service accounts, made here or not.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { rotateRootPath } from "#clouds/access-keys/credentials.ts";
-import { eventually } from "#clouds/eventually.ts";
-import { federationOfVault } from "#clouds/gcp/federation-fields.ts";
+
+import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
+import { eventually } from "#integrations/clouds/eventually.ts";
+import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
 import {
   createKey,
   deleteKey,
@@ -11,18 +10,20 @@ import {
   KEY_FILE,
   type NewKey,
   RSA_2048,
-} from "#clouds/gcp/service-accounts.ts";
-import { explained, explainedToSender } from "#clouds/refused-call.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { delegates } from "#contract/effects/delegated.ts";
-import { defineOutsideSecret } from "#contract/effects/leased-secret.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall } from "#contract/path.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { rotationOfVault } from "#kit/rotation-schedule.ts";
-import { listOf, secondsOf } from "#vault-storage/values.ts";
+} from "#integrations/clouds/gcp/service-accounts.ts";
+import { explained, explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { delegates } from "#sdk/logical/effects/delegated.ts";
+import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { accountCredential } from "./accounts/account-credential.ts";
 import { nameFields } from "./accounts/account-operations.ts";
 import { rolesetPaths, staticAccountPaths } from "./accounts/account-paths.ts";

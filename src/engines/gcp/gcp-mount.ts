@@ -1,31 +1,32 @@
 // gcp/config, and calls of Google Cloud as its service account.
-import { refuse } from "#base/vault-error.ts";
-import { ROOT, rootKeyCredential } from "#clouds/access-keys/credentials.ts";
-import { ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
+
+import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import {
   describeFederation,
   FEDERATION_FIELDS,
   withFederationFields,
-} from "#clouds/gcp/federation-fields.ts";
-import { type FederatedAccount, GoogleApi } from "#clouds/gcp/google-api.ts";
-import { givenKey, ownKeys } from "#clouds/gcp-own-key.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, ignored, seconds, secretText } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { CachedByKey } from "#kit/once-per-request.ts";
+} from "#integrations/clouds/gcp/federation-fields.ts";
+import { type FederatedAccount, GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
+import { givenKey, ownKeys } from "#integrations/clouds/gcp-own-key.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import {
   describeWholeRotation,
   NO_ROTATION,
   ROTATION_FIELDS,
   type RotationSchedule,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, seconds, secretText } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 /** The name of the queue for calls of Google Cloud. */
 export const GCP = "gcp";

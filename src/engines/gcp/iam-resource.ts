@@ -1,8 +1,9 @@
 // The calls that read and write who may do what with a resource, for each service of Google Cloud
 // (https://cloud.google.com/iam/docs/reference/rest and the discovery documents of the services).
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { GoogleCall } from "#clouds/gcp/google-api.ts";
+
+import type { GoogleCall } from "#integrations/clouds/gcp/google-api.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 export interface PolicyCalls {
   readonly read: GoogleCall;

@@ -1,14 +1,15 @@
 // gcp/impersonated-account/:name creates tokens of a service account by impersonation, without a key.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { findAccount } from "#clouds/gcp/service-accounts.ts";
-import { explainedToSender } from "#clouds/refused-call.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
+
+import { findAccount } from "#integrations/clouds/gcp/service-accounts.ts";
+import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { accountLists, type NameFields, nameFields } from "./accounts/account-operations.ts";
 import { type GcpMount, readConfig } from "./gcp-mount.ts";
 import { describeToken } from "./token-paths.ts";

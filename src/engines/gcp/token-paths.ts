@@ -1,13 +1,14 @@
 // Access tokens of role sets and static accounts. Google ends them after an hour; nobody can end them before.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Granted } from "#clouds/cloud-account.ts";
-import { eventually } from "#clouds/eventually.ts";
-import { gcpTokenSource } from "#clouds/gcp/gcp-token.ts";
-import { explainedToSender } from "#clouds/refused-call.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { type AnyPath, definePath, type ReadCall } from "#contract/path.ts";
+
+import type { Granted } from "#integrations/clouds/cloud-account.ts";
+import { eventually } from "#integrations/clouds/eventually.ts";
+import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
+import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
 import { type NameFields, nameFields } from "./accounts/account-operations.ts";
 import { findAccount, ROLESETS, readAccount, STATIC_ACCOUNTS, TOKEN } from "./accounts/account-state.ts";
 import type { GcpMount } from "./gcp-mount.ts";

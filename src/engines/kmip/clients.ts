@@ -1,10 +1,10 @@
 // Finds out who a client is by the certificate that it has shown. The listener has checked that the client
 // has its key, that one of the mount's authorities has issued it, and that it is valid today.
-import type { Connection } from "#base/connection.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { attributesIn, valuesOf } from "#crypto/x509/name.ts";
-import { trustedChains } from "#crypto/x509/trusted-chain.ts";
+import type { Connection } from "#lib/base/connection.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { attributesIn, valuesOf } from "#lib/crypto/x509/name.ts";
+import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import {
   listAuthorities,
   type NameSource,

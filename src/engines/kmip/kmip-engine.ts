@@ -6,8 +6,9 @@
 // scopes/         who may do what: scopes, roles, credentials
 // objects/        keys and secrets with their attributes, as they are stored
 // operations/     one file for each operation of the protocol, or for a few that belong together
-import { defineEngine } from "#contract/engine.ts";
-import { ownKeyWork } from "#kit/key-work-queue.ts";
+
+import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
 import { caPaths } from "./certificates/ca-paths.ts";
 import type { KmipMount } from "./kmip-mount.ts";
 import { configPath } from "./listeners/config-path.ts";

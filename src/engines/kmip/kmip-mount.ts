@@ -1,5 +1,5 @@
 // What an open mount of the engine has.
-import type { KeyWork, MountContext } from "#contract/mount-context.ts";
+import type { KeyWork, MountContext } from "#sdk/logical/mount-context.ts";
 
 export interface KmipMount {
   readonly context: MountContext;

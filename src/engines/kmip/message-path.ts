@@ -1,13 +1,14 @@
 // <mount>/message/:serial/:operations: one message of a KMIP client, which the listeners of nodes hand on. So
 // it is forwarded, audited, counted and committed like any request.
-import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#base/bytes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type Result, readRequest, writeResponse } from "#kmip/message/messages.ts";
-import { KmipRefusal, REASON } from "#kmip/message/refusal.ts";
-import { onlyReads } from "#kmip/message/vocabulary.ts";
+
+import { type Result, readRequest, writeResponse } from "#integrations/kmip/message/messages.ts";
+import { KmipRefusal, REASON } from "#integrations/kmip/message/refusal.ts";
+import { onlyReads } from "#integrations/kmip/message/vocabulary.ts";
+import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { clientOf } from "./clients.ts";
 import type { KmipMount } from "./kmip-mount.ts";
 import { ObjectStore } from "./objects/object-store.ts";

@@ -1,18 +1,18 @@
 // kubernetes/config and check: how the cluster is reached, and the calls of its API.
-import { pemFault } from "#base/pem.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { apiAddress } from "#kit/kubernetes/api-address.ts";
-import { type ApiCall, callApi } from "#kit/server-api.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { kept } from "#kit/stored-secret.ts";
+import { pemFault } from "#lib/base/pem.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
+import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { kept } from "#sdk/framework/stored-secret.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface KubernetesMount {
   readonly context: MountContext;

@@ -1,16 +1,16 @@
 // kubernetes: tokens of service accounts, which exist already or are made with the rights that they need.
-import { formatDuration } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineStoredSecret, makesSecret } from "#contract/effects/leased-secret.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { parametersOf } from "#kit/setting.ts";
-import { renderName } from "#templates/render-name.ts";
+import { formatDuration } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { renderName } from "#lib/templates/render-name.ts";
+import { parametersOf } from "#sdk/framework/setting.ts";
+import { defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { checkPath, configPath, KUBERNETES, type KubernetesMount } from "./cluster.ts";
 import { type AccountToken, madeAccount, requestToken, type TokenWish } from "./made-account.ts";
 import {

@@ -1,9 +1,15 @@
 // A service account that lives as long as its lease, with a binding, and a role where rules were given.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { defineOutsideSecret } from "#contract/effects/leased-secret.ts";
-import { membersOf } from "#kit/kubernetes/label-selector.ts";
-import { type ApiCall, ApiRefusal, afterFirstStep, isFound, unlessAbsent } from "#kit/server-api.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { membersOf } from "#sdk/framework/kubernetes/label-selector.ts";
+import {
+  type ApiCall,
+  ApiRefusal,
+  afterFirstStep,
+  isFound,
+  unlessAbsent,
+} from "#sdk/framework/server-api.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { callCluster, KUBERNETES, type KubernetesMount } from "./cluster.ts";
 import { type RoleKind, type RoleRecord, requireNamespace, rulesIn } from "./role-paths.ts";
 

@@ -1,15 +1,15 @@
 // kubernetes/roles/:name
-import { formatDuration } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { nameList, textList, textMap } from "#contract/fields/collections.ts";
-import { allowing, narrowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { membersOf, parseManifest, parseSelector } from "#kit/kubernetes/label-selector.ts";
-import { requireYamlSize } from "#kit/parse-yaml.ts";
-import { orNull, type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { formatDuration } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { membersOf, parseManifest, parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
+import { requireYamlSize } from "#sdk/framework/parse-yaml.ts";
+import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { nameList, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { callCluster, type KubernetesMount } from "./cluster.ts";
 
 export type RoleKind = "Role" | "ClusterRole";

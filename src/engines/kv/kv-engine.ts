@@ -1,16 +1,16 @@
 // kv: one type of engine with two APIs. The mount option `version` selects one; the default is 1.
-import { assert } from "#base/assert.ts";
-import { EMPTY_BYTES, encodeHex, utf8, utf8Text } from "#base/bytes.ts";
-import { encodeJson } from "#base/json/json-text.ts";
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine, type MountOptions, type OptionsChange } from "#contract/engine.ts";
-import type { ImportedMount, VaultImport } from "#contract/vault-import.ts";
-import type { MountViews, View } from "#contract/view.ts";
-import { randomBytes, secureRandom } from "#crypto/secure-random.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { scanNames } from "#kit/list-names.ts";
-import { Message } from "#vault-storage/message.ts";
+import { assert } from "#lib/base/assert.ts";
+import { EMPTY_BYTES, encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBytes, secureRandom } from "#lib/crypto/secure-random.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { scanNames } from "#sdk/framework/list-names.ts";
+import { defineEngine, type MountOptions, type OptionsChange } from "#sdk/logical/engine.ts";
+import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
+import type { MountViews, View } from "#sdk/logical/view.ts";
+import { Message } from "#sdk/vault-format/message.ts";
 import { kvV1, leaseSecondsIn, valueKey, valueRecord } from "./v1/kv-v1.ts";
 import { dataPath, subkeysPath } from "./v2/data-paths.ts";
 import { versionPaths } from "./v2/deletion.ts";

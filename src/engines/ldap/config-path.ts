@@ -1,21 +1,21 @@
 // ldap/config: the directory, and the account as whom the engine works there.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, ignored, integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { DIRECTORY, keepBindPassword } from "#kit/directory/bind-password.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { DIRECTORY, keepBindPassword } from "#sdk/framework/directory/bind-password.ts";
 import {
   DIRECTORY_DEFAULTS,
   DIRECTORY_FIELDS,
   describeDirectory,
   withDirectoryFields,
-} from "#kit/directory/settings.ts";
+} from "#sdk/framework/directory/settings.ts";
 import {
   describeWholeRotation,
   NO_ROTATION,
   ROTATION_FIELDS,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { boolean, ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { CONFIG, configRecord, type LdapMount, readConfig } from "./ldap-mount.ts";
 
 /** Where an account's name stands, by schema. */

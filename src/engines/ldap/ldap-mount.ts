@@ -1,25 +1,25 @@
 // A mount of the ldap engine on one thread: its settings, and work in its directory.
-import { refuse } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import type { Field } from "#contract/fields/field.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { Directory, DirectoryEntry, Outside } from "#contract/outside.ts";
-import type { ReadCall } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
 import {
   bindCredential,
   bindPasswords,
   type DirectoryConfig,
   orRefused,
-} from "#kit/directory/bind-password.ts";
-import { comparable, comparableDn, fillFilter } from "#kit/directory/names.ts";
-import { type PasswordSchema, withinTime } from "#kit/directory/password.ts";
-import { bindAccount, withSomeServer } from "#kit/directory/server.ts";
-import type { DirectorySettings } from "#kit/directory/settings.ts";
-import type { listFields } from "#kit/list-names.ts";
+} from "#sdk/framework/directory/bind-password.ts";
+import { comparable, comparableDn, fillFilter } from "#sdk/framework/directory/names.ts";
+import { type PasswordSchema, withinTime } from "#sdk/framework/directory/password.ts";
+import { bindAccount, withSomeServer } from "#sdk/framework/directory/server.ts";
+import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
+import type { listFields } from "#sdk/framework/list-names.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { Directory, DirectoryEntry, Outside } from "#sdk/logical/outside.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 export interface ConfigRecord extends DirectoryConfig {
   directory: DirectorySettings & PasswordSchema;

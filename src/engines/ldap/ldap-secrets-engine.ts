@@ -4,14 +4,14 @@
 // dynamic/  accounts that are made when they are needed, as LDIF says
 // static/   accounts that exist already, whose passwords change
 // library/  accounts that exist already and are lent, each to one borrower at a time
-import { Secret } from "#base/secret.ts";
-import { defineEngine } from "#contract/engine.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { DIRECTORY, rotateBindPath } from "#kit/directory/bind-password.ts";
-import { directoryParameters } from "#kit/directory/vault-settings.ts";
-import { changeOfVault, rotationOfVault } from "#kit/rotation-schedule.ts";
-import { parametersOf } from "#kit/setting.ts";
-import { listOf, secondsOf } from "#vault-storage/values.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { DIRECTORY, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
+import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
+import { changeOfVault, rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
+import { parametersOf } from "#sdk/framework/setting.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { configPath } from "./config-path.ts";
 import { account, credsPath } from "./dynamic/creds-path.ts";
 import { roleFields, rolePath } from "./dynamic/role-path.ts";

@@ -1,10 +1,10 @@
 // nomad/role/:name
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { orNull, type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { NomadMount } from "./access.ts";
 
 export const roleFields = {

@@ -1,6 +1,6 @@
 // The next ends in a mount, for alarms: of certificates, issuers and revocation lists. An index by time
 // answers at once, however many certificates there are.
-import type { ReadView } from "#contract/view.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { listEnding } from "./certificates/stored-certificates.ts";
 import { certificateOf, type Issuer, parsedIssuers } from "./issuers/stored-issuers.ts";
 import { crlConfigOf, durationMs } from "./revocation/crl-config.ts";

@@ -1,4 +1,4 @@
-import { type Description, type FieldGroupDescription, rolesIn } from "#contract/description.ts";
+import { type Description, type FieldGroupDescription, rolesIn } from "#sdk/logical/description.ts";
 
 const NAMES: FieldGroupDescription = ["Names", "common_name alt_names ip_sans"];
 const SIGNING = { groups: [["Keys", "csr"], NAMES, ["How long", "ttl"]] } as const;

@@ -7,10 +7,10 @@
 // revocation/    revocation lists and OCSP
 // acme/          certificates for clients that prove their names themselves
 // tidy/          removes what has expired
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { definePath, reads } from "#contract/path.ts";
-import { ownKeyWork } from "#kit/key-work-queue.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { definePath, reads } from "#sdk/logical/path.ts";
 import { acmeConfigPath } from "./acme/acme-config.ts";
 import { acmePaths } from "./acme/acme-paths.ts";
 import { bindingPaths } from "./acme/external-binding.ts";

@@ -1,12 +1,8 @@
 // An open mount of pki.
-import type { Random } from "#base/random.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Waiting } from "#contract/awaited-request.ts";
-import type { FindManagedKey, ManagedKeyReference } from "#contract/managed-keys.ts";
-import type { KeyWork, MountContext, MountLimits } from "#contract/mount-context.ts";
-import type { Outside } from "#contract/outside.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import {
   type KeyShape,
   managedSignerOf,
@@ -14,8 +10,12 @@ import {
   type Signer,
   shapeOf,
   signerOf,
-} from "#crypto/x509/signer.ts";
-import { rejectChangedKey, withoutManagedKeys } from "#kit/managed-key-fields.ts";
+} from "#lib/crypto/x509/signer.ts";
+import { rejectChangedKey, withoutManagedKeys } from "#sdk/framework/managed-key-fields.ts";
+import type { Waiting } from "#sdk/logical/awaited-request.ts";
+import type { FindManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
+import type { KeyWork, MountContext, MountLimits } from "#sdk/logical/mount-context.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { ListCache } from "./revocation/list-cache.ts";
 
 /** A serial number has 20 bytes at most, and must be positive (RFC 5280 §4.1.2.2). */

@@ -1,12 +1,12 @@
 // Takes over a Vault's CAs: issuers and keys with their ids, roles, certificates, revocations, ACME settings.
-import { decodeBase64, EMPTY_BYTES, encodeBase64Url, sameBytes, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { pemBlocks } from "#base/pem.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import type { View } from "#contract/view.ts";
-import type { Jwk } from "#crypto/jws.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { listOf, secondsOf, timeMsOf } from "#vault-storage/values.ts";
+import { decodeBase64, EMPTY_BYTES, encodeBase64Url, sameBytes, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { pemBlocks } from "#lib/base/pem.ts";
+import type { Jwk } from "#lib/crypto/jws.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import type { View } from "#sdk/logical/view.ts";
+import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
 import { storeCertificate } from "./certificates/stored-certificates.ts";

@@ -1,19 +1,19 @@
 // rabbitmq/config/connection, and calls of the management API (rabbitmq.com/docs/management#http-api).
-import { encodeBase64, utf8 } from "#base/bytes.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { definePath } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type ApiCall, callApi, isFound } from "#kit/server-api.ts";
-import { kept } from "#kit/stored-secret.ts";
-import { isWebAddress } from "#kit/web-address.ts";
-import { renderName } from "#templates/render-name.ts";
+import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { renderName } from "#lib/templates/render-name.ts";
+import { type ApiCall, callApi, isFound } from "#sdk/framework/server-api.ts";
+import { kept } from "#sdk/framework/stored-secret.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import { definePath } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface RabbitMqMount {
   readonly context: MountContext;

@@ -1,16 +1,16 @@
 // rabbitmq: users of a RabbitMQ server that live as long as their leases.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#contract/effects/leased-secret.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall } from "#contract/path.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { leasePath, leaseTerms } from "#kit/lease-path.ts";
-import { type ApiCall, afterFirstStep, isFound, unlessAbsent } from "#kit/server-api.ts";
-import { parametersOf } from "#kit/setting.ts";
-import { secondsOf } from "#vault-storage/values.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { leasePath, leaseTerms } from "#sdk/framework/lease-path.ts";
+import { type ApiCall, afterFirstStep, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
+import { parametersOf } from "#sdk/framework/setting.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall } from "#sdk/logical/path.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
+import { secondsOf } from "#sdk/vault-format/values.ts";
 import {
   callRabbitMq,
   connectionPath,

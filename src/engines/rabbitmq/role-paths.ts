@@ -1,11 +1,11 @@
 // rabbitmq/roles/:name
-import type { JsonValue, RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { json, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import type { JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import { json, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { RabbitMqMount } from "./connection.ts";
 
 /** Regular expressions for names of queues and exchanges, or of routing keys. "" matches none. */

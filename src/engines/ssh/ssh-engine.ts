@@ -1,9 +1,9 @@
 // ssh: certificates for users and hosts of OpenSSH, and one-time passwords by vault-ssh-helper.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { defineEngine } from "#contract/engine.ts";
-import type { ImportedMount, VaultImport, VaultRecord } from "#contract/vault-import.ts";
-import { ownKeyWork } from "#kit/key-work-queue.ts";
-import { secondsOf } from "#vault-storage/values.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { secondsOf } from "#sdk/vault-format/values.ts";
 import { signPaths } from "./certificates/sign-paths.ts";
 import { issuerPaths } from "./issuers/issuer-paths.ts";
 import { importedPassword, passwordPaths, passwordSecret } from "./passwords/password-paths.ts";

@@ -1,6 +1,6 @@
 // An open mount of ssh.
-import type { Random } from "#base/random.ts";
-import type { KeyWork, MountLimits } from "#contract/mount-context.ts";
+import type { Random } from "#lib/base/random.ts";
+import type { KeyWork, MountLimits } from "#sdk/logical/mount-context.ts";
 
 export interface SshMount {
   random: Random;

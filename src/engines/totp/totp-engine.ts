@@ -1,19 +1,19 @@
 // totp: codes that change with time (RFC 6238), generated like an authenticator or validated like a service.
-import { decodeBase32 } from "#base/base32.ts";
-import { encodeBase64 } from "#base/bytes.ts";
-import { formatDuration } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import { namesPath } from "#kit/list-names.ts";
-import { type Algorithm, type CodeSettings, isAlgorithm, stepAt } from "#kit/totp/one-time-code.ts";
-import { formatOtpauthUrl, type OtpauthUrl, parseOtpauthUrl } from "#kit/totp/otpauth-url.ts";
-import { qrPng } from "#kit/totp/qr-png.ts";
-import { secondsOf } from "#vault-storage/values.ts";
+import { decodeBase32 } from "#lib/base/base32.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import { formatDuration } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { type Algorithm, type CodeSettings, isAlgorithm, stepAt } from "#sdk/framework/totp/one-time-code.ts";
+import { formatOtpauthUrl, type OtpauthUrl, parseOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
+import { qrPng } from "#sdk/framework/totp/qr-png.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
+import { secondsOf } from "#sdk/vault-format/values.ts";
 import {
   currentCode,
   requireKey,

@@ -1,12 +1,18 @@
 // A stored key: the secret that an authenticator shares, how its codes are made, and which of them were used.
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import type { Random } from "#base/random.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
-import { type CodeSettings, codeOf, stepAt, stepsOfCode, withUsed } from "#kit/totp/one-time-code.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import {
+  type CodeSettings,
+  codeOf,
+  stepAt,
+  stepsOfCode,
+  withUsed,
+} from "#sdk/framework/totp/one-time-code.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 export interface TotpKey extends CodeSettings {
   /** In base64. */

@@ -1,12 +1,12 @@
 // Reads the items of a batch by the fields of a single request. A value of a wrong type refuses the whole
 // request, since its item cannot be answered; other errors are part of the item's result.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { Field, Fields, FieldValues } from "#contract/fields/field.ts";
-import { json } from "#contract/fields/scalars.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
+import { json } from "#sdk/logical/fields/scalars.ts";
 
 export const batchField = json("List of items, each with its own parameters.");
 

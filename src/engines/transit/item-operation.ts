@@ -1,14 +1,14 @@
 // Runs an operation on the parameters of a request, or on each item of its batch, and writes the answer.
-import type { JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { requireAwaited } from "#contract/awaited-request.ts";
-import type { Fields, FieldValues } from "#contract/fields/field.ts";
-import { integer } from "#contract/fields/scalars.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
-import { timeSlices } from "#kit/time-slices.ts";
+import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
+import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
+import { integer } from "#sdk/logical/fields/scalars.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { type BatchItem, BatchReader } from "./batch.ts";
 
 /** `Shared` is what all items have in common, such as the key. */

@@ -4,12 +4,12 @@
 // keys/       keys with their versions and settings, as they are stored
 // key-types/  what each type of key can do
 // backup/     keys in the format of Vault's backups
-import { concatBytes, encodeBase64, utf8 } from "#base/bytes.ts";
-import { defineEngine, type RotatedKey } from "#contract/engine.ts";
-import type { VaultImport } from "#contract/vault-import.ts";
-import type { MountViews } from "#contract/view.ts";
-import { ownKeyWork } from "#kit/key-work-queue.ts";
-import { withoutManagedKeys } from "#kit/managed-key-fields.ts";
+import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
+import { withoutManagedKeys } from "#sdk/framework/managed-key-fields.ts";
+import { defineEngine, type RotatedKey } from "#sdk/logical/engine.ts";
+import type { VaultImport } from "#sdk/logical/vault-import.ts";
+import type { MountViews } from "#sdk/logical/view.ts";
 import { rotateDue } from "./keys/key-rotation.ts";
 import { listKeys, readKey } from "./keys/stored-keys.ts";
 import { newestOf } from "./keys/transit-key.ts";

@@ -1,7 +1,7 @@
 // An open mount of transit. It keeps no keys: parsed keys are cached with the stored record that they come
 // from, and released when the record changes or the node is sealed.
-import type { Random } from "#base/random.ts";
-import type { ManagedKeyReference } from "#contract/managed-keys.ts";
+import type { Random } from "#lib/base/random.ts";
+import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { KeyType, MaterialSource, TransitWork } from "./key-types/key-type.ts";
 import type { KeyMaterial } from "./keys/key-settings.ts";
 import type { NewVersion } from "./keys/stored-keys.ts";

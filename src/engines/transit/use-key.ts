@@ -1,8 +1,8 @@
 // Encryption and decryption with a key, shared by several paths.
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { JsonBytes } from "#kit/json/json-bytes.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Cipher, EncryptionPadding, TransitWork } from "./key-types/key-type.ts";
 import { existingVersion, versionToUse } from "./keys/new-key.ts";
 import type { TransitKey } from "./keys/transit-key.ts";

@@ -1,12 +1,12 @@
 // The format of ciphertexts, signatures and authentication codes: `vault:v<version>:<base64>`. Parsing is
 // strict and accepts only what `versionPrefix` writes.
-import { decodeBase64, decodeBase64Url, utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Field } from "#contract/fields/field.ts";
-import { jsonOf } from "#contract/fields/scalars.ts";
-import type { Parameter } from "#contract/request.ts";
-import { decodeBase64Bytes } from "#kit/json/base64.ts";
+import { decodeBase64, decodeBase64Url, utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { decodeBase64Bytes } from "#sdk/framework/json/base64.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { TransitKey } from "./keys/transit-key.ts";
 
 export interface VersionedBytes {

@@ -1,11 +1,11 @@
 // The connections of database plugins. The engine stores configuration, roles and leases. A plugin stores
 // nothing and gets its settings whenever it starts.
 import type { DescMessage } from "@bufbuild/protobuf";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { DatabaseCall } from "#contract/database-programs.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import * as dbplugin from "#proto/plugin-database_pb.js";
+import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import type { PooledProcess, ProcessPool } from "../host/process-pool.ts";
 import { toActError } from "../mount/act-error.ts";
 import { type CallOptions, type Method, PluginRefusal } from "../program/plugin-client.ts";

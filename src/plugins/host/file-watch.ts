@@ -1,7 +1,7 @@
 // Every node checks that it has the files of all registered plugins. Otherwise a missing file would be
 // noticed only when the node becomes the leader.
-import type { Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { openPluginFile, type PluginFile } from "../program/plugin-file.ts";
 import type { PluginFolder } from "../program/plugin-folder.ts";
 

@@ -1,12 +1,12 @@
 // Runs plugins, on one thread of the leader. They are started when a node becomes the leader, and killed when
 // it is no longer.
-import type { Pause } from "#base/clock.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { DatabaseCall } from "#contract/database-programs.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { DatabaseInstances } from "../database/database-instances.ts";
 import { BackendInstance, type InstanceFacts } from "../mount/backend-instance.ts";
 import { type MountServices, NO_SERVICES } from "../mount/mount-services.ts";

@@ -1,8 +1,8 @@
 // The processes of plugins. One process serves all mounts of its program if it supports that. Restarts of a
 // failing program are delayed more and more.
-import type { Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
-import { OutsideError } from "#contract/outside.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { PluginFolder } from "../program/plugin-folder.ts";
 import { type PluginProcess, type PluginProgram, startPlugin } from "../program/plugin-process.ts";
 

@@ -1,7 +1,7 @@
 // Classifies a plugin's error: a refusal, or an unreachable server. Only refusals count as failed
 // revocations, so that accounts are still removed after a long outage.
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 
 /** Go's messages for a connection that was not established, so nothing was sent. */
 const UNREACHED = /dial (?:tcp|udp|unix)\b|connection refused|no such host|network is unreachable/;

@@ -1,6 +1,6 @@
 // Calls to a plugin's process on behalf of one mount.
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
-import { randomUuid } from "#crypto/random-text.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { CallOptions, Method } from "../program/plugin-client.ts";
 import type { PluginProcess } from "../program/plugin-process.ts";
 

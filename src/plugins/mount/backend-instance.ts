@@ -1,7 +1,7 @@
 // One mount in a plugin's process, from setup to cleanup.
 import type { DescMessage } from "@bufbuild/protobuf";
-import { utf8 } from "#base/bytes.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import { EmptySchema, VersionReplySchema } from "#proto/plugin_pb.js";
 import * as pb from "#proto/plugin-backend_pb.js";
 import type { HostSocket } from "../program/broker.ts";

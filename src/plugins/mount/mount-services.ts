@@ -1,7 +1,7 @@
 // The services that the server offers to the plugin of one mount. Implemented in `apps/server`.
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { IdentityToken, IdentityTokenRequest } from "#contract/mount-context.ts";
 import type { EntitySchema, GroupSchema } from "#proto/plugin-backend_pb.js";
+import type { IdentityToken, IdentityTokenRequest } from "#sdk/logical/mount-context.ts";
 
 export interface PluginStorage {
   get(key: string): Uint8Array | undefined;

@@ -1,18 +1,18 @@
 // The engine of all mounts that external plugins serve. It forwards requests, leases and logins. The plugin
 // defines the paths.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { defineDelegatedSecret, delegates } from "#contract/effects/delegated.ts";
-import type { ExtendedSecret, Extension } from "#contract/effects/leased-secret.ts";
-import { defineEngine, type Engine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, type WriteCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { defineDelegatedSecret, delegates } from "#sdk/logical/effects/delegated.ts";
+import type { ExtendedSecret, Extension } from "#sdk/logical/effects/leased-secret.ts";
+import { defineEngine, type Engine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { toActError } from "./act-error.ts";
 import { isLeased } from "./leased.ts";
 import { pluginImport } from "./plugin-import.ts";

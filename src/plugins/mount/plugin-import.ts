@@ -1,6 +1,6 @@
 // Imports the data of plugins from Vault. Records are copied unchanged, since the same plugins read them.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { ImportedMount, VaultImport, VaultLease, VaultLogin } from "#contract/vault-import.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { ImportedMount, VaultImport, VaultLease, VaultLogin } from "#sdk/logical/vault-import.ts";
 import { PLUGIN_DATA } from "./plugin-port.ts";
 import { PLUGIN_SECRET, type StoredSecret } from "./plugin-reply.ts";
 

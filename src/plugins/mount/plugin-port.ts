@@ -1,9 +1,9 @@
 // How an engine reaches its plugin. Plugins are managed by one thread of the leader, requests come from all
 // threads.
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { DatabaseCall } from "#contract/database-programs.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Request, RequestSchema, Response } from "#proto/plugin-backend_pb.js";
+import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 
 export type PluginRequest = Exclude<MessageInitShape<typeof RequestSchema>, Request>;
 export type PluginResponse = Response;

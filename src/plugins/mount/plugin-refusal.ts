@@ -1,6 +1,6 @@
 // Converts a plugin's errors to those that Vault returns.
-import { type ErrorCode, oneError, VaultError } from "#base/vault-error.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { type ErrorCode, oneError, VaultError } from "#lib/base/vault-error.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { PluginAnswer, PluginFault } from "./plugin-port.ts";
 
 /** By error type of the plugin protocol. */

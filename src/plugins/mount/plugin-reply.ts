@@ -1,10 +1,10 @@
 // Converts a plugin's response to a reply: data, a lease, a login, or a raw body.
-import { decodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import type { AuthGrant, SecretGrant, TokenSettings } from "#contract/grants.ts";
-import { isListOperation, type Operation } from "#contract/operation.ts";
-import type { Reply } from "#contract/reply.ts";
+import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import type { Auth } from "#proto/plugin-backend_pb.js";
+import type { AuthGrant, SecretGrant, TokenSettings } from "#sdk/logical/grants.ts";
+import { isListOperation, type Operation } from "#sdk/logical/operation.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { isLeased } from "./leased.ts";
 import { type PluginResponse, secondsOf } from "./plugin-port.ts";
 

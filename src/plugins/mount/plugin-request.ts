@@ -1,9 +1,9 @@
 // Converts a client's request to the plugin protocol.
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import type { ReadCall } from "#contract/path.ts";
-import type { Parameter } from "#contract/request.ts";
-import { sha256Text } from "#crypto/sha256.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { PluginRequest } from "./plugin-port.ts";
 
 export interface TargetMount {

@@ -1,6 +1,6 @@
 // Asks a plugin to clean up after interrupted requests, as Vault does every minute.
-import { utf8 } from "#base/bytes.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { PluginAnswer, PluginRequest } from "./plugin-port.ts";
 
 /** The protocol's error types for an unsupported operation or path. */

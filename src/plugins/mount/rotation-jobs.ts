@@ -1,14 +1,14 @@
 // Scheduled rotations of credentials. A plugin registers them, and the server calls the plugin when a
 // rotation is due. The jobs are stored, so that a new leader continues them.
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import {
   NO_ROTATION,
   nextRotationMs,
   type RotationSchedule,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { PluginStorage } from "./mount-services.ts";
 
 /** All times are wall-clock times. */

@@ -1,8 +1,8 @@
 // Serves a plugin's calls to its host: storage and system view. Errors are part of the response, since
 // plugins treat gRPC errors as a lost connection.
 import type { JsonObject, MessageInitShape } from "@bufbuild/protobuf";
-import { utf8 } from "#base/bytes.ts";
-import { VAULT_VERSION } from "#base/version.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VAULT_VERSION } from "#lib/base/version.ts";
 import * as pb from "#proto/plugin-backend_pb.js";
 import { type Service, serves } from "../program/broker.ts";
 import type { MountServices } from "./mount-services.ts";

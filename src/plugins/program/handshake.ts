@@ -1,7 +1,7 @@
 // Parses the first line that a plugin prints, which contains its address:
 // `1|5|unix|/path/of/socket|grpc|certificate`.
-import { decodeBase64 } from "#base/bytes.ts";
-import { pemOf } from "#base/pem.ts";
+import { decodeBase64 } from "#lib/base/bytes.ts";
+import { pemOf } from "#lib/base/pem.ts";
 import { KINDS, type PluginKind } from "./plugin-settings.ts";
 
 export interface Handshake {

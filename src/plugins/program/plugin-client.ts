@@ -9,7 +9,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { OutsideError } from "#contract/outside.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 
 export interface Method<A extends DescMessage, B extends DescMessage> {
   /** Such as `/pb.Backend/HandleRequest`. */

@@ -3,9 +3,9 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
-import { refuse } from "#base/vault-error.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { sha256Stream } from "#crypto/sha256.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { sha256Stream } from "#lib/crypto/sha256.ts";
 import { faultOfFile, faultOfOwner, type PluginFolder } from "./plugin-folder.ts";
 
 export interface PluginFile {

@@ -1,7 +1,7 @@
 // Writes a plugin's output to the server's log: JSON lines with their level and fields, others unchanged. The
 // number of lines is limited, so that a plugin cannot fill the disk.
-import type { LogFields, Logger, LogLevel } from "#base/logger.ts";
-import { LOG_LEVELS } from "#base/logger.ts";
+import type { LogFields, Logger, LogLevel } from "#lib/base/logger.ts";
+import { LOG_LEVELS } from "#lib/base/logger.ts";
 
 const MAX_LINE = 8192;
 const MAX_FIELDS = 20;

@@ -1,5 +1,5 @@
 // Protocol versions and environment variables for the two types of plugins.
-import { VAULT_VERSION } from "#base/version.ts";
+import { VAULT_VERSION } from "#lib/base/version.ts";
 
 export type PluginKind = "backend" | "database";
 

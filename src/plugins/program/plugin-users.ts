@@ -1,8 +1,8 @@
 // The users that run plugins. They own no other files, so a plugin cannot read files or environment of the
 // server or of other plugins.
 import { existsSync, readFileSync } from "node:fs";
-import type { Logger } from "#base/logger.ts";
-import { OutsideError } from "#contract/outside.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 
 export interface PluginUser {
   readonly uid: number;

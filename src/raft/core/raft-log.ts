@@ -1,6 +1,6 @@
 // The log as the algorithm sees it: durable entries and the unstable tail as one sequence, with three indexes
 // into it. Invariant: applied <= applying <= committed <= last index.
-import { assert, InvariantError } from "#base/assert.ts";
+import { assert, InvariantError } from "#lib/base/assert.ts";
 import { countWithin, type Entry, entriesBytes } from "./entry.ts";
 import type { LogStorage, Snapshot } from "./log-storage.ts";
 import { type EntryId, Unstable } from "./unstable.ts";

@@ -1,6 +1,6 @@
 // Options that an embedding sets once, when it creates a node. Limits are in bytes of `entryBytes` or of
 // data, as noted.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { LogStorage } from "./log-storage.ts";
 
 /** Options without a default. */

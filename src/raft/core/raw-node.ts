@@ -1,6 +1,6 @@
 // One node's Raft: inputs go in through methods, all resulting work comes out of `ready`. It does nothing by
 // itself and never waits; the same inputs in the same order give the same outputs, to the last byte.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { ConfChange } from "./confchange/conf-change.ts";
 import { encodeConfChange } from "./confchange/conf-change-codec.ts";
 import type { Membership } from "./confchange/membership.ts";

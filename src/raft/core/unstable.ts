@@ -1,6 +1,6 @@
 // The tail of the log that is not known to be durable: a received snapshot, or entries, or both. Part of it
 // may already be on its way to disk; with asynchronous writes that difference matters.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Entry } from "./entry.ts";
 import type { Snapshot } from "./log-storage.ts";
 

@@ -1,6 +1,6 @@
 // Protobuf's variable-length integers, for numbers up to 2^53 - 1. The core writes one protobuf message
 // itself (a configuration change is entry data) and must know how large entries will be on the wire.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 
 /** How many bytes `value` takes. */
 export function varintLength(value: number): number {

@@ -1,6 +1,6 @@
 // Tells a peer that has restarted from a second process on a copy of its data: both call under one name, but
 // only in the second case does the process that this node called before keep answering.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Answering } from "./peer-link.ts";
 
 /** `unclear`: it may call again in a moment. */

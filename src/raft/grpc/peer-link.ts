@@ -1,7 +1,7 @@
 // One stream to one peer, over a connection of its own, kept up for as long as the peer is a member: dials,
 // sends the greeting and then messages, pings, and starts again when the connection breaks.
 import type { Duplex } from "node:stream";
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "./aligned-interval.ts";
 import { BackOff } from "./back-off.ts";
 import { decodeReply, encodeFacts, encodeGreeting } from "./codec/frame-codec.ts";

@@ -1,5 +1,5 @@
 // The parts and limits of a node. It creates no timer, promise or random source of its own.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { RaftOptions } from "#raft/core/raft-options.ts";
 import type { Acknowledgement } from "./acknowledged-logs.ts";

@@ -5,7 +5,7 @@
 // Safety rests on this order: messages that the core holds back for the disk are sent only when it is durable
 // (`AppendQueue`); all others are sent at once, so a leader's followers write while it does (thesis §10.2.1).
 // A broken invariant throws through to the owner, which ends the process.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { ProposalOutcome } from "#raft/core/leading/proposals.ts";

@@ -1,16 +1,17 @@
 // The seal of a symmetric key in Alibaba Cloud's key service. Its ciphertext names key and version; older
 // versions go on decrypting.
-import { utf8 } from "#base/bytes.ts";
-import { aliCloudCredentialSource } from "#clouds/alicloud/alicloud-credentials.ts";
+
+import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import {
   type AliCloudCredentials,
   aliCloudRefusal,
   aliCloudRequest,
-} from "#clouds/alicloud/alicloud-request.ts";
-import { CloudAccount } from "#clouds/cloud-account.ts";
-import { type CloudContext, ServiceRefusal } from "#clouds/service-call.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { base64Length, encodeBase64Into } from "#kit/json/base64.ts";
+} from "#integrations/clouds/alicloud/alicloud-request.ts";
+import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { type CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { base64Length, encodeBase64Into } from "#sdk/framework/json/base64.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";

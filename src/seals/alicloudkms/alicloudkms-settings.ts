@@ -2,16 +2,16 @@
 import {
   ALICLOUD_CREDENTIAL_KEYS,
   readAliCloudCredentials,
-} from "#config/credentials/alicloud-credentials.ts";
-import { readServiceUrl } from "#config/credentials/secret-source.ts";
+} from "#integrations/cloud-config/alicloud-credentials.ts";
+import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import {
   overriddenBy,
   overriddenByForeign,
   reloading,
   type StanzaShape,
   used,
-} from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
+} from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type AliCloudKmsSettings = SettingsOf<typeof readAliCloudKmsSeal>;

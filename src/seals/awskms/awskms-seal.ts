@@ -1,12 +1,17 @@
 // The seal of a symmetric key in AWS' key service. Its ciphertext names the key, and the service keeps older
 // versions of a rotated key to itself; an alias that points to another key looks like a new key here.
-import { awsCredentialSource } from "#clouds/aws/aws-credentials.ts";
-import { type AwsCredentials, awsRefusal, endpointOf, signedRequest } from "#clouds/aws/aws-request.ts";
-import { readRegion } from "#clouds/aws/shared-file.ts";
-import { CloudAccount, type CredentialSource } from "#clouds/cloud-account.ts";
-import { type CloudContext, type ServiceCall, ServiceRefusal } from "#clouds/service-call.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
+import {
+  type AwsCredentials,
+  awsRefusal,
+  endpointOf,
+  signedRequest,
+} from "#integrations/clouds/aws/aws-request.ts";
+import { readRegion } from "#integrations/clouds/aws/shared-file.ts";
+import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
+import { type CloudContext, type ServiceCall, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
 import {

@@ -1,6 +1,6 @@
 // seal "awskms": a key in AWS' key service protects the root key.
-import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#config/credentials/aws-credentials.ts";
-import { readServiceUrl } from "#config/credentials/secret-source.ts";
+import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
+import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import {
   filledByForeign,
   ignored,
@@ -9,8 +9,8 @@ import {
   reloading,
   type StanzaShape,
   used,
-} from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
+} from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type AwsKmsSettings = SettingsOf<typeof readAwsKmsSeal>;

@@ -1,10 +1,11 @@
 // The seal of an RSA key in Azure Key Vault that wraps data keys. Its versions work until disabled.
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { azureTokenSource } from "#clouds/azure/azure-token.ts";
-import { bearerCall } from "#clouds/bearer-token.ts";
-import { CloudAccount } from "#clouds/cloud-account.ts";
-import { type CloudContext, ServiceRefusal } from "#clouds/service-call.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+
+import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
+import { bearerCall } from "#integrations/clouds/bearer-token.ts";
+import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { type CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { base64UrlAt, quotedBase64Url, textAt, UnusableAnswerError } from "../json-answer.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";

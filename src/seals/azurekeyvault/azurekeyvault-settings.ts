@@ -1,14 +1,14 @@
 // seal "azurekeyvault": a key in Azure Key Vault protects the root key.
-import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#config/credentials/azure-credentials.ts";
-import { readServiceUrl } from "#config/credentials/secret-source.ts";
+import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#integrations/cloud-config/azure-credentials.ts";
+import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import {
   overriddenBy,
   overriddenByForeign,
   reloading,
   type StanzaShape,
   used,
-} from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
+} from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type AzureKeyVaultSettings = SettingsOf<typeof readAzureKeyVaultSeal>;

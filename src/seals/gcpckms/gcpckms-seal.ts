@@ -1,10 +1,11 @@
 // The seal of a key in Google Cloud's key service. It decrypts with whichever version has encrypted.
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { bearerCall } from "#clouds/bearer-token.ts";
-import { CloudAccount } from "#clouds/cloud-account.ts";
-import { gcpTokenSource } from "#clouds/gcp/gcp-token.ts";
-import { type CloudContext, ServiceRefusal } from "#clouds/service-call.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+
+import { bearerCall } from "#integrations/clouds/bearer-token.ts";
+import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
+import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
+import { type CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
 import {

@@ -1,6 +1,6 @@
 // seal "gcpckms": a key in Google Cloud's key service protects the root key.
-import { GCP_CREDENTIAL_KEYS, readGcpCredentials } from "#config/credentials/gcp-credentials.ts";
-import { readServiceUrl } from "#config/credentials/secret-source.ts";
+import { GCP_CREDENTIAL_KEYS, readGcpCredentials } from "#integrations/cloud-config/gcp-credentials.ts";
+import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import {
   ignored,
   overriddenBy,
@@ -8,8 +8,8 @@ import {
   reloading,
   type StanzaShape,
   used,
-} from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
+} from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type GcpCkmsSettings = SettingsOf<typeof readGcpCkmsSeal>;

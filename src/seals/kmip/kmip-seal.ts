@@ -1,10 +1,17 @@
 // The seal of an AES key that a KMIP server keeps.
-import { concatBytes, decodeBase64, EMPTY_BYTES, encodeBase64 } from "#base/bytes.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { readResponse, VERSIONS, type Version, versionItem, writeRequest } from "#kmip/message/messages.ts";
-import { KmipRefusal, REASON } from "#kmip/message/refusal.ts";
-import type { Content, Item } from "#kmip/message/ttlv.ts";
-import { bytesOf, find, item, numberOf, OPERATION } from "#kmip/message/vocabulary.ts";
+
+import {
+  readResponse,
+  VERSIONS,
+  type Version,
+  versionItem,
+  writeRequest,
+} from "#integrations/kmip/message/messages.ts";
+import { KmipRefusal, REASON } from "#integrations/kmip/message/refusal.ts";
+import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
+import { bytesOf, find, item, numberOf, OPERATION } from "#integrations/kmip/message/vocabulary.ts";
+import { concatBytes, decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { UnusableAnswerError } from "../json-answer.ts";
 import {

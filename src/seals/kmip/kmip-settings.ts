@@ -1,9 +1,10 @@
 // seal "kmip": an AES key of a KMIP server protects the root key. The keys of the block are OpenBao's.
-import { opensslCipherNames } from "#base/cipher-suites.ts";
-import type { TlsSettings } from "#client/tls-settings.ts";
-import { type HostPort, parseHostPort } from "#config/address/host-port.ts";
-import { overriddenBy, reloading, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
+
+import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
+import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { overriddenBy, reloading, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type KmipSettings = SettingsOf<typeof readKmipSeal>;

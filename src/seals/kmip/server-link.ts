@@ -2,8 +2,8 @@
 // several times in a row, and then not for hours.
 import { isIP } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
-import { loadTlsSettings } from "#client/tls-settings.ts";
-import { MessageReader } from "#kmip/message/message-reader.ts";
+import { MessageReader } from "#integrations/kmip/message/message-reader.ts";
+import { loadTlsSettings } from "#lib/client/tls-settings.ts";
 import type { KmipSettings } from "./kmip-settings.ts";
 
 const MAX_ANSWER_BYTES = 64 * 1024;

@@ -1,12 +1,6 @@
 // The seal of a key in a hardware module (PKCS#11). The token gets data keys only, never the root key.
-import { concatBytes } from "#base/bytes.ts";
-import { type Logger, SILENT_LOGGER } from "#base/logger.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { encryptOaep } from "#crypto/rsa/oaep.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { readCredential } from "#kit/secret-location.ts";
-import type { TokenModules } from "#pkcs11/token-module.ts";
+
+import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import {
   type AnswerOf,
   type KeyAddress,
@@ -17,7 +11,14 @@ import {
   TokenError,
   type TokenHash,
   type TokenQuestion,
-} from "#pkcs11/token-work.ts";
+} from "#integrations/pkcs11/token-work.ts";
+import { concatBytes } from "#lib/base/bytes.ts";
+import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { encryptOaep } from "#lib/crypto/rsa/oaep.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { readCredential } from "#sdk/framework/secret-location.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";
 import type { SealKind } from "../seal.ts";

@@ -1,10 +1,11 @@
 // seal "pkcs11": a key in a hardware module protects the root key.
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { readSecretSource } from "#config/credentials/secret-source.ts";
-import { ignored, overriddenBy, reloading, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
-import type { KeyAddress, TokenAddress, TokenHash } from "#pkcs11/token-work.ts";
+
+import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
+import type { KeyAddress, TokenAddress, TokenHash } from "#integrations/pkcs11/token-work.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { ignored, overriddenBy, reloading, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type WrapMechanism = "aes-gcm" | "aes-cbc-pad" | "rsa-oaep";

@@ -1,7 +1,8 @@
 // What a token has encrypted, as text, with all that opens it whatever the settings are by then:
 // mechanism.iv.box, and for AES-CBC .hmac.key-of-the-hmac, each of them but the first in base64.
-import { decodeBase64, encodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import type { KeyAddress, TokenHash } from "#pkcs11/token-work.ts";
+
+import type { KeyAddress, TokenHash } from "#integrations/pkcs11/token-work.ts";
+import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { isBase64Ciphertext, type WrappedDataKey } from "../remote-key.ts";
 
 export interface SealedByToken {

@@ -1,14 +1,14 @@
 // An authenticated session with the peer: a client and a token that is renewed, replaced by a new login, or
 // read again when its file changes. A refused token is read again once a call, so a new one needs no restart.
-import type { Clock, Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
-import { ApiError } from "#client/answer.ts";
-import { FileFingerprints } from "#client/file-fingerprints.ts";
-import { numberOf } from "#client/json-text.ts";
-import { TransportError } from "#client/transport.ts";
-import { VaultClient } from "#client/vault-client.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
+import { numberOf } from "#lib/client/json-text.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { dueStep, lifeOf, logIn, nextLook, type PeerToken } from "./peer-token.ts";
 import { filesOf } from "./seal-files.ts";
 import type { TransitSettings } from "./transit-settings.ts";

@@ -1,9 +1,9 @@
 // A token for the peer and its lifetime. Times are of the monotonic clock: a token's lifetime is given in
 // seconds from now.
-import { Secret } from "#base/secret.ts";
-import type { JsonObject } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { CredentialError, readCredential, readCredentialText } from "#kit/secret-location.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { CredentialError, readCredential, readCredentialText } from "#sdk/framework/secret-location.ts";
 import type { PeerLogin } from "./transit-login.ts";
 
 export interface TokenLife {

@@ -1,6 +1,6 @@
 // The files that the transit seal reads.
-import { tlsFiles } from "#client/tls-settings.ts";
-import { pathsOf, type SecretLocation } from "#kit/secret-location.ts";
+import { tlsFiles } from "#lib/client/tls-settings.ts";
+import { pathsOf, type SecretLocation } from "#sdk/framework/secret-location.ts";
 import type { TransitSettings } from "./transit-settings.ts";
 
 /** Every file that holds a seal's credentials and certificates. */

@@ -1,11 +1,12 @@
 // Credentials of the transit seal at its peer: a token, or a login that obtains one.
-import type { HclBlock } from "#base/hcl/hcl-block.ts";
-import { Secret } from "#base/secret.ts";
-import { authMountOf } from "#base/slashes.ts";
-import { readSecretSource } from "#config/credentials/secret-source.ts";
-import { type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
-import type { SecretLocation } from "#kit/secret-location.ts";
+
+import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
+import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { authMountOf } from "#lib/base/slashes.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 
 export type PeerLogin =
   | { readonly method: "token"; readonly token: SecretLocation }

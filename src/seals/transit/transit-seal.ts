@@ -1,6 +1,6 @@
 // The seal of another cluster's transit engine.
-import { ApiError } from "#client/answer.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
 import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";

@@ -1,9 +1,10 @@
 // seal "transit": the transit engine of another cluster protects the root key.
-import { withoutSlashes } from "#base/slashes.ts";
-import type { TlsSettings } from "#client/tls-settings.ts";
-import { parseAdvertisedUrl } from "#config/address/host-port.ts";
-import { filledBy, ignored, overriddenBy, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { SettingsOf, Stanza } from "#config/reading/stanza.ts";
+
+import { parseAdvertisedUrl } from "#lib/address/host-port.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { filledBy, ignored, overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
 import { readTransitLogin } from "./transit-login.ts";
 

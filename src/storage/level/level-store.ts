@@ -2,7 +2,7 @@
 // synchronously, since the tables are mapped into memory. Damage that LevelDB does not report is found by the
 // set hash, not here.
 import { Level } from "level";
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { DiskError } from "../disk/disk.ts";
 import { freeBytesAt } from "../disk/free-bytes.ts";
 import {

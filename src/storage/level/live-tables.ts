@@ -1,5 +1,5 @@
 // The tables of a LevelDB folder, as its manifest lists them: a crash may leave half-written files.
-import { concatBytes } from "#base/bytes.ts";
+import { concatBytes } from "#lib/base/bytes.ts";
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { hasChecksum, VarintReader } from "./table-bytes.ts";
 

@@ -1,6 +1,6 @@
 // Checksums and integers in LevelDB's files. A checksum is a CRC32C, rotated and offset so that a checksum
 // over bytes that contain checksums stays sound (LevelDB's util/crc32c.h).
-import { crc32c } from "#base/crc32c.ts";
+import { crc32c } from "#lib/base/crc32c.ts";
 
 const DELTA = 0xa282ead8;
 

@@ -1,7 +1,7 @@
 // Compares all tables of a LevelDB folder with their checksums. LevelDB could, but its binding does not offer
 // it, and a changed block makes it return wrong records, or crash the process.
 import { join } from "node:path";
-import { utf8Text } from "#base/bytes.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
 import { damagedBlock } from "./damaged-block.ts";
 import { contentOf, fileReader, liveTables } from "./live-tables.ts";

@@ -1,6 +1,6 @@
 // The output of `coffer operator raft log`: the content of a log's directory except the data of its entries.
 // Reads only, and continues after damage, which it names.
-import { encodeHex } from "#base/bytes.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
 import type { Disk } from "../disk/disk.ts";
 import { describeItems } from "./describe-items.ts";
 import { ACK_BYTES, decodeAcknowledgement } from "./format/ack-slot.ts";

@@ -1,6 +1,6 @@
 // Turns writes into records that lack only their place in the chain. Runs on the thread that requests the
 // write, so that the log thread hashes and writes the very buffers that it receives.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { ENTRY_OVERHEAD_BYTES, ITEM_HEADER_BYTES } from "./format/items.ts";
 import { RECORD_ALIGNMENT, roundUp } from "./format/layout.ts";
 import { RECORD_HEADER_BYTES } from "./format/record.ts";

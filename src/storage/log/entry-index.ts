@@ -1,5 +1,5 @@
 // Positions of the log's entries on disk: sixteen bytes an entry in typed arrays, found without a search.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 
 export interface EntryBlockDump {
   readonly base: number;

@@ -1,4 +1,4 @@
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { ENTRY_OVERHEAD_BYTES } from "./format/items.ts";
 import { MAX_SEGMENT_BYTES, MIN_SEGMENT_BYTES, PAGE_BYTES, RECORDS_OFFSET } from "./format/layout.ts";
 import { RECORD_HEADER_BYTES } from "./format/record.ts";

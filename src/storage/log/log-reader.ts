@@ -1,6 +1,6 @@
 // Reads entries back from segment files and checks each record again. Also works on another thread than the
 // writer's: give it a state loaded from a dump, and `learn` each record that the writer reports as durable.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { countWithin, type Entry } from "#raft/core/entry.ts";
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import type { EntryLocation } from "./entry-index.ts";

@@ -1,6 +1,6 @@
 // The log's state in memory: built from its records one by one, by the writer as it writes, by recovery as it
 // reads, and by a reader on another thread as it is told of new records. All three use the same rules.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { EMPTY_HARD_STATE, type HardState } from "#raft/core/log-storage.ts";
 import {
   EntryIndex,

@@ -1,7 +1,7 @@
 // The Raft log on disk: append-only segments of chained records (docs/internals/log-format.md). Synchronous,
 // without clock, timer or randomness: the same class runs on a thread of its own and inside the simulator.
 // Takes no lock: its caller already holds the data directory's lock.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { type Disk, DiskError } from "../disk/disk.ts";
 import { isNoSpace } from "../disk/disk-space.ts";
 import { BufferPool, draftWrites } from "./draft-writes.ts";

@@ -1,5 +1,5 @@
 // Raft as the log of a node: its members vote for a leader and keep the entries on their own disks.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { NodeAlarm, PeerBatch, StateMachinePort, Transport } from "#raft/node/ports.ts";
 import { RaftNode } from "#raft/node/raft-node.ts";
 import type { CoreLimits, NodeTiming, RaftNodeOptions } from "#raft/node/raft-node-options.ts";

@@ -4,7 +4,7 @@
 //
 // Wall clocks count only after a stop of the whole cluster: when no answering node has kept running, a new
 // leader takes the median of its quorum's wall clocks, if that is not behind the time in its state.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { TimeNote } from "../ordered-log.ts";
 
 export class LogClock {

@@ -1,8 +1,8 @@
 // Proposals on the leader: checks them, adds the log time, passes those of a turn to Raft together, and
 // reports each outcome to its caller. Outcomes are certain, because the service opens only when all entries
 // before its term are applied, and answers only for entries that are applied or can never be.
-import { assert } from "#base/assert.ts";
-import { ChurnMap } from "#base/churn-map.ts";
+import { assert } from "#lib/base/assert.ts";
+import { ChurnMap } from "#lib/base/churn-map.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import { type Outcome, proposalName } from "../consensus.ts";
 import { decodePayload, type EntryPayload, stampLogTime } from "../entry-payload.ts";

@@ -1,5 +1,5 @@
 // Dependencies, limits and measurements of a replicated node.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { LogRole, LogUser, OrderedLog } from "../ordered-log.ts";
 import type { ChangeRingWriter } from "../shared/change-ring.ts";

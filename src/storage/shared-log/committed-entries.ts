@@ -1,5 +1,5 @@
 // Passes committed entries to this node's state, and tracks which ones are applied.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import { type Entry, entriesBytes } from "#raft/core/entry.ts";
 import type { LogPosition, LogUser, StagedState } from "../ordered-log.ts";

@@ -2,7 +2,7 @@
 // still be executed later. So it is repeated until the store responds. If its condition then fails, the
 // stored value is compared: values of different nodes always differ, so equal bytes prove that an earlier
 // attempt succeeded.
-import { sameBytes } from "#base/bytes.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import type { SharedStore, StoreRecord } from "./shared-store.ts";
 
 export interface ConfirmedWriteOptions {

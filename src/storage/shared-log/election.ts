@@ -1,6 +1,6 @@
 // Before a node begins to lead, the members that are alive say whether they have more than it has found in
 // the store. If so, the store has lost entries, and that member leads instead: it still knows them.
-import type { Logger } from "#base/logger.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Message, MessageOf } from "#raft/core/message.ts";
 import type { CommittedEntries } from "./committed-entries.ts";

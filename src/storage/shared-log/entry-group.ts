@@ -3,8 +3,8 @@
 //
 //   layout(1)=1 term(8) first(8) count(4), then of each entry kind(1) length(4) data
 //   layout(1)=2 term(8) first(8) pieces(4)
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Entry, EntryKind } from "#raft/core/entry.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 

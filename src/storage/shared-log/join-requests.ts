@@ -1,6 +1,6 @@
 // Requests of new nodes: to join the cluster, or to get the whole state, where they cannot read the log. They
 // are left in the store, since the members do not know these nodes yet.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { numberName, type SharedStore } from "./shared-store.ts";
 
 export interface JoinRequest {

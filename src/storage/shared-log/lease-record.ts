@@ -1,5 +1,5 @@
 // The lease: a record in the store that names the leader. It is JSON, so that administrators can read it.
-import { utf8, utf8Text } from "#base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 
 export interface LeaseRecord {

@@ -2,7 +2,7 @@
 // from the start of its renewal request, all others from the time when they saw the renewal. So the holder
 // stops before another node may lead, if the speeds of their monotonic clocks differ by less than 4 percent.
 // Pure.
-import { sameBytes } from "#base/bytes.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { decodeLease, encodeLease, type LeaseRecord } from "./lease-record.ts";
 import type { LeaderStatus } from "./peer-notes.ts";
 import type { LeaseTimes } from "./shared-store.ts";

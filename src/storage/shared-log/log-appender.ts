@@ -1,5 +1,5 @@
 // Appends the leader's entries to the log in the shared store: one write at a time, with all that wait.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import { encodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import type { Entry } from "#raft/core/entry.ts";

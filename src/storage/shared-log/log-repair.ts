@@ -1,7 +1,7 @@
 // What happens when the store has lost entries. A node that leads has them, or decides that they are gone.
 // Before it goes on, it writes its whole state to the store, so that no node needs them. Others wait for it.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { StagedState } from "../ordered-log.ts";
 import type { Election } from "./election.ts";

@@ -1,7 +1,7 @@
 // Entries that the store has lost: a database was restored from a backup, or a replica took over that lacked
 // the last commits. Their writes are gone, unless a node still has them. Since entries are unconditional
 // writes, those behind can be applied all the same.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Entry } from "#raft/core/entry.ts";
 
 /** No entry has this term, so that nobody takes a placeholder for an own write. */

@@ -1,7 +1,7 @@
 // Computes the members after each entry. With a shared store there are no votes, so changes take effect
 // immediately, without a joint configuration.
-import { assert } from "#base/assert.ts";
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { assert } from "#lib/base/assert.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { applyChange } from "#raft/core/confchange/changer.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import { decodeConfChange, encodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";

@@ -1,5 +1,5 @@
 // The port to a store that all nodes share: small records by key, with two conditional writes. Databases,
-// key-value stores and object stores can implement it (`src/stores/`).
+// key-value stores and object stores can implement it (`src/physical/`).
 //
 // Keys have the form `folder/name`, in ASCII, and are compared by their bytes. After an error, the outcome of
 // a write is unknown: callers find it out (`confirmed-writes.ts`).

@@ -1,6 +1,6 @@
 // Schedules a node's requests to the shared store: one read at a time, and retries while the store is
 // unreachable. After each response, the node's `work` runs.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import { ConfirmedWrites } from "./confirmed-writes.ts";
 import { type LeaseTimes, leaseTimesOf, type SharedStore } from "./shared-store.ts";

@@ -1,5 +1,5 @@
 // Tracks whether the store works, for this node's log and the errors of clients while no node can serve.
-import type { Logger } from "#base/logger.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { UncertainWriteError } from "./confirmed-writes.ts";
 import type { StoreFault } from "./shared-store.ts";
 

@@ -1,5 +1,5 @@
 // Reads and writes log entries in the shared store. They are written in groups, each only under a new key.
-import { concatBytes, EMPTY_BYTES } from "#base/bytes.ts";
+import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import { type ConfirmedWrites, LostRecordError } from "./confirmed-writes.ts";
 import { decodeGroup, encodeCutGroup, encodeGroup, type StoredGroup } from "./entry-group.ts";

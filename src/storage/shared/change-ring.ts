@@ -1,6 +1,6 @@
 // Tells all caching threads which keys the applying thread changed: a ring in shared memory. A reader that
 // falls behind by more than the ring is told so and drops everything; no thread waits for another.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { CellWaiters } from "./cell-waiters.ts";
 
 const HEAD_BYTES = 8;

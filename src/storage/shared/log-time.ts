@@ -1,6 +1,6 @@
 // Log time, which decides every TTL: it continues from the last entry by the leader's monotonic clock, so
 // that no jump of a wall clock revives or expires anything.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 /** Log time now, as this node knows it. */

@@ -1,6 +1,6 @@
 // The node's status that every request needs, without asking another thread: shared memory, written by the
 // consensus thread (and, for sealing, by the main thread), read by all.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { CellWaiters } from "./cell-waiters.ts";
 
 export type Role = "follower" | "candidate" | "leader";

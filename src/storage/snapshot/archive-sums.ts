@@ -1,8 +1,8 @@
 // SHA256SUMS of an archive, as `sha256sum` writes and reads it, and a code beside it that proves that a
 // holder of the cluster's root key has written it.
-import { decodeHex, encodeHex, utf8 } from "#base/bytes.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { hmacOfDerivedKey } from "#crypto/hkdf.ts";
+import { decodeHex, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";
 import { ArchiveError } from "../storage-errors.ts";
 
 export type ArchiveSums = ReadonlyMap<string, string>;

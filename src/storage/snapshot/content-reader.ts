@@ -1,5 +1,5 @@
 // Reads state.bin from chunks of any size; holds no more than a chunk and a record.
-import { concatBytes } from "#base/bytes.ts";
+import { concatBytes } from "#lib/base/bytes.ts";
 import type { Write } from "../kv-store.ts";
 import { ArchiveError } from "../storage-errors.ts";
 import {

@@ -1,6 +1,6 @@
 // Single records of state.bin, in both formats that archives have (state-content.ts).
-import { ByteReader } from "#base/byte-reader.ts";
-import { sameBytes, utf8, utf8Text } from "#base/bytes.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { sameBytes, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { ArchiveError } from "../storage-errors.ts";
 import { FIRST_KEY, KEY_FIELD, LAST_KEY, VALUE_FIELD } from "./state-content.ts";
 

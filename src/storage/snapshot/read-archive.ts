@@ -1,8 +1,8 @@
 // Reads a snapshot archive from end to end: a gzipped tar of meta.json, state.bin, their sums, and a seal
 // over the sums. Everything but the state is small and kept in memory; the state is streamed.
-import { encodeHex } from "#base/bytes.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { sha256Stream } from "#crypto/sha256.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { sha256Stream } from "#lib/crypto/sha256.ts";
 import { ArchiveError } from "../storage-errors.ts";
 import { decodeSums } from "./archive-sums.ts";
 import { type TarEntry, tarEntries } from "./tar.ts";

@@ -1,6 +1,6 @@
 // A restore in progress: the log brings the archive to every node in pieces, under a claim of the restoring
 // request. One final entry, the switch, makes each node replace its state with the content of the pieces.
-import { utf8, utf8Text } from "#base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { EntryPayload } from "../entry-payload.ts";
 import { clusterKey } from "../key-areas.ts";
 import type { Write } from "../kv-store.ts";

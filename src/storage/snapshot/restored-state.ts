@@ -1,7 +1,7 @@
 // Builds the state after a restore: the archive's records, each with the version of the entry that brings
 // them in, and the records that belong to this cluster itself. After an import, which adds records, all
 // others stay too. The result is the same on every node.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { decodePayload } from "../entry-payload.ts";
 import { EXPIRY_PREFIX, isArchived } from "../key-areas.ts";
 import type { PageSize } from "../level/level-ranges.ts";

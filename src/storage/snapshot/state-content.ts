@@ -5,7 +5,7 @@
 // each record its length as a varint, then a protobuf message with the fields key = 1 and value = 2. The
 // first record holds format(1) and logTimeMs(8), the last one the count(8) of those between them. Archives of
 // the format before that are read as well (content-reader.ts).
-import { setUint64At } from "#base/bytes.ts";
+import { setUint64At } from "#lib/base/bytes.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { STORED_HEADER_BYTES } from "../state/stored-value.ts";
 

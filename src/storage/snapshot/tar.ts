@@ -1,6 +1,6 @@
 // The header of a plain file in a tar archive (POSIX ustar). Sizes from 8 GiB on are written in base 256, as
 // GNU tar and Go's archive/tar do it.
-import { utf8 } from "#base/bytes.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { ArchiveError } from "../storage-errors.ts";
 
 export const TAR_BLOCK = 512;

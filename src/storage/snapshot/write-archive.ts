@@ -3,8 +3,8 @@
 // its content, so the state, which is a fixed snapshot, is read twice.
 import type { Readable } from "node:stream";
 import { createGzip } from "node:zlib";
-import { encodeHex, utf8 } from "#base/bytes.ts";
-import { sha256Stream } from "#crypto/sha256.ts";
+import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { sha256Stream } from "#lib/crypto/sha256.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { encodeMeta } from "./archive-format.ts";
 import { encodeSums } from "./archive-sums.ts";

@@ -1,6 +1,6 @@
 // The state machine's own record: its progress, written in the same batch as the effects.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import type { StoredValue } from "../kv-store.ts";
 import { ELEMENT_BYTES } from "./stored-value.ts";

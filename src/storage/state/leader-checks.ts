@@ -2,8 +2,8 @@
 // leader's own pending writes. A proposal that fails only against a *pending* write waits in the queue of
 // that key instead of failing, so that writers of one contended key take turns and do not livelock. Proposals
 // that only read it pass side by side, as long as no write of it is pending. Pure: time is an argument.
-import { assert } from "#base/assert.ts";
-import { ChurnMap } from "#base/churn-map.ts";
+import { assert } from "#lib/base/assert.ts";
+import { ChurnMap } from "#lib/base/churn-map.ts";
 import type { Check } from "../consensus.ts";
 import { HotKeys, MAX_PARKED_MS, RESERVATION_MS } from "./hot-keys.ts";
 

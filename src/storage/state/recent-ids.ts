@@ -1,7 +1,7 @@
 // The bounded table of recent proposal ids: part of the state (one ring slot per entry, written in the
 // entry's batch) and of snapshots, so that a proposal that is sent again is executed once.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { type ProposalId, proposalName } from "../consensus.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import type { StateStore, StateWrite } from "./applied-state.ts";

@@ -1,7 +1,7 @@
 // Marks a state that was replaced by an archive with entry `index`: a restart may replay the log from further
 // back, and the writes of those entries no longer exist.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import type { StateWrite } from "./applied-state.ts";
 import { decodeRecord } from "./stored-value.ts";

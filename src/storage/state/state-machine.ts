@@ -1,7 +1,7 @@
 // Applies committed entries: unconditional writes, each tagged with its version, in one batch with the
 // applied index, the set hash and the table of recent ids. Applying is idempotent, so a restart may replay
 // from any earlier checkpoint: up to the stored applied index a replay does not change the hash.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { ProposalId } from "../consensus.ts";
 import { decodePayload, type EntryPayload } from "../entry-payload.ts";
 import { EXPIRY_PREFIX } from "../key-areas.ts";

@@ -1,8 +1,8 @@
 // Layout of a value in the state store: layout(1) version(7) element(16) value. `element` is the record's
 // share of the set hash, stored so that replacing the record needs no second hashing.
-import { assert } from "#base/assert.ts";
-import { sameBytes, setUint32At, setUint64At, uint32At } from "#base/bytes.ts";
-import { sha256Prefix } from "#crypto/sha256.ts";
+import { assert } from "#lib/base/assert.ts";
+import { sameBytes, setUint32At, setUint64At, uint32At } from "#lib/base/bytes.ts";
+import { sha256Prefix } from "#lib/crypto/sha256.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import type { StoredValue } from "../kv-store.ts";
 import { StateDamageError } from "../storage-errors.ts";

@@ -1,6 +1,6 @@
 // What roles of pki and ssh let nobody have.
 import type { Bound, Bounded } from "#test/security/bound.ts";
-import { USER_KEY } from "../../engines/ssh/ssh-stage.ts";
+import { USER_KEY } from "../../unit/engines/ssh/ssh-stage.ts";
 import { coreWith } from "./bounds-stage.ts";
 
 const issue =

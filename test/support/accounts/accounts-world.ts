@@ -1,8 +1,8 @@
 // A core with one engine that makes accounts, its counterpart, and time that passes as fast as both allow.
 import assert from "node:assert/strict";
 import { setImmediate, setTimeout } from "node:timers/promises";
-import type { AnyEngine } from "#contract/engine.ts";
-import type { ComparedAccounts } from "#core/compared-accounts.ts";
+import type { ComparedAccounts } from "#core/state/compared-accounts.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MemoryStore } from "#test/core-harness/memory-store.ts";
 import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";

@@ -1,6 +1,6 @@
 // A server of several replicas that share an address, for engines that make accounts. Its model, one for each engine, says what it answers;
 // what goes wrong between the replicas and on the way is the same for all.
-import { OutsideError } from "#contract/outside.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { TestClock } from "#test/core-harness/test-clock.ts";
 
 /** What a replica knows, by name. Accounts are below `account/`. */

@@ -1,7 +1,5 @@
 // The engines that make accounts, a row each: how a mount is set up, how it makes an account, and what its server answers.
-import type { AnyEngine } from "#contract/engine.ts";
-import type { Directory, Outside } from "#contract/outside.ts";
-import { OutsideError } from "#contract/outside.ts";
+
 import { alicloudEngine } from "#engines/alicloud/alicloud-engine.ts";
 import { awsEngine } from "#engines/aws/aws-engine.ts";
 import { azureEngine } from "#engines/azure/azure-engine.ts";
@@ -12,6 +10,9 @@ import { kubernetesSecretsEngine } from "#engines/kubernetes/kubernetes-secrets-
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
 import { nomadEngine } from "#engines/nomad/nomad-engine.ts";
 import { rabbitmqEngine } from "#engines/rabbitmq/rabbitmq-engine.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { Directory, Outside } from "#sdk/logical/outside.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { account, type Counterpart, contentsIn, namesIn, type Things } from "./counterpart.ts";
 import { alicloud, aws, azure, gcp, ROBOT } from "./counterparts-of-clouds.ts";

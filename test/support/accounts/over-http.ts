@@ -1,6 +1,6 @@
 // Ways out that lead to a counterpart: whatever address a mount calls, its model answers.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Outside, OutsideExchangeRequest } from "#contract/outside.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Outside, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { Counterpart, Things } from "./counterpart.ts";
 

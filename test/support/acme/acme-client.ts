@@ -1,15 +1,15 @@
 // A client of ACME that shows every step, for a server whose address is https://pki.example.
 import assert from "node:assert/strict";
 import { createHash, createPrivateKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
-import { pemOf } from "#base/pem.ts";
-import { extension, subjectNamesExtension } from "#crypto/x509/extensions.ts";
-import { NO_NAMES } from "#crypto/x509/general-names.ts";
-import { writeName } from "#crypto/x509/name.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
-import { writeCertificateRequest } from "#crypto/x509/request.ts";
-import { signCertificate } from "#crypto/x509/sign-certificate.ts";
-import { signerOf } from "#crypto/x509/signer.ts";
-import { octetString } from "#crypto/x509/write-der.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { extension, subjectNamesExtension } from "#lib/crypto/x509/extensions.ts";
+import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
+import { writeName } from "#lib/crypto/x509/name.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
+import { writeCertificateRequest } from "#lib/crypto/x509/request.ts";
+import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
+import { signerOf } from "#lib/crypto/x509/signer.ts";
+import { octetString } from "#lib/crypto/x509/write-der.ts";
 import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { Hosts } from "./hosts.ts";
 

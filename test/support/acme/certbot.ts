@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runTool } from "../../clients/foreign-tool.ts";
+import { runTool } from "../../compatibility/foreign-tool.ts";
 
 export interface CertbotOptions {
   readonly server: string;

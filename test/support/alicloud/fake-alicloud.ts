@@ -1,11 +1,11 @@
 // Alibaba Cloud as a seal sees it, on one port of this machine: the key service, the token service and an instance's
 // metadata. It verifies every signature, by the steps of the vendor's documentation.
-import { utf8 } from "#base/bytes.ts";
-import { open, seal } from "#crypto/aes-gcm.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { open, seal } from "#lib/crypto/aes-gcm.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export type AliCloudFault = "hang up" | "throttled" | "internal" | "denied";
 

@@ -1,6 +1,6 @@
 // RAM and STS of Alibaba Cloud on one port of this machine, as far as keys and users go. It verifies every signature, lets a user have two
 // keys, and deletes nothing that is still in use.
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 import { type AliCloudAccount, aliCloudSignatureFault } from "./fake-alicloud.ts";
 
 interface Key {

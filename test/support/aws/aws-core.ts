@@ -1,9 +1,9 @@
 // A core with the aws engine at `aws/`, which reaches one moto and nothing else, and the paths of leases.
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
-import type { AnyPath } from "#contract/path.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { awsEngine } from "#engines/aws/aws-engine.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";

@@ -1,6 +1,6 @@
 // An AWS that says yes to everything, for tests of what the engine does and not of AWS.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Outside } from "#contract/outside.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 const ENDS = new Date(Date.UTC(2100, 0)).toISOString();

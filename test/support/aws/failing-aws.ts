@@ -1,7 +1,7 @@
 // IAM with users and keys, in the process of a test, that can be away, ask to slow down or not know of new users for as long as the
 // test's clock says.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import { type Outside, OutsideError, type OutsideExchangeAnswer } from "#contract/outside.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { type Outside, OutsideError, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 export class FailingAws {

@@ -1,9 +1,9 @@
 // AWS as a seal sees it, on one port of this machine: the key service, the token service, an instance's metadata and a
 // container's credentials. It verifies every signature.
-import { open, seal } from "#crypto/aes-gcm.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { open, seal } from "#lib/crypto/aes-gcm.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 import type { Keys } from "./moto.ts";
 import { type AwsAccount, signatureFault } from "./verify-signature.ts";
 

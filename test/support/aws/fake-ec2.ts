@@ -1,12 +1,12 @@
 // Instances as EC2 describes them, and the proofs of their identity, signed with a key of the test instead of one of AWS.
-import { encodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { pemOf } from "#base/pem.ts";
-import type { Outside } from "#contract/outside.ts";
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { ATTRIBUTES, writeName } from "#crypto/x509/name.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
-import { signCertificate } from "#crypto/x509/sign-certificate.ts";
-import { signerOf } from "#crypto/x509/signer.ts";
+import { encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
+import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
+import { signerOf } from "#lib/crypto/x509/signer.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 const ACCOUNT = "123456789012";

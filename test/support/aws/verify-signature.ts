@@ -1,7 +1,7 @@
 // Verifies Signature Version 4 of AWS as its documentation describes it, step by step, without the library that signs.
-import { utf8 } from "#base/bytes.ts";
-import { hmacSha256, sha256 } from "#crypto/sha256.ts";
-import type { FakeRequest } from "#test/fake-vault.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { hmacSha256, sha256 } from "#lib/crypto/sha256.ts";
+import type { FakeRequest } from "#test/fakes/fake-vault.ts";
 
 export interface AwsAccount {
   readonly secretKey: string;

@@ -1,8 +1,8 @@
 // Azure as a seal sees it, on one port of this machine: a key vault, the authority and an instance's metadata. Only tokens that it
 // gave open the vault.
-import { open, seal } from "#crypto/aes-gcm.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { open, seal } from "#lib/crypto/aes-gcm.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const NOTHING = new Uint8Array(0);
 export const CLIENT_SECRET = "canary-of-the-client-secret";

@@ -2,7 +2,7 @@
 // them (https://learn.microsoft.com/graph/api/resources/application). Its parts hear of new things one call late, and the first page of a
 // list is always empty.
 import { randomUUID } from "node:crypto";
-import type { FakeAnswer } from "#test/fake-vault.ts";
+import type { FakeAnswer } from "#test/fakes/fake-vault.ts";
 import { APPLICATION, type AzureRequest, type FakeTenant } from "./fake-tenant.ts";
 
 interface Password {

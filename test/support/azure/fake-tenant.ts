@@ -1,6 +1,6 @@
 // A tenant of Azure: it signs tokens of identities, publishes its keys, lets an application in by its secret, and knows machines.
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from "jose";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export const TENANT = "11111111-2222-3333-4444-555555555555";
 export const APPLICATION = { client_id: "coffer-app", client_secret: "canary-of-the-application" };

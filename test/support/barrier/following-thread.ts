@@ -1,8 +1,8 @@
 // A thread that follows one root key after the other, each at the same moment as the other threads.
 import { workerData } from "node:worker_threads";
-import { Barrier } from "#barrier/barrier.ts";
-import { KeyMemory } from "#barrier/key-memory.ts";
-import { KEYRING_KEY } from "#barrier/keyring.ts";
+import { Barrier } from "#core/barrier/barrier.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 

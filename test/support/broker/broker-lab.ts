@@ -10,7 +10,7 @@ import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
 import type { OtherHosts } from "#apps/broker/listener/other-hosts.ts";
 import { dialThrough } from "#apps/broker/origin/dial.ts";
 import { Origins } from "#apps/broker/origin/origins.ts";
-import type { TlsOptions } from "#http/tls-options.ts";
+import type { TlsOptions } from "#lib/http/tls-options.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { aService, FakeBrokerCluster, PLACEHOLDER } from "./fake-broker-cluster.ts";

@@ -1,7 +1,7 @@
 // A member that is far behind catches up while writes go on, by a snapshot or from the log: how long that takes, and how much memory on
 // both sides. Also how fast the same data leave as an archive.
 import { readFileSync } from "node:fs";
-import { secureRandom } from "#crypto/secure-random.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { until } from "#test/until.ts";
 import type { ClusterNode } from "./cluster-node.ts";
 import { startCluster, type TestCluster } from "./start-cluster.ts";

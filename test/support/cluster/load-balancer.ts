@@ -3,7 +3,7 @@
 import { get } from "node:http";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
-import type { MadeCertificate } from "#crypto/self-signed-certificate.ts";
+import type { MadeCertificate } from "#lib/crypto/self-signed-certificate.ts";
 
 const READY_MS = 5000;
 

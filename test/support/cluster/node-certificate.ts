@@ -1,6 +1,7 @@
 // Credentials of a node, for tests of what other nodes make of them.
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
-import { certificatePin, type NodeCredentials } from "#membership/network/node-credentials.ts";
+
+import { certificatePin, type NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 
 export async function nodeCertificate(commonName: string, validDays = 30): Promise<NodeCredentials> {
   const made = await makeSelfSignedCertificate({

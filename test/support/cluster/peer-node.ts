@@ -1,8 +1,8 @@
 // Nodes for tests of what lies between nodes: each with the connections of a member and nothing behind them.
 import type { TestContext } from "node:test";
-import type { Member } from "#membership/member.ts";
-import type { NodeCredentials } from "#membership/network/node-credentials.ts";
-import { PeerNetwork } from "#membership/network/peer-network.ts";
+import type { Member } from "#cluster/membership/member.ts";
+import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
+import { PeerNetwork } from "#cluster/membership/network/peer-network.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { Lineage, PeerDescription } from "#raft/grpc/peer-protocol.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";

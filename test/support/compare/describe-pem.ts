@@ -2,14 +2,14 @@
 // server to server: key material, serial numbers, and times of day.
 import { spawnSync } from "node:child_process";
 import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
-import { pemBlocks, pemOf } from "#base/pem.ts";
-import { type Certificate, type Extension, readCertificate } from "#crypto/x509/certificate.ts";
-import { derValue, derValues } from "#crypto/x509/der.ts";
-import { nameText, readName } from "#crypto/x509/name.ts";
-import { readOcspResponse } from "#crypto/x509/ocsp.ts";
-import { readRevocationList } from "#crypto/x509/read-revocation-list.ts";
-import { readCertificateRequest } from "#crypto/x509/request.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { type Certificate, type Extension, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { derValue, derValues } from "#lib/crypto/x509/der.ts";
+import { nameText, readName } from "#lib/crypto/x509/name.ts";
+import { readOcspResponse } from "#lib/crypto/x509/ocsp.ts";
+import { readRevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
+import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
 
 const LABELS: readonly [RegExp, string][] = [
   [/^application\/pkix-cert/, "CERTIFICATE"],

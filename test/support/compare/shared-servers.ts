@@ -6,7 +6,7 @@ import { ALL_RIGHTS, type Keys, Moto } from "#test/aws/moto.ts";
 import { Mariadb } from "#test/databases/mariadb.ts";
 import { Postgresql } from "#test/databases/postgresql.ts";
 import { RedisServer } from "#test/databases/redis.ts";
-import { FakeKubernetesCluster } from "#test/fake-kubernetes-cluster.ts";
+import { FakeKubernetesCluster } from "#test/fakes/fake-kubernetes-cluster.ts";
 import { ADMIN, Slapd } from "#test/ldap/slapd.ts";
 import type { ComparedServer } from "./compared-server.ts";
 

@@ -1,17 +1,18 @@
 // Builds a core for a test: initialised, unsealed, leading, with the engines and mounts that the test names.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { AnyEngine } from "#contract/engine.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { Outside } from "#contract/outside.ts";
-import type { AuditLog } from "#core/audit-log.ts";
-import type { TokenLeaseRevoker } from "#core/lease.ts";
-import { DEFAULT_MOUNT_CONFIG } from "#core/mount-entry.ts";
+
+import type { AuditLog } from "#core/model/audit-log.ts";
+import type { TokenLeaseRevoker } from "#core/model/lease.ts";
 import { writeFirstMounts } from "#core/mounts/namespaces/first-mounts.ts";
 import { writeNewMount } from "#core/mounts/write-mount.ts";
-import { namespaceKey, namespaceRecord } from "#core/namespace-record.ts";
 import { writePolicy } from "#core/policies/policy-store.ts";
+import { DEFAULT_MOUNT_CONFIG } from "#core/state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import { seedTokens } from "#core/tokens/token-issuer.ts";
-import { Transaction } from "#core/transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "./connect-only-to.ts";
 import { type Rules, SimplePolicies } from "./simple-policies.ts";
 import { TestCore } from "./test-core.ts";

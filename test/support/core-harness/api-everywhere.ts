@@ -1,6 +1,6 @@
 // An outside whose servers answer JSON as a test says, for tests of what an engine does and not of the server.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Outside } from "#contract/outside.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "./connect-only-to.ts";
 
 export interface ApiQuestion {

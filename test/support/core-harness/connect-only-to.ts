@@ -1,6 +1,7 @@
 // The way out for tests: the real one, which reaches the test's own fakes and nothing else, whatever a mount is told.
-import { type Outside, OutsideError } from "#contract/outside.ts";
-import { MountOutside, type MountOutsideOptions } from "#outside/mount-outside.ts";
+
+import { MountOutside, type MountOutsideOptions } from "#integrations/egress/mount-outside.ts";
+import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
 import { inRealTime } from "./real-time.ts";
 
 const NO_POD = "/nonexistent";

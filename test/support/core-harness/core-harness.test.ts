@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { inRealTime } from "#test/core-harness/real-time.ts";
 

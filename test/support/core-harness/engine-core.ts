@@ -1,9 +1,9 @@
 // A core with one engine that works on real servers, and the paths of leases.
 import { setTimeout } from "node:timers/promises";
-import type { AnyEngine } from "#contract/engine.ts";
-import type { AnyPath } from "#contract/path.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { passwordPolicyPaths } from "#core/policies/passwords/password-policy-paths.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "./a-core.ts";
 import { connectOnlyTo } from "./connect-only-to.ts";
 import type { TestCore } from "./test-core.ts";

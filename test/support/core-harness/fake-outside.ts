@@ -6,7 +6,7 @@ import type {
   OutsideExchangeAnswer,
   OutsideExchangeRequest,
   OutsideRequest,
-} from "#contract/outside.ts";
+} from "#sdk/logical/outside.ts";
 
 export class FakeOutside implements Outside {
   readonly #answer: (path: string) => unknown;

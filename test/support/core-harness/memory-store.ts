@@ -1,5 +1,5 @@
 // Replicated state in memory, with the order and paging of the LevelDB store. Everything is applied at once.
-import { CLUSTER_KEY } from "#core/cluster-record.ts";
+import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
 import {
   type ChildRange,
   endOfPrefix,

@@ -1,6 +1,6 @@
-import type { Secret } from "#base/secret.ts";
-import type { PasswordHasher } from "#contract/mount-context.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
 
 /** Stores passwords unhashed, so that tests are fast. */
 export const plainPasswords: PasswordHasher = {

@@ -1,4 +1,4 @@
-import type { LogFields, Logger, LogLevel } from "#base/logger.ts";
+import type { LogFields, Logger, LogLevel } from "#lib/base/logger.ts";
 
 export interface LogLine {
   level: LogLevel;

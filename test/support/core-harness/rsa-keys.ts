@@ -1,6 +1,6 @@
 // RSA keys take most of the processor time of the tests that need some. So all cores of a process get the same ones in the same
 // order, and no core gets one twice.
-import { generateRsaOnPool, type RsaGenerator } from "#crypto/rsa-generation.ts";
+import { generateRsaOnPool, type RsaGenerator } from "#lib/crypto/rsa-generation.ts";
 
 /** By their bits. */
 const made = new Map<number, Promise<Uint8Array>[]>();

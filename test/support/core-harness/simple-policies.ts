@@ -1,10 +1,10 @@
 // Policies as plain objects: `{ "kv/*": ["read"] }`. An exact path takes precedence over a prefix, a longer prefix
 // over a shorter one. Replaces core/policies in tests of other parts.
 
-import type { Scope } from "#contract/giver.ts";
-import type { Capability } from "#contract/operation.ts";
-import type { Acl, AclQuestion } from "#core/acl.ts";
-import type { PolicyHolder } from "#core/policy-holder.ts";
+import type { Acl, AclQuestion } from "#core/model/acl.ts";
+import type { PolicyHolder } from "#core/model/policy-holder.ts";
+import type { Scope } from "#sdk/logical/giver.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
 
 export type Rules = Readonly<Record<string, readonly Capability[]>>;
 

@@ -1,5 +1,5 @@
 // The way out for engines that call a cloud at its own addresses: the test's server stands in for them, and nothing else is reached.
-import type { Outside } from "#contract/outside.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "./connect-only-to.ts";
 
 /** @param origins of the cloud, such as `https://management.azure.com`. @param address of the test's server, which gets their hosts as first part of the path */

@@ -1,6 +1,6 @@
 // Answers as clients see them: the status and the JSON body.
-import type { Answer } from "#core/answer.ts";
-import { writeAnswer, writeError } from "#envelope/write-answer.ts";
+import type { Answer } from "#core/model/answer.ts";
+import { writeAnswer, writeError } from "#http-api/write-answer.ts";
 
 /** Any JSON, which tests compare with what they expect. */
 // biome-ignore lint/suspicious/noExplicitAny: tests look into answers without describing them first

@@ -1,6 +1,6 @@
 // A clock that a test moves. Every turn of the consensus moves the monotonic clock by a millisecond, so that waiting
 // code continues; log time only moves when a test says so.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 
 /** 2026-01-02T03:04:05Z, which is easy to read in expected answers. */
 export const START_MS = Date.UTC(2026, 0, 2, 3, 4, 5);

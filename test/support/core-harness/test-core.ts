@@ -1,8 +1,8 @@
 // A core that tests call like a client, without HTTP: `get`, `post`, `list`, `delete` and `request`.
 
-import type { Request } from "#contract/request.ts";
-import type { Answer } from "#core/answer.ts";
-import { Transaction } from "#core/transaction.ts";
+import type { Answer } from "#core/model/answer.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { MemoryStore } from "./memory-store.ts";
 import type { RecordingLogger } from "./recording-logger.ts";
 import type { SimplePolicies } from "./simple-policies.ts";

@@ -1,6 +1,6 @@
-import { DEFAULT_MOUNT_CONFIG, type MountConfig, type MountEntry } from "#core/mount-entry.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { DEFAULT_MOUNT_CONFIG, type MountConfig, type MountEntry } from "#core/state/mount-entry.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 
 /** A mount as a test asks for it. */
 export interface TestMount {

@@ -1,12 +1,12 @@
 // The part of a node that outlives its request threads: state, consensus, keys and shared memory. A restart makes a
 // new one with the same store and keys.
-import { ROOT_KEY_TERM } from "#barrier/barrier.ts";
-import { KEY_MEMORY_BYTES, KeyMemory } from "#barrier/key-memory.ts";
-import { KEYRING_KEY, Keyring } from "#barrier/keyring.ts";
-import { sealRecord } from "#barrier/sealed-record.ts";
+import { ROOT_KEY_TERM } from "#core/barrier/barrier.ts";
+import { KEY_MEMORY_BYTES, KeyMemory } from "#core/barrier/key-memory.ts";
+import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
+import { sealRecord } from "#core/barrier/sealed-record.ts";
 import { LoginFailures } from "#core/lockout/login-failures.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { CHANGE_RING_BYTES, ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";

@@ -1,10 +1,10 @@
 // Requests as tests write them: method, path, body.
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { Secret } from "#base/secret.ts";
-import type { Operation } from "#contract/operation.ts";
-import type { Parameter, Request } from "#contract/request.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Parameter, Request } from "#sdk/logical/request.ts";
 
 export interface TestRequest {
   method: "GET" | "HEAD" | "LIST" | "SCAN" | "POST" | "PUT" | "PATCH" | "DELETE" | "HELP" | "RECOVER";

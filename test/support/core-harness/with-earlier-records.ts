@@ -1,8 +1,8 @@
 // An engine with one more path, by which a test stores a record in the form that an earlier release gave it.
-import { utf8 } from "#base/bytes.ts";
-import type { Engine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, writes } from "#contract/path.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, writes } from "#sdk/logical/path.ts";
 
 const fields = {
   rest: text("`settings/` or `storage/`, and the key there."),

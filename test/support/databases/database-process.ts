@@ -8,7 +8,7 @@ import {
   type CertificateOptions,
   type MadeCertificate,
   makeSelfSignedCertificate,
-} from "#crypto/self-signed-certificate.ts";
+} from "#lib/crypto/self-signed-certificate.ts";
 import { PrintingProcess } from "../server/printing-process.ts";
 
 const START_MS = 60_000;

@@ -1,6 +1,6 @@
 // The part of Elasticsearch's API that knows users and roles, with its rules for both.
 import { createServer, type Server } from "node:https";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { freePort } from "../server/free-port.ts";
 
 const ROOT = { username: "elastic", password: "root-pw" };

@@ -1,7 +1,7 @@
 // An SQL Server of logins and users, which reads the few statements about them. No real one can run beside the tests.
 import { createServer, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { freePort } from "../server/free-port.ts";
 import * as tds from "./tds.ts";
 

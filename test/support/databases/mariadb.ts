@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { createConnection, type RowDataPacket } from "mysql2/promise";
-import type { CertificateOptions, MadeCertificate } from "#crypto/self-signed-certificate.ts";
+import type { CertificateOptions, MadeCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { until } from "#test/until.ts";
 import { freePort } from "../server/free-port.ts";
 import type { PrintingProcess } from "../server/printing-process.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { utf8 } from "#base/bytes.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 
 const METHOD = "caching_sha2_password";
 /** PROTOCOL_41, SECURE_CONNECTION and PLUGIN_AUTH, by their lower and upper halves. */

@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client } from "pg";
-import type { CertificateOptions } from "#crypto/self-signed-certificate.ts";
+import type { CertificateOptions } from "#lib/crypto/self-signed-certificate.ts";
 import { until } from "#test/until.ts";
 import { freePort } from "../server/free-port.ts";
 import type { PrintingProcess } from "../server/printing-process.ts";

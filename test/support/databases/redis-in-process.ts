@@ -1,7 +1,7 @@
 // A socket behind which something speaks Redis' protocol, for tests of what the engine does and not of the server: it takes every
 // login, and knows the accounts that a test names.
 import { Duplex } from "node:stream";
-import type { Outside } from "#contract/outside.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 /** An outside with such a server at every address. */

@@ -1,5 +1,5 @@
 // A value that must not lie about, in every form in which it might.
-import { randomBytes } from "#crypto/secure-random.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 
 export class Canary {
   readonly text: string;

@@ -1,8 +1,8 @@
 // The records in a stopped node's state store, decrypted with only its unseal key: no code of the server's own paths in
 // between, so that a record which no request would read counts too.
 import { join } from "node:path";
-import { KEYRING_KEY, Keyring } from "#barrier/keyring.ts";
-import { openRecord, recordTerm } from "#barrier/sealed-record.ts";
+import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
+import { openRecord, recordTerm } from "#core/barrier/sealed-record.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
 import { decodeKeyText } from "#seals/key-text.ts";
 import { openShamirSeal } from "#seals/shamir-seal.ts";

@@ -1,6 +1,6 @@
 // A model of a server with accounts, for tests of effects: it answers at once unless a test says otherwise.
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 
 /** The methods that the engine of accounts needs of its server. */
 export interface AccountsPort {

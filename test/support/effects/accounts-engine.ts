@@ -1,14 +1,14 @@
 // An engine with every kind of effect, over the model of a server.
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { changesCredential, defineCredential } from "#contract/effects/credential-kind.ts";
-import { defineOutsideSecret, defineStoredSecret, makesSecret } from "#contract/effects/leased-secret.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { type AnyEngine, defineEngine } from "#contract/engine.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { defineOutsideSecret, defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { type AnyEngine, defineEngine } from "#sdk/logical/engine.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { AccountsPort } from "./account-server.ts";
 
 const name = { name: text("Name.") };

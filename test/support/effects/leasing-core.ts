@@ -1,5 +1,5 @@
 // A core with engines that make accounts, and the paths of leases, mounts and namespaces.
-import type { AnyPath } from "#contract/path.ts";
+
 import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { mountPaths } from "#core/mounts/mount-paths.ts";
@@ -7,6 +7,7 @@ import { MountUpgrade } from "#core/mounts/mount-upgrade.ts";
 import { placeBelow } from "#core/mounts/namespaces/locate.ts";
 import { namespacePaths } from "#core/mounts/namespaces/namespace-paths.ts";
 import { remountPaths } from "#core/mounts/remount-paths.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 

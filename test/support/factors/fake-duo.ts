@@ -1,6 +1,6 @@
 // Duo's Auth API as duo.com/docs/authapi describes it. It answers nobody whose signature is wrong.
 import { createHmac } from "node:crypto";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export class FakeDuo implements AsyncDisposable {
   readonly integrationKey = "DIXXXXXXXXXXXXXXXXXX";

@@ -1,6 +1,6 @@
 // Okta as its APIs for log-ins, users and factors describe it (developer.okta.com/docs/reference/api/authn, /users, /factors). It gives
 // lists in pages, and takes no request without the organisation's token where that is needed.
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export type FactorResult = "WAITING" | "SUCCESS" | "REJECTED" | "TIMEOUT";
 

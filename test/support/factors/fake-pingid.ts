@@ -1,6 +1,6 @@
 // PingID's Authentication API: it takes requests that are signed with the key of the settings file, and signs its answers so.
 import { createHmac } from "node:crypto";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const KEY = Buffer.alloc(32, 7);
 const TOKEN = "1a2b3c4d5e6f";

@@ -1,6 +1,6 @@
-import { RawJson } from "#base/json/raw-json.ts";
-import { Secret } from "#base/secret.ts";
-import type { Request } from "#contract/request.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 const HEADERS: Readonly<Record<string, string>> = { "user-agent": "curl/8", "x-request-id": "7" };
 

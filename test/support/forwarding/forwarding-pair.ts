@@ -1,21 +1,21 @@
 // Two members over real TLS: one forwards, the other serves.
 import { Duplex } from "node:stream";
 import { Server } from "@grpc/grpc-js";
-import type { Clock } from "#base/clock.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
 import { LeaderLinks, type LeaderLinksOptions } from "#cluster/forwarding/caller/leader-links.ts";
 import type { Prove } from "#cluster/forwarding/handshake.ts";
 import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { ForwardedAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
-import type { Request } from "#contract/request.ts";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
-import { certificatePin, type NodeCredentials } from "#membership/network/node-credentials.ts";
-import { dialPinned } from "#membership/network/pinned-dial.ts";
-import { PinnedListener } from "#membership/network/pinned-listener.ts";
+import { certificatePin, type NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
+import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
+import { PinnedListener } from "#cluster/membership/network/pinned-listener.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import { withWideWindows } from "#raft/grpc/wire/receive-window.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 const CALLER = 11;
 const RECEIVER = 22;

@@ -1,9 +1,9 @@
 // Google Cloud as a seal sees it, on one port of this machine: the key service, the token service, which verifies signed
 // statements, and an instance's metadata.
 import { generateKeyPairSync, verify } from "node:crypto";
-import { open, seal } from "#crypto/aes-gcm.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { open, seal } from "#lib/crypto/aes-gcm.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const NOTHING = new Uint8Array(0);
 export const KEY_NAME = "projects/p/locations/global/keyRings/r/cryptoKeys/coffer";

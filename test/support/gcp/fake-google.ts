@@ -1,7 +1,7 @@
 // Google Cloud with accounts and machines: it signs tokens for both, publishes its own keys and those of accounts, lets one account in by
 // its key, and knows what exists.
 import { exportJWK, exportPKCS8, generateKeyPair, type JWTPayload, SignJWT } from "jose";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 type KeyPair = Awaited<ReturnType<typeof generateKeyPair>>;
 /** Google's own, that of the account `robot`, and that of Coffer's account. */

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync, type KeyObject, randomUUID } from "node:crypto";
 import { decodeJwt, decodeProtectedHeader, jwtVerify } from "jose";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fake-vault.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export const ORIGINS = ["iam", "iamcredentials", "pubsub", "storage", "cloudresourcemanager"].map(
   (name) => `https://${name}.googleapis.com`,

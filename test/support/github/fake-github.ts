@@ -1,5 +1,10 @@
 // GitHub's REST API as docs.github.com/rest describes it: people with their organisations and teams, in pages that the header Link joins.
-import { type FakeAnswer, type FakeRequest, FakeVault, type FakeVaultOptions } from "#test/fake-vault.ts";
+import {
+  type FakeAnswer,
+  type FakeRequest,
+  FakeVault,
+  type FakeVaultOptions,
+} from "#test/fakes/fake-vault.ts";
 
 export interface GithubTeam {
   readonly name: string;

@@ -1,6 +1,6 @@
 // Who may do what, once more and slowly: a small server of plain data, written from the manual's pages on namespaces, tokens,
 // policies, identity, second factors, wrapping and rate limits. It shares nothing with src/core, and must not begin to.
-import type { Operation } from "#contract/operation.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
 import { oracleVerdict } from "#test/policy-oracle/oracle.ts";
 import type { DrawnPolicy, DrawnValue } from "#test/policy-oracle/policy-case.ts";
 import { DEFAULT_POLICY } from "./default-policy.ts";

@@ -1,16 +1,17 @@
 // A real listener on a free port with our whole front, and behind it a core of a few lines.
-import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#base/json/json-limits.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Request } from "#contract/request.ts";
-import type { Answer } from "#core/answer.ts";
-import { type MadeCertificate, makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
-import { buildVaultApp, VaultApi, type VaultApiOptions } from "#envelope/vault-api.ts";
-import type { AppOptions } from "#http/app.ts";
-import { Listener, type ListenerOptions } from "#http/listener.ts";
-import { NO_HEADER_RULES } from "#http/response-headers.ts";
-import type { TlsOptions } from "#http/tls-options.ts";
+
+import type { Answer } from "#core/model/answer.ts";
+import { buildVaultApp, VaultApi, type VaultApiOptions } from "#http-api/vault-api.ts";
+import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#lib/base/json/json-limits.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { type MadeCertificate, makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import type { AppOptions } from "#lib/http/app.ts";
+import { Listener, type ListenerOptions } from "#lib/http/listener.ts";
+import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
+import type { TlsOptions } from "#lib/http/tls-options.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 export interface FrontOptions {
   tls?: boolean | Partial<TlsOptions>;

@@ -1,10 +1,10 @@
 // The injector's server in this process, with settings as a chart gives them.
-import { readFlags } from "#apps/injector/settings/injector-flags.ts";
-import { injectorSettings } from "#apps/injector/settings/injector-settings.ts";
-import { Reviewer } from "#apps/injector/webhook/review.ts";
-import { WebhookServer } from "#apps/injector/webhook/webhook-server.ts";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
-import { InjectionMetrics } from "#metrics/injection-metrics.ts";
+import { readFlags } from "#apps/kubernetes/injector/settings/injector-flags.ts";
+import { injectorSettings } from "#apps/kubernetes/injector/settings/injector-settings.ts";
+import { Reviewer } from "#apps/kubernetes/injector/webhook/review.ts";
+import { WebhookServer } from "#apps/kubernetes/injector/webhook/webhook-server.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { InjectionMetrics } from "#lib/metrics/injection-metrics.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { type LoggedLine, recordingLogger } from "#test/recording-logger.ts";
 

@@ -1,9 +1,9 @@
-// What `npm run test:packages` has made for all of its tests.
+// What `npm test -- --packages` has made for all of its tests.
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 
 const folder = process.env.COFFER_RELEASE;
-if (folder === undefined) throw new Error("run `npm run test:packages`");
+if (folder === undefined) throw new Error("run `npm test -- --packages`");
 
 /** Where Debian's packages were extracted. */
 export const DEBIAN = join(folder, "debian");

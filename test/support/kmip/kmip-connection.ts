@@ -1,7 +1,7 @@
 // A TLS connection of a KMIP client that asks one thing after the other.
 import { once } from "node:events";
 import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
-import { MessageReader } from "#kmip/message/message-reader.ts";
+import { MessageReader } from "#integrations/kmip/message/message-reader.ts";
 
 export class KmipConnection implements Disposable {
   readonly socket: TLSSocket;

@@ -4,10 +4,10 @@ import { answerMessage } from "#apps/server/request/kmip/answer-message.ts";
 import { tlsOf } from "#apps/server/request/kmip/kmip-listeners.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import type { RequestOfNode } from "#apps/server/request/requests-of-node.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
 import { wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
-import { KmipListener } from "#kmip/server/kmip-listener.ts";
+import { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { aKmipCore, done, ROLE } from "./kmip-stage.ts";
 

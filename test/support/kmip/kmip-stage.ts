@@ -1,12 +1,23 @@
 // A core with the engine `kmip`, a role that may do everything, and a client of it: messages go to the core as the listener hands
 // them on.
 import assert from "node:assert/strict";
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import { readPem } from "#base/pem.ts";
 import { kmipEngine } from "#engines/kmip/kmip-engine.ts";
-import { readRequest, readResponse, type Version, writeRequest } from "#kmip/message/messages.ts";
-import type { Content, Item } from "#kmip/message/ttlv.ts";
-import { item, OPERATION, type OperationName, onlyReads, textOf } from "#kmip/message/vocabulary.ts";
+import {
+  readRequest,
+  readResponse,
+  type Version,
+  writeRequest,
+} from "#integrations/kmip/message/messages.ts";
+import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
+import {
+  item,
+  OPERATION,
+  type OperationName,
+  onlyReads,
+  textOf,
+} from "#integrations/kmip/message/vocabulary.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import { readPem } from "#lib/base/pem.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 

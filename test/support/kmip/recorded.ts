@@ -1,4 +1,4 @@
-// Messages between real KMIP clients and servers, as they were recorded (test/kmip/testdata).
+// Messages between real KMIP clients and servers, as they were recorded (test/unit/integrations/kmip/testdata).
 import { readFileSync } from "node:fs";
 
 export interface Recorded {
@@ -10,7 +10,10 @@ export interface Recorded {
 
 /** @param name of the file, without its ending */
 export function recorded(name: string): Recorded[] {
-  const text = readFileSync(new URL(`../../kmip/testdata/${name}.txt`, import.meta.url), "utf8");
+  const text = readFileSync(
+    new URL(`../../unit/integrations/kmip/testdata/${name}.txt`, import.meta.url),
+    "utf8",
+  );
   return [...text.matchAll(/^# (KMIP .*)\n> ([0-9a-f]+)\n< ([0-9a-f]+)$/gm)].map(
     ([, title = "", request = "", response = ""]) => ({
       title,

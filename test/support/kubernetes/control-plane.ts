@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { LoggedProcesses } from "./logged-processes.ts";
 import { findProgram, programPath } from "./programs.ts";

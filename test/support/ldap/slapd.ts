@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { freePort } from "../server/free-port.ts";
 import { PrintingProcess } from "../server/printing-process.ts";
 

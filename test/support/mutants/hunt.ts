@@ -19,7 +19,7 @@ export async function hunt(copy: SourceCopy, bug: PlantedBug, seeds: number): Pr
   const startedAt = performance.now();
   const undo = copy.apply(bug.patches);
   try {
-    const args = ["scripts/sim.ts", "--seeds", String(seeds), "--until-violation", "--workers", "1"];
+    const args = ["scripts/test/sim.ts", "--seeds", String(seeds), "--until-violation", "--workers", "1"];
     const { output } = await runProgram(copy.root, args, MAX_SECONDS);
     const match = /^✗ seed (\d+): (.*)$/m.exec(output);
     const invariant = match?.[2] ?? "";

@@ -1,14 +1,14 @@
-// Results of `npm run sim:mutants`, kept for the next one: a run that was ended goes on where it was, and
+// Results of `npm run sim -- mutants`, kept for the next one: a run that was ended goes on where it was, and
 // after a change of what judges or is judged it begins anew.
 import { appendFileSync, existsSync, globSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sha256 } from "#crypto/sha256.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 
 /** The judged sources, and the simulator that judges them. */
 const SOURCES = [
   "src/{raft,storage}/**/*.ts",
   "test/support/{log-thread,mutants,simulated-disk,simulation}/**/*.ts",
-  "scripts/sim.ts",
+  "scripts/test/sim.ts",
 ];
 
 interface Line {

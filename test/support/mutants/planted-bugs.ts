@@ -1,4 +1,4 @@
-// All bugs of `npm run sim:mutants`.
+// All bugs of `npm run sim -- mutants`.
 import { ELECTION_BUGS } from "./planted/election-bugs.ts";
 import { LOG_BUGS } from "./planted/log-bugs.ts";
 import { MEMBERSHIP_BUGS } from "./planted/membership-bugs.ts";

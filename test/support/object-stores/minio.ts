@@ -2,8 +2,8 @@
 // `micromamba create -p ~/.cache/coffer-tests/minio -c conda-forge minio-server` installs it, as the gate does.
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { utf8 } from "#base/bytes.ts";
-import { signedRequest } from "#clouds/aws/aws-request.ts";
+import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { missing } from "../databases/database-process.ts";
 import { KeyValueServer } from "../databases/key-value-stores.ts";
 import { freePort } from "../server/free-port.ts";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type TokenModuleOptions, TokenModules } from "#pkcs11/token-module.ts";
+import { type TokenModuleOptions, TokenModules } from "#integrations/pkcs11/token-module.ts";
 
 const LIBRARY = "/usr/lib/softhsm/libsofthsm2.so";
 export const PIN = "canary-of-the-pin-4321";

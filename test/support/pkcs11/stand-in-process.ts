@@ -8,8 +8,8 @@ import {
   type CryptokiArgument,
   CryptokiError,
   type FunctionName,
-} from "#pkcs11/module/cryptoki.ts";
-import { serveModule } from "#pkcs11/module/serve-module.ts";
+} from "#integrations/pkcs11/module/cryptoki.ts";
+import { serveModule } from "#integrations/pkcs11/module/serve-module.ts";
 
 const folder = process.argv[2] ?? "";
 const note = (file: string, text: string) => appendFileSync(join(folder, file), `${text}\n`);

@@ -3,7 +3,7 @@
 import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { utf8, utf8Text } from "#base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import * as pb from "#proto/plugin-backend_pb.js";
 import { type HostStorage, type Mount, type PluginHandler, servePlugin } from "./serve-plugin.ts";
 

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
-import { sha256 } from "#crypto/sha256.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 
 export class PluginDirectory implements Disposable {
   readonly root = mkdtempSync(join(tmpdir(), "plugin-directory-"));

@@ -9,7 +9,7 @@ import {
   type sendUnaryData,
   type UntypedHandleCall,
 } from "@grpc/grpc-js";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { decoder, encoder } from "#plugins/program/plugin-client.ts";
 import { EmptySchema, MultiplexingSupportResponseSchema } from "#proto/plugin_pb.js";
 

@@ -1,14 +1,15 @@
 // Policies straight from text to verdicts.
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import type { Fields } from "#contract/fields/field.ts";
-import type { Operation } from "#contract/operation.ts";
-import type { Parameter } from "#contract/request.ts";
-import type { Acl } from "#core/acl.ts";
-import type { TemplateContext } from "#core/caller-identity.ts";
+
+import type { Acl } from "#core/model/acl.ts";
+import type { TemplateContext } from "#core/model/caller-identity.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { compileAcl } from "#core/policies/matching/compile-acl.ts";
 import type { CompiledAcl } from "#core/policies/matching/compiled-acl.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 
 /** One caller with these policies. */
 export function aclOf(...texts: readonly string[]): CompiledAcl {

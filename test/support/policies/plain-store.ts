@@ -1,5 +1,5 @@
 // Replicated state as a map, for tests of rooms alone: nothing encrypted, one version counter, reads as in LevelDB.
-import type { Barrier } from "#barrier/barrier.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Proposal } from "#storage/consensus.ts";
 import type { ChildRange, KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { ChangeRingWriter } from "#storage/shared/change-ring.ts";

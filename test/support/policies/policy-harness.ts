@@ -1,24 +1,25 @@
 // The policies on their own: a store in memory, and requests that go to its declared paths as the pipeline would
 // send them, decision about the path itself left out.
-import { assert } from "#base/assert.ts";
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import type { LogFields, Logger } from "#base/logger.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { DeclaredOperation } from "#contract/operation.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Parameter, Request } from "#contract/request.ts";
-import type { Acl } from "#core/acl.ts";
-import type { Target } from "#core/dispatcher.ts";
+
+import type { Acl } from "#core/model/acl.ts";
+import type { Target } from "#core/model/dispatcher.ts";
+import { readFields } from "#core/model/read-fields.ts";
+import type { SystemWriteCall } from "#core/model/system-path.ts";
 import type { TokenLookup } from "#core/policies/paths/capability-paths.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { Policies } from "#core/policies/policies.ts";
 import { writeDefaultPolicy, writePolicy } from "#core/policies/policy-store.ts";
-import { readFields } from "#core/read-fields.ts";
 import { PathMatcher } from "#core/router/match-path.ts";
-import { StateCache } from "#core/state-cache.ts";
-import type { SystemWriteCall } from "#core/system-path.ts";
-import { Transaction } from "#core/transaction.ts";
+import { StateCache } from "#core/state/state-cache.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import { assert } from "#lib/base/assert.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import type { LogFields, Logger } from "#lib/base/logger.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { DeclaredOperation } from "#sdk/logical/operation.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Parameter, Request } from "#sdk/logical/request.ts";
 import { CHANGE_RING_BYTES, ChangeRingReader, ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { may } from "./acl-of.ts";

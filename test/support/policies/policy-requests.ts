@@ -1,5 +1,5 @@
 // Requests to the policy paths as a client writes them, and the refusals they may meet.
-import { type ErrorCode, VaultError } from "#base/vault-error.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { Answered, PolicyHarness } from "./policy-harness.ts";
 
 export const POLICY_TEXT = 'path "x" { capabilities = ["read"] }';

@@ -1,5 +1,5 @@
 // Random cases, small enough that rules and paths keep meeting: four letters, short paths, few values.
-import type { Operation } from "#contract/operation.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
 import type { DrawnPolicy, DrawnQuestion, DrawnRule, DrawnValue } from "./policy-case.ts";
 
 /** A whole number from 0, below the limit. */

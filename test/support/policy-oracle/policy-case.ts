@@ -1,6 +1,6 @@
 // One question to a set of policies, as plain data: drawn, written down as text for the real thing, answered by the
 // oracle, shrunk when the two disagree.
-import type { Operation } from "#contract/operation.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
 
 export type DrawnValue = string | number | boolean | null | DrawnValue[] | { [name: string]: DrawnValue };
 

@@ -1,9 +1,10 @@
 // The same case put to src/core/policies, by way of text.
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
+
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { compileAcl } from "#core/policies/matching/compile-acl.ts";
 import type { CompiledAcl } from "#core/policies/matching/compiled-acl.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Verdict } from "./oracle.ts";
 import type { DrawnPolicy, DrawnQuestion } from "./policy-case.ts";
 

@@ -1,8 +1,8 @@
 // A cluster of raft/core under everything that may happen to it, in an order drawn from a seed: lost, repeated and
 // reordered messages, partitions, crashes with work under way, slow storage, changes of membership. Checks after
 // every step what must always hold (Raft paper figure 3, and reads), and in the end that it gets going again.
-import { assert } from "#base/assert.ts";
-import { EMPTY_BYTES, encodeHex, utf8 } from "#base/bytes.ts";
+import { assert } from "#lib/base/assert.ts";
+import { EMPTY_BYTES, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Message } from "#raft/core/message.ts";
 import { seededRandom } from "../seeded-random.ts";

@@ -1,5 +1,5 @@
 // The log storage that tests and benches of raft/core run on: what a log store would show, kept in an array.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { EMPTY_MEMBERSHIP, type Membership } from "#raft/core/confchange/membership.ts";
 import { countWithin, type Entry } from "#raft/core/entry.ts";
 import { EMPTY_HARD_STATE, type HardState, type LogStorage, type Snapshot } from "#raft/core/log-storage.ts";

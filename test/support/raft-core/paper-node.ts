@@ -1,5 +1,5 @@
 // A single node brought into the role a test is about, without pre-vote and check-quorum: the Raft of the paper.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { HardState } from "#raft/core/log-storage.ts";
 import type { Message, MessageOf } from "#raft/core/message.ts";

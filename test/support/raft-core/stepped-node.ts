@@ -1,5 +1,5 @@
 // One node of raft/core with its log, handled the way an embedding would, but only when a test says so.
-import { utf8, utf8Text } from "#base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { Message } from "#raft/core/message.ts";

@@ -1,5 +1,5 @@
 // A log port in memory whose disk is as slow as the test wants: writes become durable when it says so.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import { EMPTY_HARD_STATE, type HardState } from "#raft/core/log-storage.ts";
 import type { LogMark, LogPort, LogWork } from "#raft/node/ports.ts";

@@ -1,5 +1,5 @@
 // Entries as the traces write them, and the mark that tells the two generations of configuration changes apart.
-import { sameBytes, utf8 } from "#base/bytes.ts";
+import { sameBytes, utf8 } from "#lib/base/bytes.ts";
 import { decodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import type { Entry, ProposedEntry } from "#raft/core/entry.ts";
 import { describeChanges } from "./parse-changes.ts";

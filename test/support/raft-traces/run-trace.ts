@@ -1,5 +1,5 @@
 // Replays one interaction trace: every command must say what the trace says.
-import { EMPTY_BYTES, utf8 } from "#base/bytes.ts";
+import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import { allVoters, EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { ProposalOutcome } from "#raft/core/leading/proposals.ts";

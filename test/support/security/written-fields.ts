@@ -1,10 +1,10 @@
 // Every field that a request can write: of all engines, auth methods and the server's own paths, as they are declared.
 import { systemPaths } from "#apps/server/request/system-paths.ts";
-import type { Field } from "#contract/fields/field.ts";
-import type { AnyPath } from "#contract/path.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";
 import { tokenEngine } from "#core/tokens/tokens.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 

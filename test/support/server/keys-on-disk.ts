@@ -1,9 +1,9 @@
 // The keys of a cluster whose server has ended, as they can be read with its only unseal key and its disk.
 import { join } from "node:path";
-import { KEYRING_KEY, Keyring } from "#barrier/keyring.ts";
-import { openRecord } from "#barrier/sealed-record.ts";
-import { Secret } from "#base/secret.ts";
+import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
+import { openRecord } from "#core/barrier/sealed-record.ts";
 import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { shamirSealUnder } from "#seals/shamir-seal.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 

@@ -1,8 +1,8 @@
 // Nodes over one simulated store, in virtual time: the production classes from the leader's checks down to the lease.
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { utf8 } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
 import type { Outcome } from "#storage/consensus.ts";

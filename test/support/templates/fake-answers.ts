@@ -1,8 +1,8 @@
 // Answers of Vault without Vault, for templates whose logic is tried alone.
-import { readJson } from "#templates/encodings/json-reader.ts";
-import type { TemplatePorts } from "#templates/ports.ts";
-import { Dict } from "#templates/values/value.ts";
-import { nameOfDependency, type VaultAnswer } from "#templates/vault/dependency.ts";
+import { readJson } from "#lib/templates/encodings/json-reader.ts";
+import type { TemplatePorts } from "#lib/templates/ports.ts";
+import { Dict } from "#lib/templates/values/value.ts";
+import { nameOfDependency, type VaultAnswer } from "#lib/templates/vault/dependency.ts";
 import { portsOf } from "./render.ts";
 
 /** @param data the members of `.Data` as JSON */

@@ -1,9 +1,9 @@
 // Renders as an agent does: again and again until Vault has answered all that the template asks for.
-import { LocalFiles } from "#templates/local-files.ts";
-import type { TemplatePorts } from "#templates/ports.ts";
-import { Template, type TemplateOptions } from "#templates/template.ts";
-import { nameOfDependency, type VaultAnswer } from "#templates/vault/dependency.ts";
-import { VaultFetcher } from "#templates/vault/fetcher.ts";
+import { LocalFiles } from "#lib/templates/local-files.ts";
+import type { TemplatePorts } from "#lib/templates/ports.ts";
+import { Template, type TemplateOptions } from "#lib/templates/template.ts";
+import { nameOfDependency, type VaultAnswer } from "#lib/templates/vault/dependency.ts";
+import { VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { Vault } from "./fill-vault.ts";
 
 const MAX_ROUNDS = 20;

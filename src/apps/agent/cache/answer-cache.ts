@@ -1,11 +1,11 @@
 // Caches responses with leases and tokens, so that repeated requests of other programs do not create new
 // credentials. The cache renews its leases and tokens, and removes them when they expire.
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { ApiError } from "#client/answer.ts";
-import { isCapped, RENEWAL_FRACTION } from "#client/renewal.ts";
-import type { RelayedRequest, VaultClient } from "#client/vault-client.ts";
-import type { HttpAnswer } from "#http/exchange.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
 import type { AgentState } from "../persist/agent-state.ts";
 import { Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";

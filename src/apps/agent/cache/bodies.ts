@@ -1,5 +1,5 @@
 // Reads the bodies of requests and responses that pass through the cache.
-import { isJsonObject, type JsonObject, parseJson } from "#client/json-text.ts";
+import { isJsonObject, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 
 /** @returns the body; if longer than `maxBytes`, a stream of it, so that it is never whole in memory */
 export async function wholeOrStream(

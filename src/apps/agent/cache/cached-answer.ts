@@ -1,6 +1,6 @@
 // A cached response. As in Vault's agent, only responses with a renewable lease or a new token are cached.
-import { type Envelope, readEnvelope } from "#client/envelope.ts";
-import type { HttpAnswer } from "#http/exchange.ts";
+import { type Envelope, readEnvelope } from "#lib/client/envelope.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
 import { jsonObjectOf } from "./bodies.ts";
 import type { CachedRequest } from "./cached-request.ts";
 

@@ -1,8 +1,8 @@
 // Describes a request for the cache: its token, namespace and path, and the key that equal requests share.
 import { posix } from "node:path";
 import { unescape as decodeLeniently } from "node:querystring";
-import { withoutSlashes } from "#base/slashes.ts";
-import type { RelayedRequest } from "#client/vault-client.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import type { RelayedRequest } from "#lib/client/vault-client.ts";
 
 export interface CachedRequest {
   /** Contains the token and the body, so it must not be logged. */

@@ -1,7 +1,7 @@
 // Handles POST /agent/v1/cache-clear: removes the selected responses from the cache. Their leases and tokens
 // stay valid.
-import { withoutSlashes } from "#base/slashes.ts";
-import { VaultError } from "#base/vault-error.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonObjectOf } from "./bodies.ts";
 import type { CachedAnswers } from "./cached-answers.ts";
 

@@ -1,5 +1,5 @@
 // Detects requests that revoke leases or tokens, so that the cache removes them once the server has.
-import { textOf } from "#client/json-text.ts";
+import { textOf } from "#lib/client/json-text.ts";
 import { jsonObjectOf } from "./bodies.ts";
 
 export type Revocation =

@@ -2,9 +2,9 @@
 import fs from "node:fs";
 import { chmod, chown, copyFile, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { sameBytes } from "#base/bytes.ts";
-import { ownerIds } from "#base/id-table.ts";
-import { makeDirectories } from "#base/make-directories.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import { ownerIds } from "#lib/base/id-table.ts";
+import { makeDirectories } from "#lib/base/make-directories.ts";
 
 export interface FileSettings {
   /** `undefined` keeps those of the existing file; a new one gets `newPermissions`. */

@@ -1,8 +1,8 @@
 // The file of a template: it is replaced when its content changes, unless the new content has syntax errors.
 import { readFile } from "node:fs/promises";
 import { extname } from "node:path";
-import type { Logger } from "#base/logger.ts";
-import { readYaml } from "#templates/encodings/yaml-reader.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { readYaml } from "#lib/templates/encodings/yaml-reader.ts";
 import { type CommandServer, runCommand } from "../process/run-command.ts";
 import type { TemplateSettings } from "../settings/template-blocks.ts";
 import { replaceFile } from "./replace-file.ts";

@@ -1,9 +1,9 @@
 // The agent's metrics with the names of Vault's agent, in both of its formats.
-import { utf8 } from "#base/bytes.ts";
-import type { Exchange, HttpAnswer } from "#http/exchange.ts";
-import { Counter } from "#metrics/counter.ts";
-import { textFormatOf } from "#metrics/rendering/requested-format.ts";
-import { counterMembers, INTERVAL_SECONDS, timestamp } from "#metrics/rendering/vault-json.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import { Counter } from "#lib/metrics/counter.ts";
+import { textFormatOf } from "#lib/metrics/rendering/requested-format.ts";
+import { counterMembers, INTERVAL_SECONDS, timestamp } from "#lib/metrics/rendering/vault-json.ts";
 import type { LoginCount } from "../login/token-renewer.ts";
 
 const TEXT_TYPE = "text/plain; version=0.0.4; charset=utf-8";

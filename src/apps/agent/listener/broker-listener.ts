@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { BrokerProxy } from "#apps/broker/broker-proxy.ts";
 import { VaultCluster } from "#apps/broker/cluster/vault-cluster.ts";
 import { Origins } from "#apps/broker/origin/origins.ts";
-import type { Logger } from "#base/logger.ts";
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { readTlsFiles } from "#http/tls-options.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { readTlsFiles } from "#lib/http/tls-options.ts";
 import type { BrokerSettings } from "../settings/broker.ts";
 
 export interface BrokerListenerOptions {

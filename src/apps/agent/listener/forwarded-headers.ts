@@ -1,7 +1,7 @@
 // Selects the headers that are forwarded to the server or back to the client, and adds the agent's token and
 // namespace to requests.
 import type { IncomingHttpHeaders } from "node:http";
-import { endToEndHeaders } from "#http/end-to-end-headers.ts";
+import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
 
 export interface ForwardingAccess {

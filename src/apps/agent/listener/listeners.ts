@@ -1,7 +1,7 @@
 // The configured listeners. Without any, the agent does not load an HTTP server.
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { AnswerCache } from "../cache/answer-cache.ts";
 import type { CachedAnswer } from "../cache/cached-answer.ts";
 import type { LoginCount } from "../login/token-renewer.ts";

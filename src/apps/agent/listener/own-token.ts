@@ -1,10 +1,10 @@
 // As in Vault, other programs can use the agent's token only through the agent: responses about it contain
 // neither the token nor its accessor.
-import { utf8 } from "#base/bytes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { isJsonObject, stringifyJson } from "#client/json-text.ts";
-import type { RelayedRequest } from "#client/vault-client.ts";
-import type { HttpAnswer } from "#http/exchange.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
+import type { RelayedRequest } from "#lib/client/vault-client.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
 import { jsonObjectOf } from "../cache/bodies.ts";
 import { cachedRequest, pathOf } from "../cache/cached-request.ts";
 

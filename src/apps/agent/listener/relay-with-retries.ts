@@ -1,9 +1,9 @@
 // Forwards a request, and repeats it while the server is not available or has no leader, so that other
 // programs need no retries. A write is repeated only if it was certainly not executed.
 import { setTimeout as delay } from "node:timers/promises";
-import { failureOf, waitBeforeRetry } from "#client/resend.ts";
-import { TransportError, type WireResponse } from "#client/transport.ts";
-import type { RelayedRequest, VaultClient } from "#client/vault-client.ts";
+import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
+import { TransportError, type WireResponse } from "#lib/client/transport.ts";
+import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 
 export interface RelayOptions {
   /** A new login may replace it. */

@@ -1,11 +1,11 @@
 // Logs in with the identity that the agent has in its cloud.
 import { setTimeout as delay } from "node:timers/promises";
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import { instanceIdentity } from "#clouds/aws/instance-identity.ts";
-import { type CloudCredentials, proveByCloud } from "#clouds/login-proof.ts";
-import type { CloudContext } from "#clouds/service-call.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { MountOutside } from "#outside/mount-outside.ts";
+import { instanceIdentity } from "#integrations/clouds/aws/instance-identity.ts";
+import { type CloudCredentials, proveByCloud } from "#integrations/clouds/login-proof.ts";
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 
 /** Used by EC2 logins without a configured nonce, until the agent ends. */
 const OWN_NONCE = randomUuid();

@@ -1,12 +1,12 @@
 // Reads the credentials of an auth method from files. The files may be deleted after they were read, so their
 // content is kept in memory for the next login.
 import { readFileSync, realpathSync, rmSync } from "node:fs";
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { decodeText } from "#base/text-file.ts";
-import type { JsonObject } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import type { AgentSetting } from "#contract/description.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { decodeText } from "#lib/base/text-file.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import type { AgentSetting } from "#sdk/logical/description.ts";
 import type { LoginSettings } from "../settings/auto-auth.ts";
 import { AGENT_METHODS } from "../settings/method-config.ts";
 

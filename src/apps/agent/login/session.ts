@@ -1,9 +1,9 @@
 // A login at a server: its token, the sinks that receive it, and the secrets that templates read with it.
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { proxyToVault } from "#client/proxy-settings.ts";
-import { withPresentIdentity } from "#client/tls-settings.ts";
-import { type ClientOptions, VaultClient } from "#client/vault-client.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { proxyToVault } from "#lib/client/proxy-settings.ts";
+import { withPresentIdentity } from "#lib/client/tls-settings.ts";
+import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
 import type { AgentState, LeasedAnswer } from "../persist/agent-state.ts";
 import { ChangeWatch } from "../secrets/change-watch.ts";
 import { VaultAnswers } from "../secrets/vault-answers.ts";

@@ -1,13 +1,13 @@
 // Logs in, and keeps the token alive: renewed at two thirds of its life, and replaced when it ends.
-import { formatDurationShort } from "#base/duration.ts";
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { ApiError } from "#client/answer.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { numberOf } from "#client/json-text.ts";
-import { isCapped, RENEWAL_FRACTION } from "#client/renewal.ts";
-import { TransportError } from "#client/transport.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { formatDurationShort } from "#lib/base/duration.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { numberOf } from "#lib/client/json-text.ts";
+import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { Backoff, pause } from "../process/backoff.ts";
 import type { LoginSettings } from "../settings/auto-auth.ts";
 import { CredentialReader } from "./credentials.ts";

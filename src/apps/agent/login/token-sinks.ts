@@ -1,13 +1,13 @@
 // The files that receive the agent's token, or a wrapping token.
 import { readFileSync } from "node:fs";
-import { decodeBase64, encodeBase64, utf8 } from "#base/bytes.ts";
-import { formatDurationShort } from "#base/duration.ts";
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { decodeText } from "#base/text-file.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { NONCE_BYTES, seal } from "#crypto/aes-gcm.ts";
-import { keyOfSecret, X25519Key } from "#crypto/x25519.ts";
+import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { formatDurationShort } from "#lib/base/duration.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { decodeText } from "#lib/base/text-file.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { NONCE_BYTES, seal } from "#lib/crypto/aes-gcm.ts";
+import { keyOfSecret, X25519Key } from "#lib/crypto/x25519.ts";
 import { replaceFile } from "../files/replace-file.ts";
 import { Backoff, pause } from "../process/backoff.ts";
 import { type EncryptionSettings, type FileSinkSettings, NEW_TOKEN_MODE } from "../settings/auto-auth.ts";

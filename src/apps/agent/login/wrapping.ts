@@ -1,5 +1,5 @@
 // Creates wrapping tokens and writes them to sinks, like Vault's agent.
-import type { Envelope } from "#client/envelope.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 
 export function wrappingHeaders(lifeMs: number): [string, string][] {
   return [["X-Vault-Wrap-TTL", `${Math.ceil(lifeMs / 1000)}s`]];

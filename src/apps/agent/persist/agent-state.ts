@@ -1,9 +1,9 @@
 // The state that an agent leaves for the next agent of its pod, and its encoding.
-import { decodeBase64, encodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { readJson } from "#templates/encodings/json-reader.ts";
-import { writeJson } from "#templates/encodings/json-writer.ts";
-import { Dict } from "#templates/values/value.ts";
-import type { VaultDependency, VaultSecret } from "#templates/vault/dependency.ts";
+import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { readJson } from "#lib/templates/encodings/json-reader.ts";
+import { writeJson } from "#lib/templates/encodings/json-writer.ts";
+import { Dict } from "#lib/templates/values/value.ts";
+import type { VaultDependency, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import type { CachedAnswer } from "../cache/cached-answer.ts";
 
 /** A secret that depends on the agent's token: one with a lease, or a token that a template has created. */

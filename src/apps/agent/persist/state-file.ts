@@ -1,11 +1,11 @@
 // The file with the agent's state: read and deleted at the start, written after each change and at the end.
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
-import { open, seal } from "#crypto/aes-gcm.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { open, seal } from "#lib/crypto/aes-gcm.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { replaceFile } from "../files/replace-file.ts";
 import type { PersistSettings } from "../settings/persist.ts";
 import { type AgentState, decodeState, encodeState } from "./agent-state.ts";

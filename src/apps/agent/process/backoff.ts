@@ -1,7 +1,7 @@
 // Helpers for waiting: timers that can be aborted, increasing intervals after failures, and a limit for
 // concurrent tasks.
 import { setTimeout as delay } from "node:timers/promises";
-import { MAX_TIMER_MS } from "#base/duration.ts";
+import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 
 /** At most 24 days, since an earlier renewal does no harm. Never rejects. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,6 @@
 // Runs the command of a template after its file has changed.
-import { MAX_TIMER_MS } from "#base/duration.ts";
-import { matchesGlob } from "#base/glob.ts";
+import { MAX_TIMER_MS } from "#lib/base/duration.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
 import type { CommandSettings, EnvironmentRules } from "../settings/template-command.ts";
 import type { VaultServerSettings } from "../settings/vault-server.ts";
 import { startProgram } from "./start-program.ts";

@@ -2,7 +2,7 @@
 // ends with the program.
 import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
-import type { Logger } from "#base/logger.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { ExecSettings } from "../settings/exec.ts";
 import { type StartedProgram, startProgram } from "./start-program.ts";
 

@@ -1,9 +1,9 @@
 // Subscribes to the server's events, so that changed secrets are read again immediately. If the server has no
 // events, or the token may not subscribe, secrets are read again only at regular intervals.
-import type { Logger } from "#base/logger.ts";
-import { isJsonObject, type Json, type JsonObject, objectOf, parseJson } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import type { VaultDependency } from "#templates/vault/dependency.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { isJsonObject, type Json, type JsonObject, objectOf, parseJson } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
 import { Backoff, pause } from "../process/backoff.ts";
 
 export interface ChangeWatchOptions {

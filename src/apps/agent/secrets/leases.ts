@@ -1,9 +1,9 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
-import type { Logger } from "#base/logger.ts";
-import { ApiError } from "#client/answer.ts";
-import { isCapped } from "#client/renewal.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import type { VaultAnswer, VaultSecret } from "#templates/vault/dependency.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isCapped } from "#lib/client/renewal.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import type { VaultAnswer, VaultSecret } from "#lib/templates/vault/dependency.ts";
 
 /** Whether the response contains a lease or a new token. */
 export function endsWithToken(answer: VaultAnswer): boolean {

@@ -1,11 +1,11 @@
 // A template that is rendered again when one of its secrets has changed.
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { decodeText } from "#base/text-file.ts";
-import { LocalFiles } from "#templates/local-files.ts";
-import type { TemplatePorts } from "#templates/ports.ts";
-import { Template } from "#templates/template.ts";
-import { nameOfDependency, type VaultDependency } from "#templates/vault/dependency.ts";
-import { certificateIn } from "#templates/vault/existing-certificate.ts";
+import { decodeText } from "#lib/base/text-file.ts";
+import { LocalFiles } from "#lib/templates/local-files.ts";
+import type { TemplatePorts } from "#lib/templates/ports.ts";
+import { Template } from "#lib/templates/template.ts";
+import { nameOfDependency, type VaultDependency } from "#lib/templates/vault/dependency.ts";
+import { certificateIn } from "#lib/templates/vault/existing-certificate.ts";
 import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";

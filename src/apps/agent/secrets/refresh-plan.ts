@@ -1,8 +1,8 @@
 // Decides when a secret is renewed or read again.
-import { RENEWAL_FRACTION } from "#client/renewal.ts";
-import { Dict } from "#templates/values/value.ts";
-import type { VaultAnswer, VaultSecret } from "#templates/vault/dependency.ts";
-import { numberAt } from "#templates/vault/response.ts";
+import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { Dict } from "#lib/templates/values/value.ts";
+import type { VaultAnswer, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import { numberAt } from "#lib/templates/vault/response.ts";
 
 export interface RefreshPlan {
   readonly action: "renew the lease" | "read again";

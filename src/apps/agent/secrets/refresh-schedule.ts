@@ -1,6 +1,6 @@
 // Calls back for items that are due. One timer serves all of them, since a timer for each of a thousand
 // secrets would take megabytes.
-import { MAX_TIMER_MS } from "#base/duration.ts";
+import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 
 export interface Scheduled {
   /** By the monotonic clock. An infinite time means that the item is not scheduled. */

@@ -1,13 +1,13 @@
 // The secrets of all templates, which are shared and refreshed. If the server is not available, the last
 // values are kept.
-import { formatDurationShort } from "#base/duration.ts";
-import type { Logger } from "#base/logger.ts";
-import { Secret } from "#base/secret.ts";
-import { ApiError } from "#client/answer.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { nameOfDependency, type VaultAnswer, type VaultDependency } from "#templates/vault/dependency.ts";
-import type { ExistingCertificate } from "#templates/vault/existing-certificate.ts";
-import { type SendToVault, VaultFetchError, VaultFetcher } from "#templates/vault/fetcher.ts";
+import { formatDurationShort } from "#lib/base/duration.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { nameOfDependency, type VaultAnswer, type VaultDependency } from "#lib/templates/vault/dependency.ts";
+import type { ExistingCertificate } from "#lib/templates/vault/existing-certificate.ts";
+import { type SendToVault, VaultFetchError, VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { LeasedAnswer } from "../persist/agent-state.ts";
 import { Backoff, Limiter } from "../process/backoff.ts";
 import type { TemplateConfig } from "../settings/template-config.ts";

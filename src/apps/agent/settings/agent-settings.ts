@@ -1,7 +1,7 @@
 // The complete configuration of the agent, in Vault's format, from files, environment and flags.
 import { FILE_LOG_KEYS, type FileLogOptions, readFileLog } from "#config/log.ts";
-import { ignored, type KeyTable, type StanzaShape, used } from "#config/reading/key-table.ts";
-import { Stanza } from "#config/reading/stanza.ts";
+import { ignored, type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import { Stanza } from "#lib/config-reader/stanza.ts";
 import {
   AUTH_METHOD,
   AUTO_AUTH,

@@ -1,15 +1,16 @@
 // auto_auth: the auth method of the agent, and the files that receive the token.
-import { blocksOf, type HclBlock } from "#base/hcl/hcl-block.ts";
-import { withoutSlashes } from "#base/slashes.ts";
-import type { CloudCredentials } from "#clouds/login-proof.ts";
+
 import {
   ALICLOUD_CREDENTIAL_KEYS,
   readAliCloudCredentials,
-} from "#config/credentials/alicloud-credentials.ts";
-import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#config/credentials/aws-credentials.ts";
-import { toFileMode } from "#config/reading/convert-value.ts";
-import { ignored, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+} from "#integrations/cloud-config/alicloud-credentials.ts";
+import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
+import type { CloudCredentials } from "#integrations/clouds/login-proof.ts";
+import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { toFileMode } from "#lib/config-reader/convert-value.ts";
+import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { AGENT_METHODS, type AgentMethod } from "./method-config.ts";
 import { readOne } from "./read-one.ts";
 import { typedBlocks } from "./typed-blocks.ts";

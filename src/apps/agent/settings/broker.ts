@@ -1,10 +1,10 @@
 // broker: a proxy for programs that use secrets without seeing them.
 import { OTHER_HOSTS, type OtherHosts } from "#apps/broker/listener/other-hosts.ts";
-import { withoutSlashes } from "#base/slashes.ts";
-import { type HostPort, parseHostPort } from "#config/address/host-port.ts";
-import { type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
-import type { TlsFiles } from "#http/tls-options.ts";
+import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
+import type { TlsFiles } from "#lib/http/tls-options.ts";
 import { readOne } from "./read-one.ts";
 
 export interface BrokerSettings {

@@ -1,6 +1,6 @@
 // exec: the program that gets secrets as environment variables.
-import { type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { toCommand, toSignal } from "./hcl-values.ts";
 import { readOne } from "./read-one.ts";
 

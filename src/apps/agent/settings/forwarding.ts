@@ -1,8 +1,8 @@
 // api_proxy and cache: how the agent forwards requests of other programs, and which responses it caches.
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { ignored, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { type PersistSettings, readPersist } from "./persist.ts";
 import { readOne } from "./read-one.ts";
 

@@ -1,7 +1,7 @@
 // Types of values that several blocks of the configuration share: commands, signals.
 import { constants } from "node:os";
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
 
 /** A list contains the program and its arguments; a string is run by a shell. @throws HclError */
 export function toCommand(value: HclValue): readonly string[] {

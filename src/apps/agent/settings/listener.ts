@@ -1,13 +1,14 @@
 // listener: the addresses at which the agent accepts requests.
-import type { HclBlock } from "#base/hcl/hcl-block.ts";
-import { type HostPort, parseHostPort } from "#config/address/host-port.ts";
+
 import { readTls, TLS_KEYS } from "#config/listener/tls.ts";
 import { TLS_ISSUER_KEYS } from "#config/listener/tls-issuer.ts";
-import { toFileMode } from "#config/reading/convert-value.ts";
-import { ignored, type KeyTable, refused, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
-import type { TlsFiles } from "#http/tls-options.ts";
-import type { SocketPlace } from "#http/unix-socket.ts";
+import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
+import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { toFileMode } from "#lib/config-reader/convert-value.ts";
+import { ignored, type KeyTable, refused, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
+import type { TlsFiles } from "#lib/http/tls-options.ts";
+import type { SocketPlace } from "#lib/http/unix-socket.ts";
 import { readOne } from "./read-one.ts";
 import { typedBlocks } from "./typed-blocks.ts";
 

@@ -6,9 +6,9 @@ import {
   readConfigSources,
 } from "#config/files/config-sources.ts";
 import type { FileAccess } from "#config/files/file-access.ts";
-import { type ConfigProblem, ProblemList } from "#config/reading/config-problem.ts";
-import { Environment, type EnvironmentVariables } from "#config/reading/read-context.ts";
-import { unknownKeyAdvisor } from "#config/reading/unknown-key.ts";
+import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
+import { Environment, type EnvironmentVariables } from "#lib/config-reader/read-context.ts";
+import { unknownKeyAdvisor } from "#lib/config-reader/unknown-key.ts";
 import { AGENT_STANZAS, type AgentKind, type AgentSettings, readAgent } from "./agent-settings.ts";
 
 export interface SettingsInputs {

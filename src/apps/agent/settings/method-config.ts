@@ -1,15 +1,15 @@
 // The block `config` of each auth method. Credentials are in files: the configuration has no passwords.
-import { CATALOG } from "#catalog/catalog.ts";
-import { ALICLOUD_CREDENTIAL_KEYS } from "#config/credentials/alicloud-credentials.ts";
-import { AWS_CREDENTIAL_KEYS } from "#config/credentials/aws-credentials.ts";
+import { CATALOG } from "#config/builtins/catalog.ts";
+import { ALICLOUD_CREDENTIAL_KEYS } from "#integrations/cloud-config/alicloud-credentials.ts";
+import { AWS_CREDENTIAL_KEYS } from "#integrations/cloud-config/aws-credentials.ts";
 import {
   filledByForeign,
   ignored,
   type KeyTable,
   type StanzaShape,
   used,
-} from "#config/reading/key-table.ts";
-import type { AgentSetting, LoginDescription, LoginField } from "#contract/description.ts";
+} from "#lib/config-reader/key-table.ts";
+import type { AgentSetting, LoginDescription, LoginField } from "#sdk/logical/description.ts";
 
 /** The client certificate of the method cert. */
 const CERTIFICATE_KEYS = {

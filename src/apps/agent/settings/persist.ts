@@ -1,8 +1,8 @@
 // cache.persist: the file with which the agent of an init container passes its token and leases on to the
 // permanent agent.
-import type { HclBlock } from "#base/hcl/hcl-block.ts";
-import { type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { typedBlocks } from "./typed-blocks.ts";
 
 /** Kubernetes mounts the token of the pod's service account here. */

@@ -1,5 +1,5 @@
-import type { StanzaShape } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import type { StanzaShape } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 /** Reads a block that may be given once. @returns `undefined` if there is none */
 export function readOne<Key extends string, ChildKey extends string, T>(

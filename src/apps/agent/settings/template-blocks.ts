@@ -1,10 +1,10 @@
 // template and env_template: templates for files and environment variables.
-import { parseDurationMs } from "#base/duration.ts";
-import type { HclValue } from "#base/hcl/ast.ts";
-import { unfit } from "#base/hcl/convert-hcl.ts";
-import { toFileMode } from "#config/reading/convert-value.ts";
-import { type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { toFileMode } from "#lib/config-reader/convert-value.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { type CommandSettings, readTemplateCommand, TEMPLATE_COMMAND_KEYS } from "./template-command.ts";
 
 export interface TemplateText {

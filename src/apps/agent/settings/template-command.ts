@@ -1,6 +1,6 @@
 // The command of a template, which runs after each change of its file.
-import { ignored, type KeyTable, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import { ignored, type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { toCommand, toSignal } from "./hcl-values.ts";
 import { readOne } from "./read-one.ts";
 

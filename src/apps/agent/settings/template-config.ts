@@ -1,6 +1,6 @@
 // template_config: settings for all templates.
-import { type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { readOne } from "./read-one.ts";
 
 export interface TemplateConfig {

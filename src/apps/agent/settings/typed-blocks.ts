@@ -1,8 +1,8 @@
 // Blocks that have a type, such as `method "kubernetes" { … }`. The injector writes them as `"method":
 // {"type": "kubernetes", …}`.
-import type { HclItem } from "#base/hcl/ast.ts";
-import { toText } from "#base/hcl/convert-hcl.ts";
-import { blocksOf, type HclBlock } from "#base/hcl/hcl-block.ts";
+import type { HclItem } from "#lib/base/hcl/ast.ts";
+import { toText } from "#lib/base/hcl/convert-hcl.ts";
+import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
 
 /** @returns the same blocks in one form: the type is the first label */
 export function typedBlocks(blocks: readonly HclBlock[]): HclBlock[] {

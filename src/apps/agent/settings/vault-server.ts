@@ -1,12 +1,12 @@
 // vault: the address of the server and its TLS settings. Environment variables and flags of Vault's client
 // take precedence over the file.
-import type { HclValue } from "#base/hcl/ast.ts";
-import { toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { HEADERS_FORM, type Header, isReservedHeader, parseHeaders } from "#client/added-headers.ts";
-import { parseServerAddress } from "#client/server-address.ts";
-import type { TlsSettings } from "#client/tls-settings.ts";
-import { overriddenBy, type StanzaShape, used } from "#config/reading/key-table.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { HEADERS_FORM, type Header, isReservedHeader, parseHeaders } from "#lib/client/added-headers.ts";
+import { parseServerAddress } from "#lib/client/server-address.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface VaultServerSettings {
   readonly address: string;

@@ -2,8 +2,8 @@
 // nothing.
 
 import type { SecureContext } from "node:tls";
-import type { RequestRules } from "#base/request-pattern.ts";
-import type { AwsCredentials } from "#clouds/aws/aws-request.ts";
+import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
+import type { RequestRules } from "#lib/base/request-pattern.ts";
 import type { BrokerRefusal } from "../broker-refusal.ts";
 
 /** Who sends a request: known by a token, which may be bound to addresses. */

@@ -1,5 +1,5 @@
 // A service as the engine describes it.
-import { type JsonObject, textOf, textsOf } from "#client/json-text.ts";
+import { type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Place, Service } from "./broker-cluster.ts";
 
 /** Services that 0.1.0 created from the telegram template lack the prefix of file downloads. */

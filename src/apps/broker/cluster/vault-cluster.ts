@@ -2,10 +2,10 @@
 // must authorize and audit every request before the proxy sends it.
 import { setTimeout as delay } from "node:timers/promises";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { ApiError, reasonInOneLine } from "#client/answer.ts";
-import { isJsonObject, type JsonObject, numberOf, textOf } from "#client/json-text.ts";
-import { TransportError } from "#client/transport.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
+import { isJsonObject, type JsonObject, numberOf, textOf } from "#lib/client/json-text.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 import type { BrokerCluster, Credential, OnWait, Program, Session, Use } from "./broker-cluster.ts";
 import { LastKnown } from "./last-known.ts";

@@ -1,5 +1,5 @@
 // Decides whether a request may have a credential, and of which services.
-import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#base/request-pattern.ts";
+import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
 import { headerWithOtherCredential, holdsPlaceholder, type RequestHead } from "./place-credential.ts";

@@ -1,7 +1,7 @@
 // The request as it goes to the host, with the real credentials.
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
-import { hasBody, readBody } from "#http/read-body.ts";
+import { hasBody, readBody } from "#lib/http/read-body.ts";
 import type { Credential, Service } from "../cluster/broker-cluster.ts";
 import { type RequestHead, withCredential } from "./place-credential.ts";
 import { signedAnew, signsWholeBody } from "./sign-aws-request.ts";

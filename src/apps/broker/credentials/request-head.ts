@@ -1,8 +1,8 @@
 // Reads a request that came through a tunnel. It is written anew for the host: nothing of its form is passed
 // on.
 import type { IncomingMessage } from "node:http";
-import { endToEndHeaders } from "#http/end-to-end-headers.ts";
-import { checkFraming, FramingError } from "#http/framing.ts";
+import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
+import { checkFraming, FramingError } from "#lib/http/framing.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 import type { RequestHead } from "./place-credential.ts";
 

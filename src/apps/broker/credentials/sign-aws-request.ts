@@ -1,6 +1,6 @@
 // Signs a request to AWS anew. There the key never travels: it signs the whole request, so a placeholder
 // cannot simply be replaced.
-import { type AwsCredentials, signedRequest } from "#clouds/aws/aws-request.ts";
+import { type AwsCredentials, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 import type { RequestHead } from "./place-credential.ts";
 

@@ -4,9 +4,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createHttp2Server, type Http2Server, type ServerHttp2Session } from "node:http2";
 import type { Duplex } from "node:stream";
 import { type SecureContext, TLSSocket } from "node:tls";
-import type { Logger } from "#base/logger.ts";
-import { MAX_HEADER_BYTES } from "#http/limits.ts";
-import { handleUpgrades, wantsWebSocket } from "#http/upgrade.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { MAX_HEADER_BYTES } from "#lib/http/limits.ts";
+import { handleUpgrades, wantsWebSocket } from "#lib/http/upgrade.ts";
 import type { Connection, Forwarder } from "../forwarder.ts";
 
 const HANDSHAKE_MS = 30_000;

@@ -3,7 +3,7 @@ import { request } from "node:http";
 import { connect, isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
-import { formatHostPort, withoutBrackets } from "#base/host-port.ts";
+import { formatHostPort, withoutBrackets } from "#lib/base/host-port.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 
 export interface Target {

@@ -1,5 +1,5 @@
 // Sends calls of gRPC, which needs HTTP/2 and its trailers. All others go over HTTP/1.1
-// (client/node-transport.ts), which every server has.
+// (lib/client/node-transport.ts), which every server has.
 import { once } from "node:events";
 import {
   type ClientHttp2Session,
@@ -10,15 +10,15 @@ import {
 import { isIP } from "node:net";
 import type { Duplex, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
-import { originOf, type ServerAddress } from "#client/server-address.ts";
-import { loadTlsSettings, type TlsSettings } from "#client/tls-settings.ts";
+import { originOf, type ServerAddress } from "#lib/client/server-address.ts";
+import { loadTlsSettings, type TlsSettings } from "#lib/client/tls-settings.ts";
 import {
   requestLineOf,
   type Transport,
   TransportError,
   type WireRequest,
   type WireResponse,
-} from "#client/transport.ts";
+} from "#lib/client/transport.ts";
 import type { Target } from "./dial.ts";
 
 const IDLE_MS = 30_000;

@@ -2,15 +2,15 @@
 // no other.
 import { isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
-import { utf8 } from "#base/bytes.ts";
-import { NodeTransport } from "#client/node-transport.ts";
-import { proxyFor } from "#client/proxy.ts";
-import type { ProxySettings } from "#client/proxy-settings.ts";
-import type { ServerAddress } from "#client/server-address.ts";
-import { systemAuthorities, type TlsSettings } from "#client/tls-settings.ts";
-import { TransportError, type WireRequest, type WireResponse } from "#client/transport.ts";
-import { addressList, includesAddress } from "#http/address-list.ts";
-import { checkedLookup, isPrivateAddress } from "#outside/named-by-answers.ts";
+import { checkedLookup, isPrivateAddress } from "#integrations/egress/named-by-answers.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { NodeTransport } from "#lib/client/node-transport.ts";
+import { proxyFor } from "#lib/client/proxy.ts";
+import type { ProxySettings } from "#lib/client/proxy-settings.ts";
+import type { ServerAddress } from "#lib/client/server-address.ts";
+import { systemAuthorities, type TlsSettings } from "#lib/client/tls-settings.ts";
+import { TransportError, type WireRequest, type WireResponse } from "#lib/client/transport.ts";
+import { addressList, includesAddress } from "#lib/http/address-list.ts";
 import { BrokerRefusal } from "../broker-refusal.ts";
 import { dial, dialThrough, type Target } from "./dial.ts";
 import { GrpcTransport } from "./grpc-transport.ts";

@@ -1,7 +1,7 @@
 // A trust store that Java reads, in its own format (JKS): Java takes no PEM.
 // https://docs.oracle.com/en/java/javase/17/security/
-import { ByteWriter } from "#base/byte-writer.ts";
-import { pemBlocks } from "#base/pem.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { pemBlocks } from "#lib/base/pem.ts";
 
 const MAGIC = 0xfeed_feed;
 const VERSION = 2;

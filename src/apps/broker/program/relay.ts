@@ -3,7 +3,7 @@
 import type { AddressInfo } from "node:net";
 import { createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { listen } from "#http/listen.ts";
+import { listen } from "#lib/http/listen.ts";
 import { RELAY } from "../broker-proxy.ts";
 import { dialThrough, type ProxyPlace } from "../origin/dial.ts";
 

@@ -1,6 +1,6 @@
 // Access that somebody lacks: ask for it, and decide what others ask for.
-import { durationFlag, type FlagSet, namesFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type Json, type JsonObject } from "#client/json-text.ts";
+import { durationFlag, type FlagSet, namesFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../call.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { cleanPath } from "../input/paths.ts";

@@ -1,7 +1,7 @@
 // `activity`: who did what, from the audit logs of all nodes.
-import { integerFlag, textFlag } from "#base/flags/flag.ts";
-import { type JsonObject, numberOf, objectsIn } from "#client/json-text.ts";
-import type { Query } from "#client/server-address.ts";
+import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { type JsonObject, numberOf, objectsIn } from "#lib/client/json-text.ts";
+import type { Query } from "#lib/client/server-address.ts";
 import { defineCommand } from "../command.ts";
 import { printTable, printValue } from "../output/print.ts";
 import { plainText } from "../output/text.ts";

@@ -1,6 +1,6 @@
 // Audit devices: list, enable and disable them.
-import { switchFlag, textFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type Json } from "#client/json-text.ts";
+import { switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type Json } from "#lib/client/json-text.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { readDataArguments } from "../input/data-arguments.ts";
 import { cleanPath } from "../input/paths.ts";

@@ -1,10 +1,10 @@
 // Auth methods: list, enable, tune, move and disable them, and help on logging in with one.
 
-import { durationFlag, integerFlag, maybeFlag, switchFlag } from "#base/flags/flag.ts";
-import { shellWord } from "#base/shell-word.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { CATALOG } from "#catalog/catalog.ts";
-import { definedMembers, isJsonObject } from "#client/json-text.ts";
+import { CATALOG } from "#config/builtins/catalog.ts";
+import { durationFlag, integerFlag, maybeFlag, switchFlag } from "#lib/base/flags/flag.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { definedMembers, isJsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { cleanPath, mountPath } from "../input/paths.ts";

@@ -1,11 +1,11 @@
 // Commands for any API path: read, write, patch, delete, list, unwrap and path-help.
-import { parseBoolean } from "#base/boolean-text.ts";
-import { type FlagSet, integerFlag, maybeFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { Secret } from "#base/secret.ts";
-import { ApiError } from "#client/answer.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { isJsonObject, type Json } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { parseBoolean } from "#lib/base/boolean-text.ts";
+import { type FlagSet, integerFlag, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { isJsonObject, type Json } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";

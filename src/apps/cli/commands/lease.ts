@@ -1,7 +1,7 @@
 // Leases: look up, renew, revoke.
-import { parseDurationSeconds } from "#base/duration.ts";
-import { durationFlag, type FlagSet, switchFlag } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { durationFlag, type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";

@@ -1,5 +1,5 @@
 // `monitor`: a server's log messages as they are written.
-import { textFlag } from "#base/flags/flag.ts";
+import { textFlag } from "#lib/base/flags/flag.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";
 

@@ -1,6 +1,6 @@
 // The commands `move` and `disable`, the same for secrets engines and auth methods except for their paths.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { type Command, defineCommand } from "../command.ts";

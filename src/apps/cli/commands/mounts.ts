@@ -1,5 +1,5 @@
 // Flags, bodies and tables of the commands for secrets engines and for auth methods, since both are mounts.
-import { parseDurationSeconds } from "#base/duration.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
 import {
   durationFlag,
   type Flag,
@@ -11,7 +11,7 @@ import {
   pairsFlag,
   switchFlag,
   textFlag,
-} from "#base/flags/flag.ts";
+} from "#lib/base/flags/flag.ts";
 import {
   definedMembers,
   isJsonObject,
@@ -19,7 +19,7 @@ import {
   type JsonObject,
   numberOf,
   objectOf,
-} from "#client/json-text.ts";
+} from "#lib/client/json-text.ts";
 import type { Call } from "../call.ts";
 import { cleanPath } from "../input/paths.ts";
 import { printTable, printValue } from "../output/print.ts";

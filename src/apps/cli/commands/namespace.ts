@@ -1,6 +1,6 @@
 // Namespaces: create, list, look up, change, delete, lock and unlock them.
-import { pairsFlag, switchFlag, textsFlag } from "#base/flags/flag.ts";
-import type { Json } from "#client/json-text.ts";
+import { pairsFlag, switchFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import type { Json } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { cleanPath } from "../input/paths.ts";

@@ -1,9 +1,9 @@
 // `plugin`: the catalog of secrets engines, auth methods and databases.
-import { type FlagSet, switchFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import { definedMembers, isJsonObject, type Json, type JsonObject, objectOf } from "#client/json-text.ts";
-import type { Query } from "#client/server-address.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { definedMembers, isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import type { Query } from "#lib/client/server-address.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";

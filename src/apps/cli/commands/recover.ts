@@ -1,8 +1,8 @@
 // `recover`: compares a loaded snapshot with the live data, and recovers secrets, folders, policies and
 // mounts.
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, textsOf } from "#client/json-text.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";

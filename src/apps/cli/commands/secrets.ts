@@ -1,5 +1,5 @@
 // Secrets engines: list, enable, tune, move and disable them.
-import { switchFlag } from "#base/flags/flag.ts";
+import { switchFlag } from "#lib/base/flags/flag.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { cleanPath } from "../input/paths.ts";

@@ -1,8 +1,8 @@
 // `status`: whether a server is sealed, and which node leads. Scripts read this output and the exit code.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, type Json, type JsonObject, numberOf, objectOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type Json, type JsonObject, numberOf, objectOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";

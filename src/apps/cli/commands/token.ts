@@ -1,6 +1,6 @@
 // Tokens: create, look up, renew and revoke them, and show what they may do.
 import { setTimeout as delay } from "node:timers/promises";
-import { MAX_TIMER_MS, parseDurationSeconds } from "#base/duration.ts";
+import { MAX_TIMER_MS, parseDurationSeconds } from "#lib/base/duration.ts";
 import {
   durationFlag,
   integerFlag,
@@ -9,8 +9,8 @@ import {
   switchFlag,
   textFlag,
   textsFlag,
-} from "#base/flags/flag.ts";
-import { definedMembers, type JsonObject } from "#client/json-text.ts";
+} from "#lib/base/flags/flag.ts";
+import { definedMembers, type JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { setting } from "../environment.ts";

@@ -1,10 +1,10 @@
 // `transit`: imports keys into a transit engine, encrypted for that engine.
-import { concatBytes, decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import { readPem } from "#base/pem.ts";
-import { wrapKey } from "#crypto/aes-key-wrap.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { encryptOaep } from "#crypto/rsa/oaep.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { concatBytes, decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import { readPem } from "#lib/base/pem.ts";
+import { wrapKey } from "#lib/crypto/aes-key-wrap.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { encryptOaep } from "#lib/crypto/rsa/oaep.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { CliError } from "../cli-error.ts";
 import { type Command, type CommandGroup, defineCommand } from "../command.ts";
 import { readDataArguments } from "../input/data-arguments.ts";

@@ -1,6 +1,6 @@
 // Prints the version of this program, and the versions that the server has run.
-import { versionLine } from "#base/version.ts";
-import { isJsonObject } from "#client/json-text.ts";
+import { versionLine } from "#lib/base/version.ts";
+import { isJsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";
 import { printEnvelope, printTable } from "../output/print.ts";

@@ -2,10 +2,10 @@
 // candidates from stdout, one a line. Errors are not printed, since they would garble the prompt.
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { Flag, FlagSet } from "#base/flags/flag.ts";
-import { splitFlag } from "#base/flags/parse-flags.ts";
-import { objectOf, textsOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { Flag, FlagSet } from "#lib/base/flags/flag.ts";
+import { splitFlag } from "#lib/base/flags/parse-flags.ts";
+import { objectOf, textsOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import {
   type Command,
   type CommandGroup,

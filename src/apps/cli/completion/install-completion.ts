@@ -2,8 +2,8 @@
 import fs from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { makeDirectories } from "#base/make-directories.ts";
 import { programDirectory } from "#config/installation.ts";
+import { makeDirectories } from "#lib/base/make-directories.ts";
 import { CliError } from "../cli-error.ts";
 import { fileFault } from "../input/text.ts";
 import type { Terminal } from "../terminal.ts";

@@ -7,7 +7,7 @@ import {
   switchFlag,
   textFlag,
   textsFlag,
-} from "#base/flags/flag.ts";
+} from "#lib/base/flags/flag.ts";
 
 /** Their values; a command without such a flag has `undefined`. */
 export type SharedFlags = Partial<FlagValues<typeof httpFlags>> & {

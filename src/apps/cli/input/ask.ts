@@ -1,7 +1,7 @@
 // Prompts on the terminal.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { pastedKey } from "#base/pasted-key.ts";
-import { decodeText } from "#base/text-file.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
+import { decodeText } from "#lib/base/text-file.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 

@@ -1,6 +1,6 @@
 // `key=value` arguments as in Vault: `k=@file`, `k=-`, `@file.json`, `-`, `k=\@text`; a key twice is a list.
-import { decodeText, placeOfFault } from "#base/text-file.ts";
-import { isJsonObject, type Json, type JsonObject, parseJson } from "#client/json-text.ts";
+import { decodeText, placeOfFault } from "#lib/base/text-file.ts";
+import { isJsonObject, type Json, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
 import type { Terminal } from "../terminal.ts";
 import { MAX_INPUT_BYTES, readFileOr } from "./text.ts";
@@ -92,8 +92,8 @@ async function jsonFault(text: string): Promise<string> {
   if (text.trim() === "") return ": it is empty";
   if (!text.trimStart().startsWith("{")) return ": it must begin with {";
   const [{ HclError }, { parseHcl }] = await Promise.all([
-    import("#base/hcl/ast.ts"),
-    import("#base/hcl/parse-hcl.ts"),
+    import("#lib/base/hcl/ast.ts"),
+    import("#lib/base/hcl/parse-hcl.ts"),
   ]);
   try {
     parseHcl(text, { maxLength: MAX_INPUT_BYTES });

@@ -1,5 +1,5 @@
 // Normalizes paths, which may be given with or without slashes at the ends.
-import { withoutSlashes } from "#base/slashes.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
 
 export function cleanPath(path: string): string {
   return withoutSlashes(path.trim());

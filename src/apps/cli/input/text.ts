@@ -1,6 +1,6 @@
 // Files that arguments name.
 import { readFile } from "node:fs/promises";
-import { decodeText, placeOfFault } from "#base/text-file.ts";
+import { decodeText, placeOfFault } from "#lib/base/text-file.ts";
 import { CliError, type FailureCode } from "../cli-error.ts";
 import type { Terminal } from "../terminal.ts";
 

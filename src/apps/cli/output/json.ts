@@ -1,6 +1,6 @@
 // The output of -format=json: values with two spaces of indentation, and answers with Vault's member names.
-import type { AuthInfo, Envelope, WrapInfo } from "#client/envelope.ts";
-import { isJsonObject, type Json, type JsonObject, stringifyJson } from "#client/json-text.ts";
+import type { AuthInfo, Envelope, WrapInfo } from "#lib/client/envelope.ts";
+import { isJsonObject, type Json, type JsonObject, stringifyJson } from "#lib/client/json-text.ts";
 
 export function jsonOutput(value: Json): string {
   return stringifyJson(value, 2);

@@ -1,7 +1,7 @@
 // Prints the results of commands in the format of -format and -field.
-import type { FlagSet } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { isJsonObject, type Json, type JsonObject, objectOf } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { Call, OutputFormat } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { table } from "./table.ts";

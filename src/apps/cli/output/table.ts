@@ -1,6 +1,6 @@
 // Tables as Vault prints them: four spaces between columns, none at line ends, `n/a` for an empty cell. On a
 // narrow terminal cells wrap between words, and a table of many columns becomes a list of records.
-import { widthOf, wrapWords } from "#base/wrap-words.ts";
+import { widthOf, wrapWords } from "#lib/base/wrap-words.ts";
 import { escapeControls } from "./text.ts";
 
 type Rows = readonly (readonly string[])[];

@@ -1,5 +1,5 @@
 // Formats values for people: JSON values and durations, with control characters escaped.
-import { isRawNumber, type Json, type JsonObject } from "#client/json-text.ts";
+import { isRawNumber, type Json, type JsonObject } from "#lib/client/json-text.ts";
 
 /** A JSON value as Vault's tables show it, which is how Go prints it: map[a:1 b:2], [x y], <nil>. */
 export function plainText(value: Json | undefined): string {

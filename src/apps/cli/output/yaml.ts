@@ -1,7 +1,7 @@
 // -format=yaml, apart from other commands, which need no `yaml` package. Texts that YAML 1.1 would read as
 // another type ("n", "yes", times) are quoted; members are sorted, as Vault's are.
 import { Document, Scalar, type ScalarTag, type Tags } from "yaml";
-import { isJsonObject, isRawNumber, type Json } from "#client/json-text.ts";
+import { isJsonObject, isRawNumber, type Json } from "#lib/client/json-text.ts";
 
 /** @returns YAML that ends with a line end */
 export function yamlOutput(value: Json): string {

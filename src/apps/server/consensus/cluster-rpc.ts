@@ -1,11 +1,11 @@
 // Calls about the cluster between the consensus thread (`clusterMethods`) and the others (`ClusterRpc`).
 import type { MessagePort } from "node:worker_threads";
-import { assert } from "#base/assert.ts";
-import { VaultError } from "#base/vault-error.ts";
+import type { ClusterStatus, ClusterView } from "#cluster/membership/cluster-view.ts";
+import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
+import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
-import type { ClusterStatus, ClusterView } from "#membership/cluster-view.ts";
-import type { ConsensusMethods } from "#membership/consensus-methods.ts";
-import type { MemberTracker } from "#membership/member-tracker.ts";
+import { assert } from "#lib/base/assert.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import type { RestoreEntry } from "#storage/replicated/state/state-port.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";

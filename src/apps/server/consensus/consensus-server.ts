@@ -1,23 +1,23 @@
 // Runs the consensus thread: opens log and state, runs the node, and feeds it what other threads and peers
 // send. Everything that arrives within one turn of the event loop is processed together at its end.
 import { setTimeout as delay } from "node:timers/promises";
-import { Barrier } from "#barrier/barrier.ts";
-import { KeyMemory } from "#barrier/key-memory.ts";
-import type { Logger } from "#base/logger.ts";
-import { randomBelow } from "#crypto/secure-random.ts";
-import { siteRoleOf } from "#membership/main-site.ts";
-import { MemberTracker } from "#membership/member-tracker.ts";
-import { openCredentials } from "#membership/network/node-credentials.ts";
-import type { ClusterIds } from "#membership/node-file.ts";
+import { siteRoleOf } from "#cluster/membership/main-site.ts";
+import { MemberTracker } from "#cluster/membership/member-tracker.ts";
+import { openCredentials } from "#cluster/membership/network/node-credentials.ts";
+import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import { Barrier } from "#core/barrier/barrier.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { randomBelow } from "#lib/crypto/secure-random.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import type { StatePort } from "#storage/replicated/state/state-port.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
-import { stateDirectory } from "../disk/state-directory.ts";
 import { ProposalAnswers, type ProposalMessage } from "../links/proposal-channel.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import {

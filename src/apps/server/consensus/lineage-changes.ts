@@ -1,21 +1,32 @@
 // How a running node goes from one lineage of its cluster to another: its site takes over, or another site
-// has. Each step is durable before the next one begins (membership/node-file.ts, `Halt`), so that a start can
+// has. Each step is durable before the next one begins (cluster/membership/node-file.ts, `Halt`), so that a start can
 // go on with it.
 import { rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Barrier } from "#barrier/barrier.ts";
-import type { Logger } from "#base/logger.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { FAILOVER_KEYS_KEY, isAuthentic, withClusterKeys } from "#membership/lineage/failover-signature.ts";
-import { descendsFrom, endFor, endOf, includes, leadsFrom, relationOf } from "#membership/lineage/lineage.ts";
-import { FAILOVER_PENDING } from "#membership/lineage/plan-take-over.ts";
-import type { MemberTracker } from "#membership/member-tracker.ts";
-import { type Halt, haltAfterWithdrawal } from "#membership/node-file.ts";
+import {
+  FAILOVER_KEYS_KEY,
+  isAuthentic,
+  withClusterKeys,
+} from "#cluster/membership/lineage/failover-signature.ts";
+import {
+  descendsFrom,
+  endFor,
+  endOf,
+  includes,
+  leadsFrom,
+  relationOf,
+} from "#cluster/membership/lineage/lineage.ts";
+import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-take-over.ts";
+import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
+import { type Halt, haltAfterWithdrawal } from "#cluster/membership/node-file.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
-import { stateDirectory } from "../disk/state-directory.ts";
 import type { ClusterRpc } from "./cluster-rpc.ts";
 import type { RaftSource } from "./raft-source.ts";
 import { keepReplacedData } from "./replaced-data.ts";

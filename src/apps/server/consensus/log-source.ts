@@ -1,7 +1,8 @@
 // The source of this node's log for the consensus thread: Raft, or a store that all nodes share.
-import type { Logger } from "#base/logger.ts";
-import type { MemberTracker } from "#membership/member-tracker.ts";
-import type { ClusterIds } from "#membership/node-file.ts";
+
+import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
+import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { Status } from "#raft/core/status.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
 import type { OrderedLog } from "#storage/ordered-log.ts";

@@ -1,11 +1,11 @@
 // Opens the configured shared store.
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { ConsulStoreOptions } from "#physical/consul/consul-settings.ts";
+import { openSharedStore, type SharedStoreOptions, type SharedStoreSettings } from "#physical/store-types.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
-import type { ConsulStoreOptions } from "#stores/consul/consul-settings.ts";
-import { openSharedStore, type SharedStoreOptions, type SharedStoreSettings } from "#stores/store-types.ts";
 import { cloudContext } from "../cloud-context.ts";
 
 export function storeSettings(options: SharedStoreOptions | undefined): SharedStoreSettings | undefined {

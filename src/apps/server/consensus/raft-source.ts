@@ -2,8 +2,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { MessageChannel, Worker } from "node:worker_threads";
-import { includes } from "#membership/lineage/lineage.ts";
-import type { NodeRecord } from "#membership/node-file.ts";
+import { includes } from "#cluster/membership/lineage/lineage.ts";
+import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import type { Entry, LogPlace } from "#raft/core/entry.ts";
 import type { ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";

@@ -1,7 +1,7 @@
 // Downloads snapshots by way of a request thread, while this thread goes on with heartbeats and elections.
 import { rm } from "node:fs/promises";
-import type { Logger } from "#base/logger.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { SnapshotPort, StagedSnapshot } from "#raft/node/ports.ts";
 import type { SnapshotDirectory } from "./state-holder.ts";
 

@@ -1,7 +1,7 @@
 // Until a restored snapshot is in use it lies beside the data before it. A node whose disk has no room for
 // both waits for some: it votes and takes entries, applies none, and leaves it to others to lead.
 import { setTimeout as delay } from "node:timers/promises";
-import type { Logger } from "#base/logger.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";

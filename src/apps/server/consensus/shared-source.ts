@@ -1,10 +1,11 @@
 // A shared store as the source of this node's log. The state on the disk is a copy, made anew at each start.
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
+import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { fetchState, findState } from "#cluster/state-transfer/stored-state.ts";
-import type { ClusterIds } from "#membership/node-file.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
+import { newStateDirectory } from "#storage/disk/state-directory.ts";
 import { writeSecondState } from "#storage/level/second-state.ts";
 import { BEGINNING } from "#storage/raft/recovery/plan-recovery.ts";
 import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
@@ -13,7 +14,6 @@ import { JoinRequests } from "#storage/shared-log/join-requests.ts";
 import { SharedLog } from "#storage/shared-log/shared-log.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
-import { newStateDirectory } from "../disk/state-directory.ts";
 import { systemClock } from "../system-clock.ts";
 import type { LogSource, LogStatus, NodeParts, RunningNode, SourceContext } from "./log-source.ts";
 import { whileStarting } from "./open-store.ts";

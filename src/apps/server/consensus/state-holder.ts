@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { DiskError } from "#storage/disk/disk.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { adoptStateDirectory, removeOtherStates, stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
 import { TableCheck } from "#storage/level/table-damage.ts";
@@ -12,7 +13,6 @@ import { SPARE_NAMES } from "#storage/log/format/layout.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { READ_AGAIN, StateDamageError } from "#storage/storage-errors.ts";
-import { adoptStateDirectory, removeOtherStates, stateDirectory } from "../disk/state-directory.ts";
 
 const CACHE_BYTES = 64 * 1024 * 1024;
 const DISK = new NodeDisk();

@@ -1,9 +1,10 @@
 // The leader periodically writes the whole state to the shared store, and then deletes the log up to the
 // previous state. So a node that is reading the log has time until the next one.
-import type { Clock } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
+
 import { freezeState } from "#cluster/state-transfer/state-source.ts";
 import { type FoundState, findState, storeState } from "#cluster/state-transfer/stored-state.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import type { SharedLog } from "#storage/shared-log/shared-log.ts";

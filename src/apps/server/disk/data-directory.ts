@@ -12,12 +12,12 @@ import fs, {
 import { readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { makeDirectories } from "#base/make-directories.ts";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { ServerConfig } from "#config/server-config.ts";
+import { makeDirectories } from "#lib/base/make-directories.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
-import { stateDirectory } from "./state-directory.ts";
 
 const LEAST_MEMORY_BYTES = 512 * 1024 * 1024;
 

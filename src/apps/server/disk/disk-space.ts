@@ -1,6 +1,6 @@
 import { open, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 
 const NAME = "reserve";
 /** The file grows in steps, so that it does not delay other disk operations. */

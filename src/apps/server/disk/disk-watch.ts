@@ -2,7 +2,7 @@
 // notifies all threads. The less space is left, the sooner it checks again.
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { Logger } from "#base/logger.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import {
   type DiskSpaceLevel,
   defaultReserveBytes,
@@ -12,9 +12,9 @@ import {
   START_BYTES,
 } from "#storage/disk/disk-space.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { ReserveFile } from "./disk-space.ts";
-import { stateDirectory } from "./state-directory.ts";
 
 export interface DiskWatchOptions {
   readonly dataDirectory: string;

@@ -1,5 +1,5 @@
-// The engines and auth methods of this server, which `npm run generate` lists from src/catalog.
-import type { ListedEngine } from "#core/engine-catalog.ts";
+// The engines and auth methods of this server, which `npm run generate` lists from src/config/builtins.
+import type { ListedEngine } from "#core/model/engine-catalog.ts";
 import { listed } from "./load-engine.ts";
 
 export const ENGINES: readonly ListedEngine[] = [

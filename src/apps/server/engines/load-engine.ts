@@ -1,8 +1,8 @@
 // Loads an engine at the moment when a mount needs it, without a promise: requests find their mounts at once.
 import { createRequire } from "node:module";
 import { extname } from "node:path";
-import type { AnyEngine } from "#contract/engine.ts";
-import type { ListedEngine } from "#core/engine-catalog.ts";
+import type { ListedEngine } from "#core/model/engine-catalog.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
 
 const load = createRequire(import.meta.url);
 
@@ -12,7 +12,7 @@ export function listed(file: string, known: Omit<ListedEngine, "load">): ListedE
 }
 
 /**
- * In the bundle (scripts/bundle.ts) this module lies as deep as its source, and engines lie where theirs do,
+ * In the bundle (scripts/build/bundle.ts) this module lies as deep as its source, and engines lie where theirs do,
  * under names of their own.
  */
 function loadEngine(file: string, { kind, type }: Omit<ListedEngine, "load">): AnyEngine {

@@ -1,7 +1,8 @@
-// Calls by the consensus thread to others. Those in return are in membership/consensus-methods.ts.
+// Calls by the consensus thread to others. Those in return are in cluster/membership/consensus-methods.ts.
+
+import type { ClusterView } from "#cluster/membership/cluster-view.ts";
+import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
-import type { ClusterView } from "#membership/cluster-view.ts";
-import type { NodeRecord } from "#membership/node-file.ts";
 import type { RestoreEntry } from "#storage/replicated/state/state-port.ts";
 
 /** Handled by every thread that reads the state. */

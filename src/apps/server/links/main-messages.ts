@@ -1,6 +1,8 @@
 // The calls between request threads and the main thread.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { LogLevel } from "#base/logger.ts";
+
+import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
+import type { Refusal } from "#cluster/membership/network/refusal-log.ts";
+import type { NewLineage } from "#cluster/membership/own-membership.ts";
 import type { FailureVerdict, LockedNames, LoginName } from "#core/lockout/failure-counters.ts";
 import type { LockoutRule } from "#core/lockout/lockout-rule.ts";
 import type { InitRequest } from "#core/sealing/init-request.ts";
@@ -11,11 +13,10 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
-import type { JoinTarget } from "#membership/joining/join-target.ts";
-import type { Refusal } from "#membership/network/refusal-log.ts";
-import type { NewLineage } from "#membership/own-membership.ts";
-import type { Reading } from "#metrics/reading.ts";
-import type { AnswerOf, OperationName, TokenQuestion } from "#pkcs11/token-work.ts";
+import type { AnswerOf, OperationName, TokenQuestion } from "#integrations/pkcs11/token-work.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { LogLevel } from "#lib/base/logger.ts";
+import type { Reading } from "#lib/metrics/reading.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
@@ -36,7 +37,7 @@ export type MainMethods = QuorumMethods & {
   /** Creates a cluster and its first records. */
   prepareInit(argument: { request: InitRequest }): Promise<Initialization>;
   join(target: JoinTarget): Promise<boolean>;
-  /** This node's steps when its site takes over (membership/own-membership.ts). */
+  /** This node's steps when its site takes over (cluster/membership/own-membership.ts). */
   pledge(argument: { pledge: string }): Promise<Lineage | undefined>;
   withdrawPledge(): Promise<void>;
   lead(lineage: NewLineage): Promise<void>;

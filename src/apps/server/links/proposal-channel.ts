@@ -1,7 +1,7 @@
 import type { MessagePort } from "node:worker_threads";
-import { ChurnMap } from "#base/churn-map.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
+import { ChurnMap } from "#lib/base/churn-map.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { Consensus, Outcome, Proposal } from "#storage/consensus.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
 import type { OutcomeListener } from "#storage/replicated/pending-proposals.ts";

@@ -1,8 +1,8 @@
 // Calls between threads. A VaultError thrown by the callee reaches the caller with its code and message; any
 // other error is a bug and reaches it with its stack.
 import type { MessagePort } from "node:worker_threads";
-import type { AnswerOf, ArgumentsOf, MethodCaller } from "#base/method-caller.ts";
-import { type ErrorCode, VaultError } from "#base/vault-error.ts";
+import type { AnswerOf, ArgumentsOf, MethodCaller } from "#lib/base/method-caller.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 
 type Methods = Record<string, (argument: never) => unknown>;
 

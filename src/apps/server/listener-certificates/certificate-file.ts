@@ -2,10 +2,10 @@
 // over TLS: so its key is not encrypted by the barrier, but has mode 0600 like the node's other key.
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pemBlocks, pemOf } from "#base/pem.ts";
-import { type Certificate, EXTENSIONS, readCertificate } from "#crypto/x509/certificate.ts";
-import { NO_NAMES, readSubjectNames } from "#crypto/x509/general-names.ts";
-import { addressText } from "#crypto/x509/ip-address.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { type Certificate, EXTENSIONS, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { NO_NAMES, readSubjectNames } from "#lib/crypto/x509/general-names.ts";
+import { addressText } from "#lib/crypto/x509/ip-address.ts";
 
 export interface ListenerCertificate {
   /** PEM of the private key, without a passphrase. */

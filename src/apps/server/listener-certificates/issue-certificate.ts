@@ -1,16 +1,16 @@
 // Creates a key for a listener and has a pki mount issue its certificate. The key never leaves this node.
 import { isIP } from "node:net";
-import { pemBlocks, pemOf } from "#base/pem.ts";
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
-import type { Parameter } from "#contract/request.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { subjectNamesExtension } from "#crypto/x509/extensions.ts";
-import { NO_NAMES } from "#crypto/x509/general-names.ts";
-import { addressBytes } from "#crypto/x509/ip-address.ts";
-import { ATTRIBUTES, writeName } from "#crypto/x509/name.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
-import { writeCertificateRequest } from "#crypto/x509/request.ts";
-import { signerOf } from "#crypto/x509/signer.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { subjectNamesExtension } from "#lib/crypto/x509/extensions.ts";
+import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
+import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
+import { writeCertificateRequest } from "#lib/crypto/x509/request.ts";
+import { signerOf } from "#lib/crypto/x509/signer.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { NewCertificate } from "./certificate-file.ts";
 import type { IssuingAuthority } from "./issuing-authority.ts";
 

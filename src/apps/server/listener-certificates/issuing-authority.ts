@@ -1,14 +1,15 @@
 // The CA that issues a listener's certificates, read from this node's own copy of the state.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
+
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { KeyShape } from "#crypto/x509/signer.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import { certificateOf, findIssuer } from "#engines/pki/issuers/stored-issuers.ts";
 import { newKeyShape } from "#engines/pki/keys/key-shape.ts";
 import { findRevocation } from "#engines/pki/revocation/revoked.ts";
 import { storedRoles } from "#engines/pki/roles/role.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { KeyShape } from "#lib/crypto/x509/signer.ts";
 import { type LocalMountDependencies, localMountData } from "../request/local-mount-data.ts";
-import type { ThreadResources } from "../request/thread-resources.ts";
 
 export interface IssuingAuthority {
   /** DER of its certificate. */

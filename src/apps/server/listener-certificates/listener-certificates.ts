@@ -1,8 +1,9 @@
 // Renews the certificates of listeners that a pki mount of the cluster issues. This first request thread only
 // replaces files, which all threads watch; open connections are not affected.
-import type { Clock, Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
+
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import {
   CertificateFile,
   describeCertificate,

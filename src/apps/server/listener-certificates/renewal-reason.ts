@@ -1,5 +1,5 @@
 // Decides whether a listener needs another certificate.
-import { sameBytes } from "#base/bytes.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { type ListenerCertificate, leafOf, namesOf } from "./certificate-file.ts";
 import type { IssuingAuthority } from "./issuing-authority.ts";
 

@@ -1,9 +1,9 @@
 // The listeners as request threads serve them: each with TLS has files for its certificate.
 import { hostname } from "node:os";
-import { isEveryInterface, isLoopbackHost } from "#config/address/host-port.ts";
 import type { TlsOptions } from "#config/listener/tls.ts";
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
 import type { ListenerOptions } from "#config/listener.ts";
+import { isEveryInterface, isLoopbackHost } from "#lib/address/host-port.ts";
 import { CertificateFile } from "./certificate-file.ts";
 
 export type ServedTls = TlsOptions & { readonly certFile: string; readonly keyFile: string };

@@ -2,12 +2,12 @@
 // use the last ones, those that are configured for the start, or self-signed ones.
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import type { Logger } from "#base/logger.ts";
-import { pemBlocks, pemOf } from "#base/pem.ts";
 import type { TlsOptions } from "#config/listener/tls.ts";
 import type { ServerConfig } from "#config/server-config.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { CertificateFile, describeCertificate, leafOf, type NewCertificate } from "./certificate-file.ts";
 import { certificateNames } from "./served-listener.ts";
 

@@ -1,7 +1,7 @@
 // The levels of all loggers in memory that all threads share: one for all, and individual ones. Loggers
 // register when they are created, on any thread. Monitors register the levels that they listen to.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import { LOG_LEVELS, type LogLevel } from "#base/logger.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { LOG_LEVELS, type LogLevel } from "#lib/base/logger.ts";
 
 /** Loggers that can have a level of their own. Further ones, for instance of mounts, use the common level. */
 const MAX_LOGGERS = 512;

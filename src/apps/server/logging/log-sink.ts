@@ -1,10 +1,10 @@
 // Writes the log lines of a thread to standard error, the log file and monitors. Each thread writes directly,
 // so that no thread depends on another, and with one call per line, so that lines never mix.
 import { BroadcastChannel } from "node:worker_threads";
-import { formatLine, type LogFormat, type LogLine } from "#base/log-line.ts";
-import { LOG_LEVELS, type LogFields, type Logger, type LogLevel } from "#base/logger.ts";
-import { LineOutput, noteOfLoss } from "#logging/line-output.ts";
-import type { LogFile } from "#logging/log-file.ts";
+import { formatLine, type LogFormat, type LogLine } from "#lib/base/log-line.ts";
+import { LOG_LEVELS, type LogFields, type Logger, type LogLevel } from "#lib/base/logger.ts";
+import { LineOutput, noteOfLoss } from "#lib/logging/line-output.ts";
+import type { LogFile } from "#lib/logging/log-file.ts";
 import type { LoggerSlot, LogLevels } from "./log-levels.ts";
 
 const CHANNEL = "coffer-log";

@@ -1,9 +1,9 @@
 // Opens the log of the process: standard error, and a file if one is configured.
 import { join } from "node:path";
-import type { Logger } from "#base/logger.ts";
 import type { LogOptions } from "#config/log.ts";
-import { LogFile } from "#logging/log-file.ts";
-import { LogRotation } from "#logging/log-rotation.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { LogFile } from "#lib/logging/log-file.ts";
+import { LogRotation } from "#lib/logging/log-rotation.ts";
 import { systemClock } from "../system-clock.ts";
 import type { SharedMemory } from "../threads/shared-memory.ts";
 import { LogLevels } from "./log-levels.ts";

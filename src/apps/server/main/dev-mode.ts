@@ -4,13 +4,13 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
-import { utf8Text } from "#base/bytes.ts";
-import { singleQuotedWord } from "#base/shell-word.ts";
 import { type DevSettings, devSettings } from "#config/dev.ts";
 import type { ConfigSource } from "#config/files/config-sources.ts";
-import type { ConfigProblem } from "#config/reading/config-problem.ts";
 import type { ServerConfig } from "#config/server-config.ts";
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { singleQuotedWord } from "#lib/base/shell-word.ts";
+import type { ConfigProblem } from "#lib/config-reader/config-problem.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import type { ServerFlags } from "../server-flags.ts";
 import type { RunningServer } from "./running-server.ts";
 

@@ -1,13 +1,13 @@
 // Handles the calls that request threads make to the main thread.
 import { setTimeout as delay } from "node:timers/promises";
-import { Barrier } from "#barrier/barrier.ts";
-import { KeyMemory } from "#barrier/key-memory.ts";
+import type { RefusalLog } from "#cluster/membership/network/refusal-log.ts";
+import { Barrier } from "#core/barrier/barrier.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { LoginFailures } from "#core/lockout/login-failures.ts";
 import type { AskToken } from "#core/managed-keys/managed-keys.ts";
 import { quorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import { QuorumOperations } from "#core/sealing/quorum/quorum-operations.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
-import type { RefusalLog } from "#membership/network/refusal-log.ts";
 import type { Seal } from "#seals/seal.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { KvReader } from "#storage/kv-store.ts";

@@ -1,16 +1,17 @@
 // The seals of this node that unseal automatically, with the tasks that keep them working: unsealing,
 // migration, health checks, and changes of the configuration.
-import { KeyMemory } from "#barrier/key-memory.ts";
-import type { Logger } from "#base/logger.ts";
+
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";
 import type { SealBackend, SealCondition } from "#core/sealing/node-port.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealMigration } from "#core/sealing/seal-migration.ts";
 import { type SealedProposal, SealWatch } from "#core/sealing/seal-watch.ts";
 import { type SiteRootKey, SiteRootKeyTask, wrappedRootKeys } from "#core/sealing/site-root-key.ts";
-import type { Meter } from "#metrics/meter.ts";
-import { type GaugeReading, gauge, type Labels } from "#metrics/reading.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
 import { type SealMember, SealSet } from "#seals/seal-set.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { KvReader } from "#storage/kv-store.ts";

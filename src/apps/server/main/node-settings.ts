@@ -1,11 +1,11 @@
 // Derives the settings of a node from its configuration and the machine.
 import { availableParallelism, hostname } from "node:os";
-import { formatHostPort } from "#base/host-port.ts";
-import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#base/version.ts";
+import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import { programDirectory } from "#config/installation.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { declaredDevice } from "#core/audit/device-settings.ts";
-import type { ClusterAddresses } from "#membership/network/addresses.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
 import { threadLogOptions } from "../logging/start-logging.ts";
 
 export type NodeSettings = Readonly<ReturnType<typeof nodeSettings>>;

@@ -1,11 +1,12 @@
 // The main thread of a running server: it owns the node's own state, and serves neither requests nor Raft.
-import { KeyMemory } from "#barrier/key-memory.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
+
 import type { KmsLibrary } from "#config/kms-library.ts";
 import type { ServerConfig } from "#config/server-config.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { QuorumOperations } from "#core/sealing/quorum/quorum-operations.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { DiskWatch } from "../disk/disk-watch.ts";
 import { servedListeners } from "../listener-certificates/served-listener.ts";

@@ -1,13 +1,14 @@
 // Messages for the operator: the banner of a start, what a new or sealed node waits for, when it serves, and
 // what a reload changed.
-import { formatHostPort } from "#base/host-port.ts";
-import type { Logger } from "#base/logger.ts";
-import type { HostPort } from "#config/address/host-port.ts";
+
 import type { ListenerOptions } from "#config/listener.ts";
-import type { Settings } from "#config/reading/read-context.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { settingChanges } from "#config/setting-changes.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
+import type { HostPort } from "#lib/address/host-port.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { Settings } from "#lib/config-reader/read-context.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import type { NodeSettings } from "./node-settings.ts";
 

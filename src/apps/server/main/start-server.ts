@@ -1,14 +1,15 @@
 // Starts the parts of a server in the order of their dependencies.
-import { KeyMemory } from "#barrier/key-memory.ts";
-import type { Logger } from "#base/logger.ts";
-import { COFFER_COMMIT } from "#base/version.ts";
+
+import { RefusalLog } from "#cluster/membership/network/refusal-log.ts";
+import { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { LoginFailures } from "#core/lockout/login-failures.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
-import { removeStaleSocket } from "#http/unix-socket.ts";
-import { RefusalLog } from "#membership/network/refusal-log.ts";
-import { OwnIdentity } from "#membership/own-identity.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { COFFER_COMMIT } from "#lib/base/version.ts";
+import { removeStaleSocket } from "#lib/http/unix-socket.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import type { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";

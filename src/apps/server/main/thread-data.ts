@@ -1,14 +1,14 @@
 // The data with which threads are started. It is copied, and has no secrets but those of a shared store.
 import { hostname } from "node:os";
 import type { MessagePort } from "node:worker_threads";
-import type { JsonObject } from "#base/json/raw-json.ts";
+import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
+import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import type { PluginOptions } from "#config/plugins.ts";
 import type { ServerConfig } from "#config/server-config.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import type { ClusterAddresses } from "#membership/network/addresses.ts";
-import type { NodeRecord } from "#membership/node-file.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import type { SharedStoreSettings } from "#physical/store-types.ts";
 import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
-import type { SharedStoreSettings } from "#stores/store-types.ts";
 import { servedListeners } from "../listener-certificates/served-listener.ts";
 import type { ThreadLogOptions } from "../logging/start-logging.ts";
 import type { SharedMemory } from "../threads/shared-memory.ts";

@@ -1,8 +1,8 @@
 // Describes the machine for sys/host-info in Vault's names. Only Linux reports all facts.
 import { readdir, readFile, realpath, statfs } from "node:fs/promises";
 import * as os from "node:os";
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 
 /** Reads files of Linux that have one name and value a line, such as /proc/meminfo. */
 function factsOf(text: string, separator: string | RegExp): Map<string, string> {

@@ -1,10 +1,10 @@
 // The requests that this thread is serving. Requests that are answered within one turn of the event loop can
 // never be seen from outside, so they are not recorded.
-import { ChurnMap } from "#base/churn-map.ts";
-import { formatHostPort } from "#base/host-port.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { Request } from "#contract/request.ts";
+import { ChurnMap } from "#lib/base/churn-map.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 /** Maximum number shown. */
 const MAX_SHOWN = 10_000;

@@ -1,9 +1,9 @@
 // sys/monitor: streams the log to clients. If a client reads too slowly, lines are skipped and their number
 // is reported. The streams end when the node stops.
-import { formatLine, type LogFormat, type LogLine } from "#base/log-line.ts";
-import { LOG_LEVELS, type LogLevel } from "#base/logger.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Counter } from "#metrics/counter.ts";
+import { formatLine, type LogFormat, type LogLine } from "#lib/base/log-line.ts";
+import { LOG_LEVELS, type LogLevel } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Counter } from "#lib/metrics/counter.ts";
 import type { LogLevels } from "../logging/log-levels.ts";
 import { listenToLog } from "../logging/log-sink.ts";
 

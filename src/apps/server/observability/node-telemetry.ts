@@ -1,24 +1,24 @@
 // The node's telemetry as a request thread serves it. Readings of all threads come from the main thread.
-import type { Barrier } from "#barrier/barrier.ts";
-import { utf8 } from "#base/bytes.ts";
-import type { Clock } from "#base/clock.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { LogFormat } from "#base/log-line.ts";
-import type { LogLevel } from "#base/logger.ts";
-import type { Reply } from "#contract/reply.ts";
-import { CLUSTER_KEY, clusterRecord } from "#core/cluster-record.ts";
-import type { StateCache } from "#core/state-cache.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
+import type { StateCache } from "#core/state/state-cache.ts";
 import type {
   LoggerService,
   MetricsRequest,
   ProfileKind,
   TelemetryService,
 } from "#core/telemetry/telemetry-service.ts";
-import { mergeReadings, type Reading } from "#metrics/reading.ts";
-import { Exposure, type ExposureOptions } from "#metrics/rendering/exposure.ts";
-import { prometheusText } from "#metrics/rendering/prometheus-text.ts";
-import { textFormatOf } from "#metrics/rendering/requested-format.ts";
-import { INTERVAL_SECONDS, vaultJson } from "#metrics/rendering/vault-json.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { LogFormat } from "#lib/base/log-line.ts";
+import type { LogLevel } from "#lib/base/logger.ts";
+import { mergeReadings, type Reading } from "#lib/metrics/reading.ts";
+import { Exposure, type ExposureOptions } from "#lib/metrics/rendering/exposure.ts";
+import { prometheusText } from "#lib/metrics/rendering/prometheus-text.ts";
+import { textFormatOf } from "#lib/metrics/rendering/requested-format.ts";
+import { INTERVAL_SECONDS, vaultJson } from "#lib/metrics/rendering/vault-json.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import type { LogLevels } from "../logging/log-levels.ts";

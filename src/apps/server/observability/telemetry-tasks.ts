@@ -1,14 +1,15 @@
 // What the leader does for telemetry, on its first request thread.
-import { isKvType } from "#contract/kv-type.ts";
-import { LeaderTask } from "#core/leader-task.ts";
-import type { MountEntry } from "#core/mount-entry.ts";
+
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { LeaderTask } from "#core/state/leader-task.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
 import { UsageCount, type UsageFigures } from "#core/telemetry/usage-count.ts";
 import { noteVersion } from "#core/telemetry/version-history.ts";
 import { valueKey } from "#engines/kv/v1/kv-v1.ts";
 import { keyPath } from "#engines/kv/v2/stored-keys.ts";
-import type { Meter } from "#metrics/meter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
-import type { ThreadResources } from "../request/thread-resources.ts";
 
 const RETRY_MS = 5000;
 

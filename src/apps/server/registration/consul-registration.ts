@@ -1,11 +1,12 @@
 // Registers this node as a service in Consul, as Vault does: `active.vault.service.consul` finds the leader.
 // The node renews a TTL check, which shows whether it is alive and unsealed.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
+
 import type { ServerConfig } from "#config/server-config.ts";
-import type { ConsulRegistrationOptions as Settings } from "#stores/consul/consul-settings.ts";
-import { HttpAccess, type HttpAccessOptions } from "#stores/http-access.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { ConsulRegistrationOptions as Settings } from "#physical/consul/consul-settings.ts";
+import { HttpAccess, type HttpAccessOptions } from "#physical/http-access.ts";
 import { consulToken } from "../consensus/open-store.ts";
 import { pause } from "../system-clock.ts";
 import type { PodState } from "./pod-labels.ts";

@@ -1,5 +1,5 @@
 // What a node needs of the Kubernetes API: its own pod's entry, and other pods that are labelled as active.
-import { callKubernetes, type KubernetesEndpoint } from "#kubernetes/call-kubernetes.ts";
+import { callKubernetes, type KubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
 import { ACTIVE_LABEL, type PatchOperation, type PodLabels } from "./pod-labels.ts";
 
 export interface KubernetesApiOptions extends KubernetesEndpoint {

@@ -1,9 +1,10 @@
 // Keeps this pod's labels up to date, so that Kubernetes Services find the active node. Each attempt sets the
 // labels to the state of that moment, so a failed one needs no repetition.
-import type { Pause } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
+
 import type { KubernetesRegistrationOptions as Settings } from "#config/service-registration.ts";
-import { kubernetesEndpoint } from "#kubernetes/call-kubernetes.ts";
+import { kubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { pause } from "../system-clock.ts";
 import { type ActivePods, KubernetesApi } from "./kubernetes-api.ts";
 import {

@@ -1,17 +1,18 @@
 // Searches the audit logs of all nodes. Each node writes its own, so each searches its own, on a thread
 // beside those of requests, and the node that is asked collects what they have found.
-import { VaultError } from "#base/vault-error.ts";
+
+import type { MemberView } from "#cluster/membership/cluster-view.ts";
 import type { NodeFindings } from "#core/activity/activity-path.ts";
 import type { ActivityQuery } from "#core/activity/activity-query.ts";
 import type { GapReason, LogFindings } from "#core/activity/found-events.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
-import type { MemberView } from "#membership/cluster-view.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { askMember } from "./forwarding/ask-member.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import type { KeyThreads } from "./key-threads.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export interface ActivityQuestion {
   readonly kind: "activity";

@@ -6,8 +6,8 @@ import { type Entity, shownName } from "#core/identity/entity.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import { placeBelow } from "#core/mounts/namespaces/locate.ts";
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
-import { namespacesDownTo } from "#core/namespace-record.ts";
-import type { Transaction } from "#core/transaction.ts";
+import { namespacesDownTo } from "#core/state/namespace-record.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import { ENGINES } from "../engines/engine-list.ts";
 import type { AssembleOptions, SystemPathParts } from "./core-parts.ts";
 

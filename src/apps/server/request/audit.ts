@@ -1,15 +1,16 @@
 // The audit devices of one request thread: their files, standard output and syslog, and the watch over them.
-import { VAULT_VERSION } from "#base/version.ts";
+
 import { AuditBroker } from "#core/audit/audit-broker.ts";
 import type { AuditMeter, Scheduler } from "#core/audit/audit-device.ts";
 import { AuditPathRules } from "#core/audit/audit-path-policy.ts";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { DeviceFactory } from "#core/audit/devices/device-factory.ts";
 import { NODE_AUDIT_FILES } from "#core/audit/devices/torn-line.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { VAULT_VERSION } from "#lib/base/version.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { openSyslog } from "../syslog/syslog-link.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 const scheduler: Scheduler = {
   atEndOfTurn: (run) => {

@@ -1,5 +1,5 @@
 // Watches the files of a listener's certificate, so that a renewed one is used without a signal.
-import { fileFingerprint } from "#client/file-fingerprints.ts";
+import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
 
 export interface CertificateWatchOptions {
   files: readonly string[];

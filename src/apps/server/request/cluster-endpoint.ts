@@ -1,23 +1,23 @@
 // Connects a request thread to the consensus thread and to other members: follows the membership, accepts
 // members' calls on a port that all request threads share, and sends and fetches whole states.
 import type { MessagePort } from "node:worker_threads";
+import { restoreState } from "#backup/restore-state.ts";
+import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
+import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
+import { MemberPort, type MemberService } from "#cluster/membership/network/member-port.ts";
+import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
+import type { Refusal } from "#cluster/membership/network/refusal-log.ts";
 import { StatePulls } from "#cluster/state-transfer/state-pulls.ts";
 import { StateService } from "#cluster/state-transfer/state-service.ts";
 import { freezeState } from "#cluster/state-transfer/state-source.ts";
-import { ClusterMembers } from "#membership/cluster-view.ts";
-import type { ConsensusMethods } from "#membership/consensus-methods.ts";
-import { MemberPort, type MemberService } from "#membership/network/member-port.ts";
-import type { NodeCredentials } from "#membership/network/node-credentials.ts";
-import type { Refusal } from "#membership/network/refusal-log.ts";
+import { newStateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import type { ReplaceableStore } from "#storage/replaceable-store.ts";
-import { newStateDirectory } from "../disk/state-directory.ts";
 import type { PeerMethods } from "../links/cluster-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { systemClock } from "../system-clock.ts";
-import { restoreState } from "./snapshots/restore-state.ts";
 
 /** Large enough: forwarded requests are sent in parts. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;

@@ -1,14 +1,15 @@
 // Identity tokens of mounts, which engines and plugins present to clouds instead of a key.
-import type { IdentityToken, IdentityTokenRequest } from "#contract/mount-context.ts";
-import type { View } from "#contract/view.ts";
+
 import { mountToken } from "#core/identity/oidc/mount-tokens.ts";
 import { readSettings } from "#core/identity/oidc/signing-key.ts";
 import type { OidcOptions } from "#core/identity/oidc/token-paths.ts";
-import { type MountEntry, mountKey, mountRecord, storedAt } from "#core/mount-entry.ts";
-import { viewsOfMount } from "#core/mount-view.ts";
 import { BUILTIN_VERSION } from "#core/mounts/plugins/catalog-paths.ts";
-import type { Transaction } from "#core/transaction.ts";
-import type { ThreadResources } from "./thread-resources.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { type MountEntry, mountKey, mountRecord, storedAt } from "#core/state/mount-entry.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import type { IdentityToken, IdentityTokenRequest } from "#sdk/logical/mount-context.ts";
+import type { View } from "#sdk/logical/view.ts";
 
 export type IdentityTokens = (mount: MountEntry, wanted: IdentityTokenRequest) => Promise<IdentityToken>;
 

@@ -1,25 +1,25 @@
 // Large bodies use memory and keep a request thread busy. So the permissions of the sender and the size limit
 // of the path are checked before a large body is read.
 
-import { RawJson } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { type ErrorCode, VaultError } from "#base/vault-error.ts";
-import { isAwaited } from "#contract/awaited-request.ts";
-import type { Request } from "#contract/request.ts";
-import { isAuthorized, rejectionOf } from "#core/authorize.ts";
-import { nowOrAfterLoading, withPoliciesLoaded } from "#core/policies-loading.ts";
-import type { Principal } from "#core/principal.ts";
-import type { Route } from "#core/route.ts";
-import { accessOf } from "#core/tokenless-access.ts";
-import { LARGE_BODY_BYTES } from "#envelope/limits.ts";
-import { NO_PARAMETERS } from "#envelope/parameters.ts";
-import type { BodyAdmission, LargeBodyRules } from "#envelope/request-body.ts";
-import { BodyBudget } from "#http/body-budget.ts";
-import { type BodyLimit, bodyTooLarge, SMALL_BODY_BYTES } from "#http/read-body.ts";
+import { isAuthorized, rejectionOf } from "#core/model/authorize.ts";
+import { nowOrAfterLoading, withPoliciesLoaded } from "#core/model/policies-loading.ts";
+import type { Principal } from "#core/model/principal.ts";
+import type { Route } from "#core/model/route.ts";
+import { accessOf } from "#core/model/tokenless-access.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { LARGE_BODY_BYTES } from "#http-api/limits.ts";
+import { NO_PARAMETERS } from "#http-api/parameters.ts";
+import type { BodyAdmission, LargeBodyRules } from "#http-api/request-body.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import { BodyBudget } from "#lib/http/body-budget.ts";
+import { type BodyLimit, bodyTooLarge, SMALL_BODY_BYTES } from "#lib/http/read-body.ts";
+import { isAwaited } from "#sdk/logical/awaited-request.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { CoreParts } from "./core-parts.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export interface LargeBodiesOptions {
   /** Each made by `BodyBudget.memory`. */

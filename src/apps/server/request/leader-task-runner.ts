@@ -1,6 +1,6 @@
 // Starts and stops the leader's tasks. On a restored copy, every task waits for an operator's release, unless
 // it is declared `internal`: a new task cannot affect the original cluster's systems by omission.
-import type { ThreadResources } from "./thread-resources.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 
 export interface BackgroundTask {
   start(): void;

@@ -1,5 +1,8 @@
 // Background tasks of the leader: jobs, expiration of tokens and leases, periodic tasks of engines, calls to
 // other servers, autopilot, and maintenance.
+
+import type { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
+import { proveRestoredMembers } from "#cluster/membership/restore-ticket.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
 import { expiredWaitingLogins } from "#core/identity/factors/waiting-login.ts";
@@ -7,21 +10,19 @@ import { EngineTasks } from "#core/jobs/engine-tasks.ts";
 import { ExpirySweeper } from "#core/jobs/expiry-sweeper.ts";
 import { JobRunner } from "#core/jobs/job-runner.ts";
 import { MountJobs } from "#core/jobs/mount-jobs.ts";
-import { LeaderTask, PeriodicLeaderTask } from "#core/leader-task.ts";
 import { expiredLocks } from "#core/lockout/stored-locks.ts";
 import { addIdentityMount } from "#core/mounts/identity-mount.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import { sweepExpiredPolicies } from "#core/policies/policy-store.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { CHECK_INTERVAL_MS, KeyRotation } from "#core/sealing/key-rotation.ts";
 import { type KeyHolders, UpgradeSweeper } from "#core/sealing/upgrade-sweeper.ts";
+import { LeaderTask, PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import { compareAccounts, verifyDaily } from "#core/verification/verification-paths.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
-import type { Autopilot } from "#membership/autopilot/autopilot.ts";
-import { proveRestoredMembers } from "#membership/restore-ticket.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import type { CoreParts } from "./core-parts.ts";
 import { type BackgroundTask, internal } from "./leader-task-runner.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export interface LeaderTasksOptions {
   readonly thread: ThreadResources;

@@ -1,15 +1,16 @@
 // The access rules of one listener: which paths it serves at all, and which without a token. As in Vault,
 // metrics and in-flight requests are served without policies and audit, also on a sealed node.
-import { utf8 } from "#base/bytes.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
+
 import type { OpenAccess } from "#config/listener/open-access.ts";
-import type { ListenerOpening } from "#contract/path.ts";
-import type { Request } from "#contract/request.ts";
-import { type Answer, systemAnswer } from "#core/answer.ts";
-import type { DeclaredPaths } from "#core/declared-paths.ts";
+import { type Answer, systemAnswer } from "#core/model/answer.ts";
+import { isOpened } from "#core/model/tokenless-access.ts";
+import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import type { MetricsRequest, TelemetryService } from "#core/telemetry/telemetry-service.ts";
-import { isOpened } from "#core/tokenless-access.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { ListenerOpening } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { InFlight } from "../observability/in-flight.ts";
 
 export interface ListenerAccessOptions {

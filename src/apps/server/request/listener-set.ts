@@ -1,20 +1,21 @@
 // The listeners of one request thread, as configured: each has an app and a port.
-import type { Logger, LogLevel } from "#base/logger.ts";
+
 import { placeOf } from "#config/listener.ts";
-import type { DeclaredPaths } from "#core/declared-paths.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import type { LargeBodyRules } from "#envelope/request-body.ts";
-import { servesWebSocket, upgrade } from "#envelope/upgrade.ts";
-import { buildVaultApp, VaultApi } from "#envelope/vault-api.ts";
-import type { App, AppOptions } from "#http/app.ts";
-import type { CrossOriginRules } from "#http/cross-origin.ts";
-import type { AnswerExchange } from "#http/exchange.ts";
-import { Listener, type ListenerOptions } from "#http/listener.ts";
-import { RequestLog } from "#http/request-log.ts";
-import type { ResponseHeaderRules } from "#http/response-headers.ts";
-import { readTlsFiles, type TlsOptions } from "#http/tls-options.ts";
-import { giveAccess } from "#http/unix-socket.ts";
-import type { UpgradeOptions } from "#http/upgrade.ts";
+import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
+import type { LargeBodyRules } from "#http-api/request-body.ts";
+import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
+import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
+import type { Logger, LogLevel } from "#lib/base/logger.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import type { App, AppOptions } from "#lib/http/app.ts";
+import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
+import type { AnswerExchange } from "#lib/http/exchange.ts";
+import { Listener, type ListenerOptions } from "#lib/http/listener.ts";
+import { RequestLog } from "#lib/http/request-log.ts";
+import type { ResponseHeaderRules } from "#lib/http/response-headers.ts";
+import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
+import { giveAccess } from "#lib/http/unix-socket.ts";
+import type { UpgradeOptions } from "#lib/http/upgrade.ts";
 import type { ServedListener as ListenerConfig } from "../listener-certificates/served-listener.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { CertificateWatch } from "./certificate-watch.ts";

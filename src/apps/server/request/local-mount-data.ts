@@ -1,8 +1,9 @@
 // Reads the storage of a mount from this node's own state, which may be a little behind on a standby.
-import { type MountEntry, storedAt } from "#core/mount-entry.ts";
-import { viewsOfMount } from "#core/mount-view.ts";
-import { Transaction } from "#core/transaction.ts";
-import type { ThreadResources } from "./thread-resources.ts";
+
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import { Transaction } from "#core/state/transaction.ts";
 
 export type LocalMountDependencies = Pick<ThreadResources, "store" | "barrier" | "cache" | "logTimeMs">;
 

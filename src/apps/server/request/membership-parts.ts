@@ -1,13 +1,14 @@
 // The parts of a request thread that deal with the members of the cluster.
+
+import type { StoreAdmissionOptions } from "#cluster/membership/joining/store-admission.ts";
+import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
+import { MembershipOperations } from "#cluster/membership/membership-operations.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import { clusterJoinSecret } from "#core/sealing/join-secrets.ts";
-import type { StoreAdmissionOptions } from "#membership/joining/store-admission.ts";
-import { MemberVerifier } from "#membership/member-verifier.ts";
-import { MembershipOperations } from "#membership/membership-operations.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 interface MembershipSources {
   readonly data: RequestThreadData;

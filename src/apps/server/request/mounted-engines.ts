@@ -1,9 +1,9 @@
 // Loads the engines of all mounts once the node is unsealed: no request waits for code, and a server whose
 // files are replaced by an upgrade serves its mounts until it starts again.
 import type { Mounts } from "#core/mounts/mounts.ts";
-import { Transaction } from "#core/transaction.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 const CHECK_INTERVAL_MS = 250;
 

@@ -1,11 +1,12 @@
 // The background work that only the first request thread of a node does: the tasks of the leader, the
 // certificates of listeners, the listeners for KMIP, and joining through a shared store.
-import { secureRandom } from "#crypto/secure-random.ts";
-import { Autopilot } from "#membership/autopilot/autopilot.ts";
-import { admissionTask, StoreApplication } from "#membership/joining/store-admission.ts";
-import { ownRecordTask } from "#membership/own-record.ts";
+
+import { SnapshotSchedules } from "#backup/schedule/snapshot-schedules.ts";
+import { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
+import { admissionTask, StoreApplication } from "#cluster/membership/joining/store-admission.ts";
+import { ownRecordTask } from "#cluster/membership/own-record.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
-import { cloudContext } from "../cloud-context.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import { findAuthority } from "../listener-certificates/issuing-authority.ts";
 import { ListenerCertificates } from "../listener-certificates/listener-certificates.ts";
@@ -18,8 +19,8 @@ import { type BackgroundTask, LeaderTaskRunner } from "./leader-task-runner.ts";
 import { leaderTasks } from "./leader-tasks.ts";
 import { admissionOptions } from "./membership-parts.ts";
 import { NodeVerification } from "./node-verification.ts";
+import { serverCloudAccess } from "./own-cloud-identity.ts";
 import type { AskAsNode } from "./requests-of-node.ts";
-import { SnapshotSchedules } from "./snapshots/schedule/snapshot-schedules.ts";
 import type { ThreadCore } from "./thread-core.ts";
 
 interface NodeTasksOptions {
@@ -150,7 +151,7 @@ function makeSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSched
     audit,
     nodeId: data.record.nodeId,
     lineageId: () => members.ids?.lineageId,
-    context: cloudContext(),
+    cloud: serverCloudAccess(),
     freeBytes: freeBytesAt,
     meter: snapshotMeter(telemetry.instruments.meter),
     logger: thread.logger.named("snapshots"),

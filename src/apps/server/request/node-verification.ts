@@ -1,9 +1,8 @@
 // Checks this node when the cluster asks for it: every record of its state, and what an operator has to look
 // after. It runs beside all requests, on the first request thread, and takes little of it.
-import { encodeHex, utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import { VaultError } from "#base/vault-error.ts";
+
+import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import { StateCheck } from "#core/verification/state-check.ts";
 import { countFindings, VERIFICATION_REPORT } from "#core/verification/verification-paths.ts";
 import {
@@ -11,9 +10,12 @@ import {
   VERIFICATION_KEY,
   verificationRecord,
 } from "#core/verification/verification-record.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import type { MembershipOperations } from "#membership/membership-operations.ts";
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
+import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
 import { APPLIED_STATE_KEY, decodeAppliedState } from "#storage/state/applied-state.ts";
@@ -25,7 +27,6 @@ import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import type { CoreParts } from "./core-parts.ts";
 import type { RemoteNode } from "./remote-node.ts";
 import { clusterFacts } from "./system-paths.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export interface NodeVerificationOptions {
   readonly data: Pick<RequestThreadData, "record" | "dataDirectory" | "facts">;

@@ -1,6 +1,6 @@
 // Leases and effects on other servers. They need each other, so they are connected in one place.
-import type { Credentials } from "#contract/effects/credentials.ts";
-import type { CoreThread } from "#core/core-thread.ts";
+
+import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { Acts } from "#core/effects/acts.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { CredentialWork } from "#core/effects/credential-work.ts";
@@ -10,15 +10,16 @@ import { OutsideQueues } from "#core/effects/outside-queues.ts";
 import { applyRestoredPasswords } from "#core/effects/restored-passwords.ts";
 import { AccountComparison } from "#core/leases/account-comparison.ts";
 import { Leases } from "#core/leases/leases.ts";
-import { storedAt } from "#core/mount-entry.ts";
+import type { ActRunner, FindMountOf } from "#core/model/outside-work.ts";
+import type { OpenMount } from "#core/model/route.ts";
+import type { JobService } from "#core/model/services.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { ActRunner, FindMountOf } from "#core/outside-work.ts";
-import type { OpenMount } from "#core/route.ts";
 import type { Router } from "#core/router/router.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
-import type { JobService } from "#core/services.ts";
-import type { Transaction } from "#core/transaction.ts";
-import { isRestorePendingIn } from "#membership/restore-ticket.ts";
+import type { CoreThread } from "#core/state/core-thread.ts";
+import { storedAt } from "#core/state/mount-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 
 export interface OutsideDependencies extends CoreThread {
   /** `connectionSlots` is shared by all threads of the node (`ConnectionSlots.memory`). */

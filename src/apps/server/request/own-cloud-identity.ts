@@ -1,12 +1,14 @@
 // The server's own identity at each cloud, found where the cloud's tools look. Its code is loaded on demand.
-import type { CloudContext } from "#clouds/service-call.ts";
-import type { EnvironmentVariables } from "#config/reading/read-context.ts";
+import type { ServerCloudAccess } from "#backup/schedule/open-storage.ts";
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import type {
   OwnAwsKeys,
   OwnCloudIdentity,
   OwnToken,
   WantedAzureToken,
-} from "#contract/own-cloud-identity.ts";
+} from "#sdk/logical/own-cloud-identity.ts";
+import { cloudContext } from "../cloud-context.ts";
 
 const AWS_REGION = "us-east-1";
 const WHOLE_GOOGLE_CLOUD = "https://www.googleapis.com/auth/cloud-platform";
@@ -23,9 +25,13 @@ export function ownCloudIdentity(
   };
 }
 
+export function serverCloudAccess(context: CloudContext = cloudContext()): ServerCloudAccess {
+  return { context, identity: ownCloudIdentity(context) };
+}
+
 async function awsKeys(environment: EnvironmentVariables, context: CloudContext): Promise<OwnAwsKeys> {
   const { awsCredentialsOf } = await import("#config/cloud-credentials.ts");
-  const { awsCredentialSource } = await import("#clouds/aws/aws-credentials.ts");
+  const { awsCredentialSource } = await import("#integrations/clouds/aws/aws-credentials.ts");
   const settings = awsCredentialsOf({ values: {}, environment, sessionName: "coffer" });
   return await awsCredentialSource(settings, () => environment.AWS_REGION ?? AWS_REGION, context).obtain();
 }
@@ -36,7 +42,7 @@ async function azureToken(
   context: CloudContext,
 ): Promise<OwnToken> {
   const { azureCredentialsOf } = await import("#config/cloud-credentials.ts");
-  const { azureTokenSource } = await import("#clouds/azure/azure-token.ts");
+  const { azureTokenSource } = await import("#integrations/clouds/azure/azure-token.ts");
   const environment = {
     ...variables,
     ...(tenantId !== "" && { AZURE_TENANT_ID: tenantId }),
@@ -51,6 +57,6 @@ async function googleToken(
   context: CloudContext,
 ): Promise<OwnToken> {
   const { gcpCredentialsOf } = await import("#config/cloud-credentials.ts");
-  const { gcpTokenSource } = await import("#clouds/gcp/gcp-token.ts");
+  const { gcpTokenSource } = await import("#integrations/clouds/gcp/gcp-token.ts");
   return await gcpTokenSource(gcpCredentialsOf(environment), scope, context).obtain();
 }

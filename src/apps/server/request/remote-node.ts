@@ -1,6 +1,9 @@
 // The node's own state for requests, from shared memory, from storage, and from the main thread.
-import { VaultError } from "#base/vault-error.ts";
-import { CLUSTER_KEY, type ClusterIdentity, clusterRecord } from "#core/cluster-record.ts";
+
+import type { ClusterMembers, MemberView } from "#cluster/membership/cluster-view.ts";
+import type { JoiningPort, JoinTarget } from "#cluster/membership/joining/join-target.ts";
+import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import type { InitRequest } from "#core/sealing/init-request.ts";
 import type { Initialization } from "#core/sealing/initialize.ts";
 import type { LeaderView, NodeFacts, NodePort, SealCondition } from "#core/sealing/node-port.ts";
@@ -9,9 +12,8 @@ import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import { alreadyInitialized } from "#core/sealing/seal-paths.ts";
 import { SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
-import type { ClusterMembers, MemberView } from "#membership/cluster-view.ts";
-import type { JoiningPort, JoinTarget } from "#membership/joining/join-target.ts";
-import type { MemberVerifier } from "#membership/member-verifier.ts";
+import { CLUSTER_KEY, type ClusterIdentity, clusterRecord } from "#core/state/cluster-record.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { SiteRole } from "#storage/shared/node-status.ts";
 import type { MainMethods } from "../links/main-messages.ts";
@@ -19,7 +21,6 @@ import type { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export interface RemoteNodeOptions {
   data: Pick<RequestThreadData, "facts" | "record" | "addresses">;

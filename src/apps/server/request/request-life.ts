@@ -1,21 +1,23 @@
 // The life of a request to Vault's API on this thread, in order. Before it, HTTP becomes a Request
-// (envelope/read-request.ts); after it, the outcome becomes HTTP again (envelope/write-answer.ts).
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
+// (http-api/read-request.ts); after it, the outcome becomes HTTP again (http-api/write-answer.ts).
+
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import {
   LEADER_WAIT_MS,
   LEASED_LEADER_WAIT_MS,
   ServeOrForward,
 } from "#cluster/forwarding/serve-or-forward.ts";
-import type { Request } from "#contract/request.ts";
-import type { Answer } from "#core/answer.ts";
+import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-take-over.ts";
+import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { isEventSubscription } from "#core/events/subscribe-path.ts";
-import { type Leadership, serveWithProofOfLeadership } from "#core/proof-of-leadership.ts";
-import type { Outcome } from "#envelope/write-answer.ts";
-import { faultText } from "#http/app.ts";
-import type { MessageSocket } from "#http/websocket.ts";
-import { FAILOVER_PENDING } from "#membership/lineage/plan-take-over.ts";
-import type { SnapshotPort } from "#membership/paths/snapshot-paths.ts";
+import type { Answer } from "#core/model/answer.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { type Leadership, serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import type { Outcome } from "#http-api/write-answer.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { faultText } from "#lib/http/app.ts";
+import type { MessageSocket } from "#lib/http/websocket.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { refusalFor } from "#storage/shared-log/store-health.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ConfigClients } from "./config-clients/config-clients.ts";
@@ -28,7 +30,6 @@ import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
 import type { ListenerAccess } from "./listener-access.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export interface RequestLifeOptions {
   readonly thread: ThreadResources;
@@ -128,7 +129,7 @@ export class RequestLife {
 
   /**
    * 4. On the leader, also for requests that other nodes forward: the node proves that it still leads, and
-   * core/pipeline.ts finds the mount, identifies the caller, decides, audits, runs the handler and commits.
+   * core/pipeline/pipeline.ts finds the mount, identifies the caller, decides, audits, runs the handler and commits.
    */
   serveAsLeader(request: Request): MaybePromise<Answer> {
     return serveWithProofOfLeadership(this.#leadership, request, this.#handle);

@@ -1,6 +1,7 @@
 // Brings requests to this thread's core, from clients and other members, and does the node's own work.
-import { VaultError } from "#base/vault-error.ts";
+
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
 import { AuditWatch } from "./audit.ts";

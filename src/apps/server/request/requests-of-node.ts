@@ -1,16 +1,17 @@
 // Requests of this node itself. Like those of clients they are sent to the leader and audited, but they need
 // no token, since unsealed members have proved to each other that they have the barrier's keys.
-import type { Connection } from "#base/connection.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Parameter } from "#contract/request.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { writeOutcome } from "#envelope/write-answer.ts";
-import { type ClusterAddresses, parseHostPort } from "#membership/network/addresses.ts";
+
+import { type ClusterAddresses, parseHostPort } from "#cluster/membership/network/addresses.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { writeOutcome } from "#http-api/write-answer.ts";
+import type { Connection } from "#lib/base/connection.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { RequestLife } from "./request-life.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 /** Longer than an election. */
 const TIMEOUT_MS = 30_000;

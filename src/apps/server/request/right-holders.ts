@@ -1,13 +1,14 @@
 // Lists all users, roles, entities and groups that can have policies.
-import type { GrantedLogins } from "#contract/granted-logins.ts";
+
 import { type Entity, shownName } from "#core/identity/entity.ts";
 import type { Identity } from "#core/identity/identity.ts";
-import type { MountEntry } from "#core/mount-entry.ts";
-import { viewsOfMount } from "#core/mount-view.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { HolderSource, KnownHolder } from "#core/policies/paths/holder-paths.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
-import type { Transaction } from "#core/transaction.ts";
+import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 
 const PAGE = 500;
 const DEFAULT_POLICY = "default";

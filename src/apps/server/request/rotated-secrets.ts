@@ -1,18 +1,18 @@
 // The rows of the rotation overview for the barrier key, the unseal keys, the keys of engines, and tokens
 // that never expire. Each is shown only if the caller may read the path that it comes from.
 
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { commandLine } from "#base/shell-word.ts";
-import type { Request } from "#contract/request.ts";
-import { viewsOfMount } from "#core/mount-view.ts";
+import type { SystemReadCall } from "#core/model/system-path.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import { ROTATION_KEY, readKeyring, rotationRecord } from "#core/sealing/rotation.ts";
 import { SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts";
-import type { SystemReadCall } from "#core/system-path.ts";
-import { tokenRecord } from "#core/token-entry.ts";
-import type { Transaction } from "#core/transaction.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import { tokenRecord } from "#core/state/token-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 

@@ -1,10 +1,11 @@
 // Workers that all request threads of the process share: slots for slow password hashes and private keys, and
 // the main thread's count of failed logins.
-import type { KeyWork, PasswordHasher } from "#contract/mount-context.ts";
+
 import type { FailureCounters } from "#core/lockout/failure-counters.ts";
 import type { AskToken } from "#core/managed-keys/managed-keys.ts";
-import { KeyWorkQueue } from "#kit/key-work-queue.ts";
-import { PasswordQueue } from "#kit/password-queue.ts";
+import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
+import { PasswordQueue } from "#sdk/framework/password-queue.ts";
+import type { KeyWork, PasswordHasher } from "#sdk/logical/mount-context.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";

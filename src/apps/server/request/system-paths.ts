@@ -1,7 +1,11 @@
 // The paths of `sys/`, each declared by the part of the core that it belongs to.
-import { Secret } from "#base/secret.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Request } from "#contract/request.ts";
+
+import { storedSchedules } from "#backup/schedule/schedule-record.ts";
+import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
+import { admissionPaths, joiningPaths } from "#cluster/membership/paths/join-paths.ts";
+import { autopilotPaths, raftPaths, replicationPaths } from "#cluster/membership/paths/raft-paths.ts";
+import { sitePaths } from "#cluster/membership/paths/site-paths.ts";
+import { takeOverPaths } from "#cluster/membership/paths/take-over-paths.ts";
 import { withoutSecrets } from "#core/activity/activity-event.ts";
 import { activityPath } from "#core/activity/activity-path.ts";
 import { auditPaths } from "#core/audit/audit-paths.ts";
@@ -45,18 +49,15 @@ import { toolPaths } from "#core/tools/tool-paths.ts";
 import type { ClusterFacts } from "#core/verification/judge.ts";
 import { verificationPaths } from "#core/verification/verification-paths.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
-import type { MembershipOperations } from "#membership/membership-operations.ts";
-import { admissionPaths, joiningPaths } from "#membership/paths/join-paths.ts";
-import { autopilotPaths, raftPaths, replicationPaths } from "#membership/paths/raft-paths.ts";
-import { sitePaths } from "#membership/paths/site-paths.ts";
-import { takeOverPaths } from "#membership/paths/take-over-paths.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
 import { activitySources } from "./activity-sources.ts";
 import type { AssembleOptions, SystemPathParts } from "./core-parts.ts";
 import { RightHolders } from "./right-holders.ts";
 import { rotatedSecrets } from "./rotated-secrets.ts";
-import { storedSchedules } from "./snapshots/schedule/schedule-record.ts";
 
 export function systemPaths(options: AssembleOptions, parts: SystemPathParts): AnyPath<unknown>[] {
   const { thread, audit, auditRules, telemetry } = options;

@@ -1,17 +1,30 @@
 // The core on one request thread, and what it is made of, from the bottom up.
 import { setTimeout as delay } from "node:timers/promises";
-import type { Clock, Pause } from "#base/clock.ts";
-import { KNOWS_SITES } from "#base/feature-levels.ts";
-import type { Logger } from "#base/logger.ts";
+import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
+import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
+import { openScheduled } from "#backup/schedule/open-storage.ts";
+import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
+import { SnapshotService } from "#backup/snapshot-service.ts";
+import { TakeOver } from "#cluster/membership/lineage/take-over.ts";
+import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
+import {
+  makeThreadResources,
+  type ThreadDependencies,
+  type ThreadResources,
+} from "#core/pipeline/core-resources.ts";
 import { LastUses } from "#core/tokens/last-uses.ts";
-import { TakeOver } from "#membership/lineage/take-over.ts";
-import { snapshotPaths } from "#membership/paths/snapshot-paths.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
+import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { alignedDelayMs } from "#raft/grpc/aligned-interval.ts";
 import type { Consensus } from "#storage/consensus.ts";
 import type { KvStore } from "#storage/kv-store.ts";
+import { importPaths } from "#vault-import/import-paths.ts";
+import { ImportService } from "#vault-import/import-service.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
+import { openSeal } from "../main/open-seals.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
@@ -23,19 +36,13 @@ import type { AssembleOptions, CoreParts } from "./core-parts.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { SiteSteps } from "./forwarding/site-steps.ts";
-import { importPaths } from "./import/import-paths.ts";
-import { ImportService } from "./import/import-service.ts";
 import { KeyThreads } from "./key-threads.ts";
+import { requireFreePorts } from "./kmip/mount-listeners.ts";
 import { makeMembership } from "./membership-parts.ts";
+import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
 import { RemoteNode } from "./remote-node.ts";
 import { sharedWorkers } from "./shared-workers.ts";
-import { loadedPaths } from "./snapshots/loaded/loaded-paths.ts";
-import { LoadedSnapshots } from "./snapshots/loaded/loaded-snapshots.ts";
-import { openScheduled } from "./snapshots/schedule/open-storage.ts";
-import { schedulePaths } from "./snapshots/schedule/schedule-paths.ts";
-import { SnapshotService } from "./snapshots/snapshot-service.ts";
-import { makeThreadResources, type ThreadDependencies, type ThreadResources } from "./thread-resources.ts";
 
 export interface ThreadCoreOptions {
   readonly data: RequestThreadData;
@@ -111,10 +118,15 @@ function withArchives(
       assemble({ ...options, thread: staged, archivePaths: [], isAudited: false }),
     outdatedMembers: () => membership.withoutNamespaces(),
   };
-  const imports = new ImportService(archives);
+  const imports = new ImportService({ ...archives, openSeal: (named) => openSeal(named, thread.logger) });
   const loaded = new LoadedSnapshots({
     ...archives,
-    namespacePorts: options.data.kmipNamespacePorts,
+    requireFreePorts: (snapshot, entry) =>
+      requireFreePorts(
+        { thread, mounts: parts.mounts, namespacePorts: options.data.kmipNamespacePorts },
+        snapshot,
+        entry,
+      ),
     live: () => parts,
     outdatedMembers: () => membership.below(KNOWS_SITES),
   });
@@ -122,7 +134,7 @@ function withArchives(
   const archivePaths = [
     ...snapshotPaths(snapshots),
     ...schedulePaths(dataDirectory),
-    ...loadedPaths({ loaded, clusterId, openScheduled: openScheduled(dataDirectory) }),
+    ...loadedPaths({ loaded, clusterId, openScheduled: openScheduled(dataDirectory, serverCloudAccess()) }),
     ...importPaths(imports),
   ];
   const parts: CoreParts = assemble({ ...options, archivePaths, loadedSnapshots: loaded });

@@ -1,8 +1,7 @@
 // What every node writes of its own accord: when tokens were last used, and the root key under the seal of
 // its site. Standbys send it to the leader.
-import { utf8 } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
+
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import {
   SITE_ROOT_KEY,
   type SiteRootKey,
@@ -10,8 +9,10 @@ import {
   writeSiteRootKey,
 } from "#core/sealing/site-root-key.ts";
 import { LAST_USES, type NotedUses, writeLastUses } from "#core/tokens/last-uses.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
-import type { ThreadResources } from "./thread-resources.ts";
 
 export function lastUseWrites(
   { transactor }: Pick<ThreadResources, "transactor">,

@@ -1,12 +1,12 @@
 // A connection to this machine's syslog. Its socket uses Unix datagrams, for which Node has no API, so the C
 // library is called, always without blocking.
 import { setTimeout as delay } from "node:timers/promises";
-import { utf8 } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
 import { linesOf } from "#core/audit/audit-device.ts";
 import type { AuditLink } from "#core/audit/devices/audit-link.ts";
 import type { SyslogTarget } from "#core/audit/devices/socket-target.ts";
 import { syslogLine } from "#core/audit/devices/syslog-line.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
 
 /** Where a daemon may listen. */
 const PATHS = ["/dev/log", "/var/run/syslog", "/var/run/log"];

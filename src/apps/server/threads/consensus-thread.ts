@@ -1,7 +1,7 @@
 // Entry point of the consensus thread: Raft, the state machine and the leader's checks. It has no secrets.
 import { flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
-import { refuseCodeFromStrings } from "#base/refuse-code-from-strings.ts";
+import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import { ConsensusServer } from "../consensus/consensus-server.ts";
 import { openLog } from "../logging/start-logging.ts";

@@ -3,8 +3,8 @@
 // leave.
 import { getPriority, setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
-import { refuseCodeFromStrings } from "#base/refuse-code-from-strings.ts";
-import { generateRsaHere } from "#crypto/rsa-generation.ts";
+import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
+import { generateRsaHere } from "#lib/crypto/rsa-generation.ts";
 import type { KeyThreadWork } from "../request/key-threads.ts";
 
 /** Beside busy requests it still gets a third of the time of one, so that clients do not wait in vain. */
@@ -26,7 +26,7 @@ async function resultOf(work: KeyThreadWork): Promise<unknown> {
 }
 
 async function isRight({ password, bcryptHash }: Extract<KeyThreadWork, { password: unknown }>) {
-  const { isBcryptPassword } = await import("#crypto/bcrypt.ts");
+  const { isBcryptPassword } = await import("#lib/crypto/bcrypt.ts");
   const isSame = isBcryptPassword(password, bcryptHash);
   password.fill(0);
   return isSame;

@@ -1,6 +1,6 @@
 // Entry point of the log thread, which only writes segment files, since it blocks on the disk.
 import { workerData } from "node:worker_threads";
-import { refuseCodeFromStrings } from "#base/refuse-code-from-strings.ts";
+import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { runLogThread } from "#storage/log/thread/log-thread-loop.ts";
 import { WakeSignal } from "#storage/log/thread/wake-signal.ts";

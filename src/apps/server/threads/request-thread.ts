@@ -2,15 +2,15 @@
 import { once } from "node:events";
 import { flushCompileCache } from "node:module";
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
-import { refuseCodeFromStrings } from "#base/refuse-code-from-strings.ts";
+import { openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { CORS_KEY, corsRecord, corsRulesOf } from "#core/configuration/cors.ts";
 import { CurrentSetting } from "#core/configuration/current-setting.ts";
 import { PAGE_HEADERS_KEY, pageHeadersRecord } from "#core/configuration/page-headers.ts";
-import { openCredentials } from "#membership/network/node-credentials.ts";
+import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
-import { stateDirectory } from "../disk/state-directory.ts";
 import type { MainMethods, RequestMethods } from "../links/main-messages.ts";
 import { RequestProposals } from "../links/proposal-channel.ts";
 import { Rpc } from "../links/rpc.ts";

@@ -1,14 +1,14 @@
 // The memory that all threads of a node share. The main thread makes it and hands it to each worker.
 import { availableParallelism } from "node:os";
-import { KEY_MEMORY_BYTES } from "#barrier/key-memory.ts";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
+import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { ENCRYPTION_COUNTER_BYTES } from "#core/sealing/encryption-counter.ts";
-import { BodyBudget } from "#http/body-budget.ts";
-import { KeyWorkQueue } from "#kit/key-work-queue.ts";
-import { SharedSlots, slotsForCores } from "#kit/work-queue.ts";
-import { LOG_FILE_BYTES } from "#logging/log-file.ts";
+import { BodyBudget } from "#lib/http/body-budget.ts";
+import { LOG_FILE_BYTES } from "#lib/logging/log-file.ts";
+import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
+import { SharedSlots, slotsForCores } from "#sdk/framework/work-queue.ts";
 import { CHANGE_RING_BYTES } from "#storage/shared/change-ring.ts";
 import { EVENT_RING_BYTES } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES } from "#storage/shared/node-status.ts";

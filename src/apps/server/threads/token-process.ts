@@ -1,4 +1,4 @@
 // The process that holds a PKCS#11 module, whose library is its argument.
-import { serveLibrary } from "#pkcs11/module/serve-module.ts";
+import { serveLibrary } from "#integrations/pkcs11/module/serve-module.ts";
 
 serveLibrary(process.argv[2] ?? "");

@@ -66,7 +66,7 @@ export class SpawnedThread {
   }
 }
 
-/** The bundle (scripts/bundle.ts) has this module in a folder beside `threads/`, hence the way by `..`. */
+/** The bundle (scripts/build/bundle.ts) has this module in a folder beside `threads/`, hence the way by `..`. */
 export function threadFile(thread: "consensus" | "key" | "log" | "request"): URL {
   return new URL(`../threads/${thread}-thread${extname(import.meta.url)}`, import.meta.url);
 }

@@ -1,5 +1,5 @@
 // Sends requests to Vault's API.
-import { encodedPath } from "#base/slashes.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
 import { namespace } from "../state/namespace.ts";
 import { isObject, type JsonObject, objectOf, parseJson, textOf, textsOf } from "./json.ts";
 import { namespaceOf } from "./namespace-path.ts";

@@ -1,7 +1,7 @@
 // Shows a request as shell commands: for the `vault` program and for curl. Values that may be secret are left
 // for the user to fill in.
-import { shellWord } from "#base/shell-word.ts";
-import { encodedPath } from "#base/slashes.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
 import { isObject, type JsonObject, objectOf, textOf } from "./json.ts";
 import type { RepeatableRequest } from "./repeatable-request.ts";
 

@@ -1,6 +1,6 @@
 // Reads a local file in the browser, without sending it.
 import { useRef } from "preact/hooks";
-import { decodeText, placeOfFault } from "#base/text-file.ts";
+import { decodeText, placeOfFault } from "#lib/base/text-file.ts";
 import { fill, t } from "../texts/texts.ts";
 import { Button } from "./button.tsx";
 

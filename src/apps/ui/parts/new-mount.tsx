@@ -1,6 +1,6 @@
 // Enables a secrets engine or auth method. The types come from the server.
 import { useEffect, useState } from "preact/hooks";
-import { withoutSlashes } from "#base/slashes.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
 import { ask } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";

@@ -1,6 +1,6 @@
 // Messages about success and failure, with what to do next, and the warnings of the server.
 import type { ComponentChildren } from "preact";
-import { isPlainDenial } from "#base/permission-denied.ts";
+import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import { ApiError } from "../api/client.ts";
 import { session } from "../api/session.ts";
 import { clearWarnings, warnings } from "../api/warnings.ts";

@@ -1,6 +1,6 @@
 // The namespace in which this tab works. Each address contains it, as in Vault's UI, so that links lead
 // everybody to the same place.
-import { encodedPath, withoutSlashes } from "#base/slashes.ts";
+import { encodedPath, withoutSlashes } from "#lib/base/slashes.ts";
 import { Store } from "./store.ts";
 
 const START = "/ui/";

@@ -1,5 +1,5 @@
 // The current screen: the URL below /ui/, with one name per segment. URLs never contain secret values.
-import { encodedPath } from "#base/slashes.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
 import { numberOf, objectOf } from "../api/json.ts";
 import { clearRecentRequests, keepChanges } from "../api/recent-requests.ts";
 import { clearWarnings } from "../api/warnings.ts";

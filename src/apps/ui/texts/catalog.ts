@@ -1,7 +1,7 @@
 // The descriptions of engines and auth methods in the language of the page. The catalog contains them in
 // English.
-import { CATALOG as ENGLISH } from "#catalog/catalog.ts";
-import type { Description, FieldGroupDescription, LoginDescription } from "#contract/description.ts";
+import { CATALOG as ENGLISH } from "#config/builtins/catalog.ts";
+import type { Description, FieldGroupDescription, LoginDescription } from "#sdk/logical/description.ts";
 import { english, t } from "./texts.ts";
 
 const KEYS = new Map(Object.entries(english).map(([key, text]) => [text, key]));

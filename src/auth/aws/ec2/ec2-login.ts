@@ -1,12 +1,12 @@
 // Logins of instances with the identity documents that AWS gives them (`auth_type` ec2).
-import { formatDuration } from "#base/duration.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { RenewalCall } from "#contract/engine.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import type { WriteCall } from "#contract/path.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { settingsAt } from "#kit/token-settings.ts";
+import { formatDuration } from "#lib/base/duration.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { settingsAt } from "#sdk/framework/token-settings.ts";
+import type { RenewalCall } from "#sdk/logical/engine.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import type { WriteCall } from "#sdk/logical/path.ts";
 import { accessOf } from "../access.ts";
 import { describeInstance, roleOfProfile } from "../ask-aws.ts";
 import { readIdentityConfig } from "../identity-config.ts";

@@ -1,13 +1,13 @@
 // The identity document of an instance, which AWS signs
 // (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/instance-identity-documents.html).
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { ReadView } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { signedContent } from "#crypto/x509/signed-data.ts";
-import { isRsaSigned } from "#crypto/x509/signer.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { signedContent } from "#lib/crypto/x509/signed-data.ts";
+import { isRsaSigned } from "#lib/crypto/x509/signer.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { ownCertificates } from "./own-certificates.ts";
 import { MESSAGE_CERTIFICATES, SIGNATURE_CERTIFICATES } from "./region-certificates.ts";
 

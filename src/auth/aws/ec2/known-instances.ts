@@ -1,13 +1,13 @@
 // Instances that have logged in. Whoever holds a copy of an identity document logs in with it only once: the
 // first login sets a nonce, which later ones have to show.
-import { formatRfc3339, parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { AwsLogin, Ec2Rules } from "../role.ts";
 import type { IdentityDocument } from "./identity-document.ts";
 

@@ -1,12 +1,12 @@
 // auth/<mount>/config/certificate: certificates for identity documents, beside those of AWS' regions.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { AwsLogin } from "../role.ts";
 
 /** What a certificate verifies: the signature of a document, or a message that holds it. */

@@ -1,16 +1,23 @@
 // auth/<mount>/role/<name>/tag makes role tags; roletag-denylist names those that are not accepted any more.
-import { decodeBase64, decodeBase64Url, encodeBase64, encodeBase64Url, utf8, utf8Text } from "#base/bytes.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { policyNames } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { namesPath } from "#kit/list-names.ts";
+import {
+  decodeBase64,
+  decodeBase64Url,
+  encodeBase64,
+  encodeBase64Url,
+  utf8,
+  utf8Text,
+} from "#lib/base/bytes.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { policyNames } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type AwsLogin, readRole } from "../role.ts";
 import { readTag, requireSigned, signedTag } from "./role-tag.ts";
 

@@ -1,9 +1,9 @@
 // Role tags: what an instance may do with a role, signed, as the value of one of its tags in EC2. The form is
 // Vault's: v1:NONCE:r=ROLE:d=false:m=false:p=POLICIES:i=INSTANCE:t=SECONDS:HMAC
-import { encodeBase64, utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
+import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
 
 export interface RoleTag {
   readonly role: string;

@@ -1,12 +1,12 @@
 // Forgets instances and denied role tags some time after they have expired: each hour, or by tidy/….
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { EngineJob, PeriodicTask } from "#contract/engine.ts";
-import { boolean, seconds } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, reads, writes } from "#contract/path.ts";
-import { jsonRecord, type RecordKind } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { removeOver } from "#kit/remove-over.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { removeOver } from "#sdk/framework/remove-over.ts";
+import type { EngineJob, PeriodicTask } from "#sdk/logical/engine.ts";
+import { boolean, seconds } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { AwsLogin } from "../role.ts";
 import { INSTANCES, instanceRecord } from "./known-instances.ts";
 import { DENIED, deniedRecord } from "./role-tag-paths.ts";

@@ -1,12 +1,12 @@
 // auth/<mount>/oidc/auth_url: where the user's browser begins a login.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { allowedRedirect } from "#kit/redirect-uris.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { allowedRedirect } from "#sdk/framework/redirect-uris.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";
 import { ProviderRefusal } from "../provider.ts";
 import { type Jwt, type Role, readRole } from "../role.ts";

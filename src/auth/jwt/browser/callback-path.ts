@@ -1,12 +1,12 @@
 // auth/<mount>/oidc/callback: the provider's answer to a login. The client brings it, or, with a direct
 // callback or form_post, the user's browser.
-import { utf8 } from "#base/bytes.ts";
-import type { Logger } from "#base/logger.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { mountOfRedirect } from "#kit/redirect-uris.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { mountOfRedirect } from "#sdk/framework/redirect-uris.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { grantOf, type Identity } from "../identity.ts";
 import { readConfig } from "../jwt-config.ts";
 import { ProviderRefusal } from "../provider.ts";

@@ -1,8 +1,9 @@
 // The record of a login by browser: that it is over, so that its state is good only once, and what has
 // arrived for the client to fetch.
-import { jsonRecord } from "#contract/record.ts";
-import type { MountViews, ReadView, View } from "#contract/view.ts";
-import { removeOver } from "#kit/remove-over.ts";
+
+import { removeOver } from "#sdk/framework/remove-over.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { MountViews, ReadView, View } from "#sdk/logical/view.ts";
 import type { Identity } from "../identity.ts";
 import type { Jwt } from "../role.ts";
 import type { LoginState } from "./login-state.ts";

@@ -1,9 +1,9 @@
 // The state of a login by browser travels through the provider and back, encrypted. So any node can finish
 // what another one has begun, and questions of strangers, which need no token, store nothing.
-import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#base/bytes.ts";
-import { openAead, sealAead } from "#crypto/aead.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { sha256Text } from "#crypto/sha256.ts";
+import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { openAead, sealAead } from "#lib/crypto/aead.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
 import type { JwtConfig } from "../jwt-config.ts";
 
 /** As long as in Vault. */

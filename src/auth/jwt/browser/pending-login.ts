@@ -1,6 +1,6 @@
 // A login by browser that has begun, found again by its state.
-import { refuse } from "#base/vault-error.ts";
-import type { ReadView } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";
 import { type Role, readRole } from "../role.ts";
 import { type LoginProgress, progressOf } from "./login-progress.ts";

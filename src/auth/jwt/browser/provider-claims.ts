@@ -1,8 +1,8 @@
 // Fetches the claims of the provider about the user who has just logged in there.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { claimsOf } from "#kit/jwt/key-set.ts";
-import { skewOf } from "#kit/jwt/token-time.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { claimsOf } from "#sdk/framework/jwt/key-set.ts";
+import { skewOf } from "#sdk/framework/jwt/token-time.ts";
 import { claimAt, scalarsOf } from "../claims.ts";
 import { faultOf, type Identity, identityOf } from "../identity.ts";
 import { algorithmsOf, type JwtConfig } from "../jwt-config.ts";

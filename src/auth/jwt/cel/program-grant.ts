@@ -1,11 +1,11 @@
 // The grant that a role's program makes: `pb.Auth` of OpenBao, as far as a program may decide.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import type { ReadCall } from "#contract/path.ts";
-import type { Message } from "#kit/cel/evaluator.ts";
-import type { MessageTypes } from "#kit/cel/message-types.ts";
-import { DEFAULT_ROLE_TOKEN_SETTINGS, withTokenFields } from "#kit/token-settings.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Message } from "#sdk/framework/cel/evaluator.ts";
+import type { MessageTypes } from "#sdk/framework/cel/message-types.ts";
+import { DEFAULT_ROLE_TOKEN_SETTINGS, withTokenFields } from "#sdk/framework/token-settings.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
 import { readProgramRole } from "./program-role.ts";
 
 export const GRANT_TYPES: MessageTypes = {

@@ -1,8 +1,9 @@
 // A role whose conditions are a program in CEL, as in OpenBao: it sees the claims, and makes the grant.
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { CelProgram } from "#kit/cel/cel-program.ts";
-import type { Leeways } from "#kit/jwt/token-time.ts";
+
+import type { CelProgram } from "#sdk/framework/cel/cel-program.ts";
+import type { Leeways } from "#sdk/framework/jwt/token-time.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface ProgramRole {
   program: CelProgram;

@@ -1,13 +1,13 @@
 // auth/<mount>/cel/role: the roles with programs.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { givesAnyRight, narrowing } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { checkedProgram, programField, runProgram } from "#kit/cel/cel-program.ts";
-import { namesPath } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { checkedProgram, programField, runProgram } from "#sdk/framework/cel/cel-program.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { faultOf } from "../identity.ts";
 import { readConfig } from "../jwt-config.ts";
 import { loginFields, loginRole, verifiedClaims } from "../login-path.ts";

@@ -1,6 +1,6 @@
 // One stream of forwarded requests to a leader. When it ends, so do its calls, and a new link follows.
 import type { Duplex } from "node:stream";
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import { type GrpcCall, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import { CallerHandshake, type HandshakeIdentities, type Prove } from "../handshake.ts";
 import { ForwardError, type RelayedAnswer } from "../outcome.ts";

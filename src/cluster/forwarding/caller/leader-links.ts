@@ -1,9 +1,9 @@
 // The links to the leader and to the members that may lead next. Decides what happens to the requests on a
 // link when another member leads.
 import type { Duplex } from "node:stream";
-import type { Clock } from "#base/clock.ts";
-import type { Request } from "#contract/request.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { HandshakeIdentities, Prove } from "../handshake.ts";
 import { ForwardError, type RelayedAnswer } from "../outcome.ts";
 import type { Leader } from "../serve-or-forward.ts";

@@ -1,8 +1,8 @@
 // The requests of one other node: joins their parts, has them served, and sends the answers.
-import { utf8 } from "#base/bytes.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { isAwaited } from "#contract/awaited-request.ts";
-import type { Request } from "#contract/request.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { isAwaited } from "#sdk/logical/awaited-request.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { ReceiverHandshake } from "../handshake.ts";
 import { RelayedAnswer } from "../outcome.ts";
 import { encodeAnswer, type ForwardedAnswer } from "../wire/forwarded-answer.ts";

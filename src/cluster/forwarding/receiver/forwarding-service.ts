@@ -2,11 +2,11 @@
 // stream, and gets each answer as soon as it is ready.
 import { setTimeout as delay } from "node:timers/promises";
 import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
-import type { Clock } from "#base/clock.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Request } from "#contract/request.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { byteMethod, refuseCall } from "#raft/grpc/byte-methods.ts";
 import { callerOf } from "#raft/grpc/caller.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { type Prove, ReceiverHandshake } from "../handshake.ts";
 import type { ForwardedAnswer } from "../wire/forwarded-answer.ts";
 import { FORWARDING_PATH } from "../wire/message-codec.ts";

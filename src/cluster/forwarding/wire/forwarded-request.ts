@@ -1,11 +1,11 @@
 // A client's request between two nodes, with all that decides on it: also address, certificate and headers.
-import { RawJson } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { Secret } from "#base/secret.ts";
-import type { Operation } from "#contract/operation.ts";
-import type { Parameter, Request, RequestHeaders } from "#contract/request.ts";
-import { SNAPSHOT_PARAMETERS } from "#contract/snapshot-requests.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { coffer } from "#proto/forwarding.js";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Parameter, Request, RequestHeaders } from "#sdk/logical/request.ts";
+import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 
 const { Request: Message } = coffer.forwarding.v1;
 type IParameter = coffer.forwarding.v1.IParameter;

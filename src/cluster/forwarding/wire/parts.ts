@@ -1,5 +1,5 @@
 // Cuts requests and answers into parts, which take turns on one stream: no body of megabytes delays others.
-import { concatBytes, EMPTY_BYTES } from "#base/bytes.ts";
+import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
 
 /** A piece of an encoded request or answer. */
 export interface Part {

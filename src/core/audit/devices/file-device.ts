@@ -3,7 +3,7 @@
 // this thread's heartbeat, and another node leads.
 import { constants } from "node:fs";
 import { dirname } from "node:path";
-import { makeDirectories } from "#base/make-directories.ts";
+import { makeDirectories } from "#lib/base/make-directories.ts";
 import type { AuditDevice } from "../audit-device.ts";
 import { type AuditFiles, lineStart, repairTornLine } from "./torn-line.ts";
 

@@ -1,6 +1,6 @@
 // Options of the devices `socket` and `syslog`.
-import { describeDurationFault, parseDurationMs } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
+import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 type Options = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 // A message in the format that programs send to their own machine's syslog: RFC 3164 §4.1 without the host
 // name, like syslog(3).
-import { concatBytes, utf8 } from "#base/bytes.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import type { SyslogTarget } from "./socket-target.ts";
 
 const INFORMATIONAL = 6;

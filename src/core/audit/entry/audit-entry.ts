@@ -1,10 +1,10 @@
 // An audit entry as a line of JSON for one device, in Vault's format: of a request before its handler runs,
 // of a response before the answer leaves. docs/reference/audit-format.md has its members and the differences.
-import { PERMISSION_DENIED } from "#base/permission-denied.ts";
-import { type ErrorCode, oneError, VaultError } from "#base/vault-error.ts";
-import type { Request } from "#contract/request.ts";
-import type { Pause } from "#kit/time-slices.ts";
-import type { AuditOutcome, AuditSubject } from "../../audit-log.ts";
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { type ErrorCode, oneError, VaultError } from "#lib/base/vault-error.ts";
+import type { Pause } from "#sdk/framework/time-slices.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { AuditOutcome, AuditSubject } from "../../model/audit-log.ts";
 import type { HeaderRules } from "../audited-headers.ts";
 import { AuthText } from "./auth-text.ts";
 import { parametersText } from "./data-text.ts";

@@ -1,12 +1,12 @@
 // The `auth` member: identity of the client. Most of it is the same for every request of a token, so it is
 // cached with the token's entry.
-import { encodeBase64 } from "#base/bytes.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { Secret } from "#base/secret.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import type { MintedToken, WrapInfo } from "../../answer.ts";
-import type { AuditSubject } from "../../audit-log.ts";
-import type { TokenEntry } from "../../token-entry.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { MintedToken, WrapInfo } from "../../model/answer.ts";
+import type { AuditSubject } from "../../model/audit-log.ts";
+import type { TokenEntry } from "../../state/token-entry.ts";
 import { secondsText } from "./timestamp.ts";
 import type { ValueText } from "./value-text.ts";
 

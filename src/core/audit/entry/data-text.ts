@@ -1,8 +1,8 @@
 // The data of requests and answers as JSON for one device: names, numbers, booleans and times are plain,
 // other values follow its rule. A mount's exempt keys are exempt at any depth: the nearest name counts.
-import { type JsonObject, type JsonValue, RawJson } from "#base/json/raw-json.ts";
-import { Secret } from "#base/secret.ts";
-import type { Parameter } from "#contract/request.ts";
+import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import { RawJsonText } from "./raw-json-text.ts";
 import { isTimestamp } from "./timestamp.ts";
 import type { DataRules } from "./value-text.ts";

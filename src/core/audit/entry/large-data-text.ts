@@ -1,7 +1,7 @@
 // The same text as data-text.ts, built in time slices: hashing 100,000 strings takes half a second.
-import { type JsonObject, type JsonValue, RawJson } from "#base/json/raw-json.ts";
-import { Secret } from "#base/secret.ts";
-import type { Pause } from "#kit/time-slices.ts";
+import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { Pause } from "#sdk/framework/time-slices.ts";
 import { valueText } from "./data-text.ts";
 import { RawJsonText } from "./raw-json-text.ts";
 import type { DataRules } from "./value-text.ts";

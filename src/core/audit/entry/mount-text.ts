@@ -1,5 +1,5 @@
 // The members that describe a mount, cached with its entry.
-import type { MountEntry } from "../../mount-entry.ts";
+import type { MountEntry } from "../../state/mount-entry.ts";
 
 export interface MountText {
   /** Members of `request`, each followed by a comma. */

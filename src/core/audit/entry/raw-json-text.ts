@@ -1,8 +1,8 @@
 // Rewrites JSON on one line, with each string by the device's rule. It works on bytes: numbers keep their
 // digits, repeated names stay, and no secret becomes a JavaScript string.
-import { assert } from "#base/assert.ts";
-import { utf8Text } from "#base/bytes.ts";
-import type { RawJson } from "#base/json/raw-json.ts";
+import { assert } from "#lib/base/assert.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { RawJson } from "#lib/base/json/raw-json.ts";
 import { isTimestampBytes } from "./timestamp.ts";
 import type { DataRules } from "./value-text.ts";
 

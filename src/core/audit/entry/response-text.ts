@@ -1,12 +1,12 @@
 // The `response` member: the answer about to be sent.
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { isListOperation } from "#contract/operation.ts";
-import type { RawReply, Reply } from "#contract/reply.ts";
-import type { Pause } from "#kit/time-slices.ts";
-import type { Answer } from "../../answer.ts";
-import type { AuditOutcome, AuditSubject } from "../../audit-log.ts";
-import { LeaseFailure } from "../../lease.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Pause } from "#sdk/framework/time-slices.ts";
+import { isListOperation } from "#sdk/logical/operation.ts";
+import type { RawReply, Reply } from "#sdk/logical/reply.ts";
+import type { Answer } from "../../model/answer.ts";
+import type { AuditOutcome, AuditSubject } from "../../model/audit-log.ts";
+import { LeaseFailure } from "../../model/lease.ts";
 import type { AuthText } from "./auth-text.ts";
 import { objectText, valueText } from "./data-text.ts";
 import { LargeDataText } from "./large-data-text.ts";

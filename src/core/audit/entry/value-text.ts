@@ -1,6 +1,6 @@
 // How a device writes values that may be secret, as finished JSON: salted hashes, or `log_raw` plain text.
-import { HmacSha256Key } from "#crypto/hmac-sha256-key.ts";
-import type { AuditSubject } from "../../audit-log.ts";
+import { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
+import type { AuditSubject } from "../../model/audit-log.ts";
 
 export interface ValueText {
   ofText(value: string): string;

@@ -1,8 +1,8 @@
 // Filter expressions in the language of hashicorp/go-bexpr, over the fields of an event:
 //   data_path == "secret/data/app" and operation != "data-delete"
 //   "prod" in data_path or not (event_type matches "^kv-v2/data-")
-import { compileRegex, RegexBudget, RegexLimitError } from "#base/regex-limits.ts";
-import { refuse } from "#base/vault-error.ts";
+import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 export type EventFields = (name: string) => string | undefined;
 export type EventFilter = (fields: EventFields) => boolean;

@@ -1,12 +1,12 @@
 // Access requests and their decisions. All requests of one user in a namespace are one record, so concurrent
 // requests cannot exceed the limits.
-import { encodeHex } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Capability } from "#contract/operation.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { removeOver } from "#kit/remove-over.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { removeOver } from "#sdk/framework/remove-over.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 /** The requester. Their entity may belong to an ancestor of the namespace of the request. */
 export interface Person {

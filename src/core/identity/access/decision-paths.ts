@@ -1,16 +1,16 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { isMadeBy } from "#kit/made-by.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { isMadeBy } from "#sdk/framework/made-by.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemAccess,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
 import { shownName } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import {

@@ -1,8 +1,8 @@
 // Requests for access as the API shows them, to those who ask and to those who decide.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { namesWithInfo, type Reply } from "#contract/reply.ts";
-import type { SystemReadCall } from "../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { namesWithInfo, type Reply } from "#sdk/logical/reply.ts";
+import type { SystemReadCall } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { type Asked, isOpen } from "./access-request.ts";
 import { isStopped } from "./give.ts";

@@ -1,11 +1,11 @@
 // Grants an access request: temporarily as a delegation, or permanently as a policy or group membership.
 // Approvers can grant only what they have themselves, unless they may write policies.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { AccessGrant } from "../../access-grant.ts";
-import { type Acl, requireAllowed } from "../../acl.ts";
-import { mayWritePolicies } from "../../delegation.ts";
-import { notGivable } from "../../given-policies.ts";
-import type { SystemReadCall, SystemWriteCall } from "../../system-path.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { AccessGrant } from "../../model/access-grant.ts";
+import { type Acl, requireAllowed } from "../../model/acl.ts";
+import { mayWritePolicies } from "../../model/delegation.ts";
+import { notGivable } from "../../model/given-policies.ts";
+import type { SystemReadCall, SystemWriteCall } from "../../model/system-path.ts";
 import type { Entity } from "../entity.ts";
 import { groupsAbove, unitedPolicies } from "../group.ts";
 import type { Identity } from "../identity.ts";

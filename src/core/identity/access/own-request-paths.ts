@@ -1,18 +1,18 @@
 // identity/access/own: the caller's access requests. The policy `default` is enough, even where it is older
 // than these paths, unless a rule denies them.
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { DEFAULT_POLICY } from "#contract/policy-names.ts";
-import { NO_PARAMETERS } from "../../read-fields.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
+import { NO_PARAMETERS } from "../../model/read-fields.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
 import { shownName } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import {

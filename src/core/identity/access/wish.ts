@@ -1,10 +1,10 @@
 // Reads what somebody asks for. Others decide by these texts, so nothing in them may look like something
 // else.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { Capability } from "#contract/operation.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
 import type { Wish } from "./access-request.ts";
 
 export const wishFields = {

@@ -1,11 +1,11 @@
 // The secret that a person's authenticator app shares with the server. Each code counts once, and wrong codes
 // block for a growing time. Both are stored, so a change of leader resets nothing (CVE-2025-6015).
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { stepsOfCode, withUsed } from "#kit/totp/one-time-code.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { stepsOfCode, withUsed } from "#sdk/framework/totp/one-time-code.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { Transaction } from "../../transaction.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { TotpMethod } from "./factor-settings.ts";
 
 interface Authenticator {

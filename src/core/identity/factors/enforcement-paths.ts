@@ -1,20 +1,20 @@
 // identity/mfa/login-enforcement: which logins need a second factor.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { namesWithInfo } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { idsFrom, shownNamespace } from "../../namespace-record.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { namesWithInfo } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
+import { idsFrom, shownNamespace } from "../../state/namespace-record.ts";
 import type { Identity } from "../identity.ts";
 import {
   allMethods,

@@ -1,11 +1,11 @@
 // Which logins need a second factor, and which methods provide one: one record, since every login reads it.
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { CodeSettings } from "#kit/totp/one-time-code.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { CodeSettings } from "#sdk/framework/totp/one-time-code.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { idsFrom, namespacesDownTo } from "../../namespace-record.ts";
-import type { SystemReadCall } from "../../system-path.ts";
-import type { Transaction } from "../../transaction.ts";
+import type { SystemReadCall } from "../../model/system-path.ts";
+import { idsFrom, namespacesDownTo } from "../../state/namespace-record.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { ServiceMethod } from "./services/service-method.ts";
 
 /** One-time codes from an authenticator app (RFC 6238). */

@@ -1,9 +1,9 @@
 // What the first step of an MFA login was based on. The second step may follow minutes later, when the user
 // may have been deleted, or have another password or other policies.
-import { sha256 } from "#crypto/sha256.ts";
-import { type MountEntry, storedAt } from "../../mount-entry.ts";
-import { revocationStamp } from "../../revoked-paths.ts";
-import type { Transaction } from "../../transaction.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { type MountEntry, storedAt } from "../../state/mount-entry.ts";
+import { revocationStamp } from "../../state/revoked-paths.ts";
+import type { Transaction } from "../../state/transaction.ts";
 
 export interface LoginBasis {
   /** Digests of the auth method's records that the login read, by key. "": there was no such record. */

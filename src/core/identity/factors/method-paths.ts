@@ -1,24 +1,24 @@
 // identity/mfa/method: MFA methods, and the authenticator apps that people have registered with them.
-import { encodeBase64 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { integer, seconds, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { namesWithInfo, type Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { isAlgorithm } from "#kit/totp/one-time-code.ts";
-import { formatOtpauthUrl } from "#kit/totp/otpauth-url.ts";
-import { qrPng } from "#kit/totp/qr-png.ts";
-import { shownNamespace } from "../../namespace-record.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { isAlgorithm } from "#sdk/framework/totp/one-time-code.ts";
+import { formatOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
+import { qrPng } from "#sdk/framework/totp/qr-png.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { namesWithInfo, type Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
+import { shownNamespace } from "../../state/namespace-record.ts";
 import type { Identity } from "../identity.ts";
 import { type AuthenticatorOwner, Authenticators } from "./authenticator.ts";
 import {

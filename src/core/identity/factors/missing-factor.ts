@@ -1,12 +1,17 @@
 // Decides whether a login still needs a second factor. The rules apply to the entity behind the login, so
 // another spelling of a name, another mount or another node does not get around them.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { FactoredLogin, MissingFactor, TemplateContext, TokenIdentity } from "../../caller-identity.ts";
-import type { FactorCodes, LoginOrigin } from "../../services.ts";
-import { parseTemplateExpression } from "../../template-expression.ts";
-import type { Transaction } from "../../transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type {
+  FactoredLogin,
+  MissingFactor,
+  TemplateContext,
+  TokenIdentity,
+} from "../../model/caller-identity.ts";
+import type { FactorCodes, LoginOrigin } from "../../model/services.ts";
+import { parseTemplateExpression } from "../../model/template-expression.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import { Authenticators } from "./authenticator.ts";
 import {
   type Enforcement,

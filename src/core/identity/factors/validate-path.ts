@@ -1,12 +1,12 @@
 // sys/mfa/validate: the second half of a login. The login is evaluated again as if the codes had come with
 // its first request, so the same rules decide.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { object } from "#contract/fields/collections.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { codesOfPayload } from "../../factor-codes.ts";
-import type { TokenService } from "../../services.ts";
-import { systemPath, systemWrites } from "../../system-path.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { object } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { codesOfPayload } from "../../model/factor-codes.ts";
+import type { TokenService } from "../../model/services.ts";
+import { systemPath, systemWrites } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { isBasisUnchanged } from "./login-basis.ts";
 import { endWaiting, findWaiting } from "./waiting-login.ts";

@@ -1,13 +1,13 @@
 // A login that still lacks its second factor, stored for five minutes, so that a new leader continues it.
-import { utf8 } from "#base/bytes.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { type ExpiryHandler, expiryKey } from "../../expiry.ts";
-import { markRecord } from "../../outside-work.ts";
-import type { Transaction } from "../../transaction.ts";
+import { markRecord } from "../../model/outside-work.ts";
+import { type ExpiryHandler, expiryKey } from "../../state/expiry.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { LoginBasis } from "./login-basis.ts";
 
 export interface WaitingLogin {

@@ -1,8 +1,8 @@
 // Additional claims of identity tokens: JSON with expressions such as `{{identity.entity.groups.names}}`,
 // each of which stands for a whole JSON value.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { parseDurationSeconds } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { type Alias, type Entity, newEntity } from "../entity.ts";
 import type { Group } from "../group.ts";
 import type { Metadata } from "../metadata.ts";

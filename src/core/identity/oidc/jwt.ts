@@ -1,9 +1,9 @@
 // Signed JSON Web Tokens (RFC 7519) with the algorithms of RFC 7518 and RFC 8037.
-import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { AsymmetricKey, KeyKind } from "#crypto/asymmetric-key.ts";
-import { digestOf } from "#crypto/hash-function.ts";
-import { isCompactSigned, signCompact } from "#crypto/jws.ts";
+import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { AsymmetricKey, KeyKind } from "#lib/crypto/asymmetric-key.ts";
+import { digestOf } from "#lib/crypto/hash-function.ts";
+import { isCompactSigned, signCompact } from "#lib/crypto/jws.ts";
 
 const RSA = { type: "rsa", bits: 2048 } as const;
 /** The kind of key that each algorithm needs. */

@@ -1,14 +1,14 @@
 // identity/oidc/key and identity/oidc/role: the keys and roles of identity tokens.
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { allowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { allowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import { readTemplate } from "./claims-template.ts";
 import { ALGORITHM_NAMES, isAlgorithm } from "./jwt.ts";
 import { ROLES, readRole, roleRecord } from "./oidc-role.ts";

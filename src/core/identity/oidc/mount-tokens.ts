@@ -1,12 +1,12 @@
 // Tokens with which a mount authenticates at another service, such as a cloud. That verifies them with the
 // public keys below `identity/oidc/plugins/`, so the mount stores no credentials (workload identity
 // federation).
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { IdentityToken, IdentityTokenRequest } from "#contract/mount-context.ts";
-import type { View } from "#contract/view.ts";
-import type { MountEntry } from "../../mount-entry.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { IdentityToken, IdentityTokenRequest } from "#sdk/logical/mount-context.ts";
+import type { View } from "#sdk/logical/view.ts";
+import type { MountEntry } from "../../state/mount-entry.ts";
 import { signJwt } from "./jwt.ts";
 import { DEFAULT_KEY, readKey, type SigningKey, signerOf, writeKey } from "./signing-key.ts";
 import { issuerOf, type OidcOptions, PLUGIN_ISSUER } from "./token-paths.ts";

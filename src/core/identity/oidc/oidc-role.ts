@@ -1,6 +1,6 @@
 // Roles of identity tokens: their audience, and the key that signs them.
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface OidcRole {
   readonly key: string;

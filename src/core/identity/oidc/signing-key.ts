@@ -1,11 +1,11 @@
 // A named key that signs identity tokens and rotates automatically. The next key is published before it
 // signs, for those who cache public keys; former keys stay published until their tokens have expired.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import { bytesRecord, jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { AsymmetricKey, generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
+import { bytesRecord, jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { type AlgorithmName, type JwtKey, keyKindOf } from "./jwt.ts";
 
 interface PublicKey {

@@ -1,14 +1,14 @@
 // identity/oidc/token: signed tokens that prove the caller's identity elsewhere, and the keys for them.
-import type { Barrier } from "#barrier/barrier.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../system-path.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { renderClaims } from "./claims-template.ts";
 import { isIssuer, mayKeep } from "./issuer.ts";

@@ -1,18 +1,18 @@
 // identity/entity-alias, also `alias` and `persona`: the names by which auth methods know an entity.
-import { refuse } from "#base/vault-error.ts";
-import { textMap } from "#contract/fields/collections.ts";
-import { givesAnyRight } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { MountEntry } from "../../mount-entry.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textMap } from "#sdk/logical/fields/collections.ts";
+import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
+import type { MountEntry } from "../../state/mount-entry.ts";
 import { type Alias, type Entity, newAlias, newEntity } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";

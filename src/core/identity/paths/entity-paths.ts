@@ -1,20 +1,20 @@
 // identity/entity: people and programs, by id and by name.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { anyPolicies, textList, textMap } from "#contract/fields/collections.ts";
-import { type FieldValues, givesAnyRight, narrowing } from "#contract/fields/field.ts";
-import { boolean, ignored, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { requireStoredPath } from "../../acl.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { requireStoredPath } from "../../model/acl.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
 import { type Entity, newEntity } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";

@@ -1,16 +1,16 @@
 // identity/group-alias: the name by which an auth method reports an external group.
-import { refuse } from "#base/vault-error.ts";
-import { givesAnyRight } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
 import { newAlias } from "../entity.ts";
 import { changeOf, type Group, newGroup } from "../group.ts";
 import type { Identity } from "../identity.ts";

@@ -1,20 +1,20 @@
 // identity/group: groups of entities and groups, by id and by name.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { anyPolicies, textList, textMap } from "#contract/fields/collections.ts";
-import { type FieldValues, givesAnyRight } from "#contract/fields/field.ts";
-import { ignored, integer, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { requireStoredPath } from "../../acl.ts";
-import type { JobService } from "../../services.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { requireStoredPath } from "../../model/acl.ts";
+import type { JobService } from "../../model/services.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
 import { changeOf, type Group, newGroup } from "../group.ts";
 import { GROUP_REMOVAL, removeSomeMembers, setMembers, withMemberGroups } from "../group-members.ts";
 import type { Identity } from "../identity.ts";

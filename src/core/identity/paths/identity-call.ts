@@ -1,9 +1,9 @@
 // Shared by the handlers below `identity/`: records of the request's namespace, and answers about mounts.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { ListedItem } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { SystemReadCall, SystemWriteCall } from "../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { ListedItem } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { SystemReadCall, SystemWriteCall } from "../../model/system-path.ts";
 import type { Alias } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";

@@ -1,8 +1,8 @@
 // identity/lookup: finds an entity or a group by its id, its name or an alias. Nothing found is 204.
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { describeEntity } from "./entity-paths.ts";
 import { describeGroup } from "./group-paths.ts";

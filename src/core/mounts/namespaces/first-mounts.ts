@@ -1,5 +1,5 @@
 // The mounts that every namespace has from the beginning.
-import type { Transaction } from "../../transaction.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import { IDENTITY_MOUNT } from "../identity-mount.ts";
 import { type NewMount, writeNewMount } from "../write-mount.ts";
 

@@ -1,13 +1,13 @@
 // Finds the namespace of a request, which clients name in a header, in the path, or partly in both.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { Request } from "#contract/request.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import {
   type NamespaceRecord,
   namespaceKey,
   namespaceLocked,
   namespaceRecord,
-} from "../../namespace-record.ts";
-import type { StateCache } from "../../state-cache.ts";
+} from "../../state/namespace-record.ts";
+import type { StateCache } from "../../state/state-cache.ts";
 import { pathAndAbove } from "../mount-names.ts";
 
 /** What decides about the namespace of a request. */

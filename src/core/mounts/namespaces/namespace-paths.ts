@@ -1,30 +1,30 @@
 // sys/namespaces: parts of the cluster with their own mounts, policies, tokens and identities.
 
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { commandLine } from "#base/shell-word.ts";
-import { withoutSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { object } from "#contract/fields/collections.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath, ListedItem } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { requireNoneDenied } from "../../acl.ts";
-import {
-  hashOfUnlockKey,
-  type NamespaceRecord,
-  namespaceKey,
-  namespaceRecord,
-} from "../../namespace-record.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { object } from "#sdk/logical/fields/collections.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath, ListedItem } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { requireNoneDenied } from "../../model/acl.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
-import type { Transaction } from "../../transaction.ts";
+} from "../../model/system-path.ts";
+import {
+  hashOfUnlockKey,
+  type NamespaceRecord,
+  namespaceKey,
+  namespaceRecord,
+} from "../../state/namespace-record.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { NamespaceRemoval } from "./namespace-removal.ts";
 import { type NewNamespaceOptions, writeNewNamespace } from "./new-namespace.ts";
 

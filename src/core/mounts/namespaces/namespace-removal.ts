@@ -1,14 +1,14 @@
 // Deletes a namespace as a durable job. The first proposal closes it for all but requests about its leases.
 // Then its mounts are disabled, its tokens revoked, and its other records deleted. At the end its path is
 // free.
-import type { JsonObject } from "#base/json/raw-json.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { keysOfNamespace } from "#storage/key-areas.ts";
-import { type JobEntry, type JobKind, JobPostponed } from "../../job-record.ts";
-import type { LeftLease, MountLeases } from "../../lease.ts";
-import { MOUNTS_GUARD } from "../../mount-entry.ts";
-import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../namespace-record.ts";
-import type { JobService } from "../../services.ts";
-import type { Transaction } from "../../transaction.ts";
+import type { LeftLease, MountLeases } from "../../model/lease.ts";
+import type { JobService } from "../../model/services.ts";
+import { type JobEntry, type JobKind, JobPostponed } from "../../state/job-record.ts";
+import { MOUNTS_GUARD } from "../../state/mount-entry.ts";
+import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../state/namespace-record.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { MountRemoval } from "../mount-removal.ts";
 import type { Mounts } from "../mounts.ts";
 import { bumpMountsGuard } from "../write-mount.ts";

@@ -1,9 +1,9 @@
 // Writes the records of a new namespace, where its name is valid and its path free.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { refuse } from "#base/vault-error.ts";
-import { randomBase62, randomUuid } from "#crypto/random-text.ts";
-import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../namespace-record.ts";
-import type { Transaction } from "../../transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62, randomUuid } from "#lib/crypto/random-text.ts";
+import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../state/namespace-record.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { Mounts } from "../mounts.ts";
 import { writeFirstMounts } from "./first-mounts.ts";
 

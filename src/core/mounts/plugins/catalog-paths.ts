@@ -1,19 +1,19 @@
 // sys/plugins/catalog: the engines, auth methods and databases, both built-in and registered.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { EngineNames } from "../../engine-catalog.ts";
-import type { MountEntry } from "../../mount-entry.ts";
-import type { RegisteredPlugin } from "../../plugin-registration.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { EngineNames } from "../../model/engine-catalog.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
+import type { MountEntry } from "../../state/mount-entry.ts";
+import type { RegisteredPlugin } from "../../state/plugin-registration.ts";
 import type { PluginRegistry } from "./plugin-registry.ts";
 import { PLUGIN_TYPES, pluginType, pluginVersion, REGISTRATION, registrationOf } from "./registration.ts";
 

@@ -1,8 +1,8 @@
 // sys/plugins/pins: the versions of plugins for all mounts that do not specify one.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../system-path.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import type { PluginRegistry } from "./plugin-registry.ts";
 import { pluginType, pluginVersion } from "./registration.ts";
 

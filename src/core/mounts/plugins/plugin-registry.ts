@@ -1,6 +1,6 @@
 // All versions of the registered plugins, and the versions to which some are pinned.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { MountedPlugin } from "../../mounted-plugin.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { MountedPlugin } from "../../state/mounted-plugin.ts";
 import {
   PINS_PREFIX,
   PLUGINS_PREFIX,
@@ -12,9 +12,9 @@ import {
   pluginKey,
   pluginRecord,
   type RegisteredPlugin,
-} from "../../plugin-registration.ts";
-import type { StateCache } from "../../state-cache.ts";
-import type { Transaction } from "../../transaction.ts";
+} from "../../state/plugin-registration.ts";
+import type { StateCache } from "../../state/state-cache.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import { pluginVersion } from "./registration.ts";
 
 const MAX_PLUGINS = 10_000;

@@ -1,9 +1,9 @@
 // Parses the registration of a plugin, as leniently as Vault does.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { PluginType, RegisteredPlugin } from "../../plugin-registration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { PluginType, RegisteredPlugin } from "../../state/plugin-registration.ts";
 
 /** In the order of Vault's answers. */
 export const PLUGIN_TYPES: readonly PluginType[] = ["auth", "database", "secret"];

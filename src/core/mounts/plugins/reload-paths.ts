@@ -1,12 +1,12 @@
 // sys/plugins/reload: reopens mounts, which clears their caches and restarts plugin processes. Terraform
 // calls it after changing the size of transit's cache.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { MountEntry } from "../../mount-entry.ts";
-import { type SystemWriteCall, systemPath, systemWrites } from "../../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemWriteCall, systemPath, systemWrites } from "../../model/system-path.ts";
+import type { MountEntry } from "../../state/mount-entry.ts";
 import { mountPath } from "../mount-names.ts";
 import type { Mounts } from "../mounts.ts";
 

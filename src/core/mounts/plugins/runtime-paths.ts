@@ -1,9 +1,9 @@
 // sys/plugins/runtimes: Vault's clients ask about container runtimes for plugins. There are none.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, integer, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { systemPath, systemReads } from "../../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { systemPath, systemReads } from "../../model/system-path.ts";
 
 const RUNTIME = {
   type: text('"container".'),

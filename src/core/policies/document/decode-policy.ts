@@ -1,6 +1,6 @@
 // Decodes a policy, which may be sent as HCL, as JSON, or as base64 of either.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
 
 /** The decoded text, which is what gets stored. @throws VaultError too_large, invalid_request */

@@ -1,10 +1,10 @@
 // Parses the text of a policy into rules. Anything unknown is refused, because a misread rule might grant
 // what it should deny.
-import { HclError } from "#base/hcl/ast.ts";
-import { type HclBlock, HclReader } from "#base/hcl/hcl-block.ts";
-import { parseHcl } from "#base/hcl/parse-hcl.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { mapInSlices } from "#kit/time-slices.ts";
+import { HclError } from "#lib/base/hcl/ast.ts";
+import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { parseRule, type ReadRule } from "./parse-rule.ts";
 import type { PathPattern } from "./path-pattern.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";

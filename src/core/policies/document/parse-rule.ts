@@ -1,8 +1,8 @@
 // Parses one `path "…" { … }` block.
-import { describeDurationFault, parseDurationMs } from "#base/duration.ts";
-import type { HclItem, HclObject, HclValue } from "#base/hcl/ast.ts";
-import { toList, unfit } from "#base/hcl/convert-hcl.ts";
-import { type HclBlock, HclReader } from "#base/hcl/hcl-block.ts";
+import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
+import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
+import { toList, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { bitOfWord, bitsOfLegacyWord, type CapabilitySet, DENY, NOTHING, unite } from "../capability-set.ts";
 import { parsePathPattern } from "./path-pattern.ts";
 import { quoted, refusePolicy, refusing } from "./refuse-policy.ts";

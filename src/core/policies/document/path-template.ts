@@ -1,8 +1,8 @@
 // Templates like `{{identity.entity.id}}` in a rule's path. A value with a wildcard counts as missing, and
 // one with a slash unless the policy allows it: otherwise users could widen the rule by such a name
 // (CVE-2026-5006).
-import type { TemplateContext, TemplateExpression } from "../../caller-identity.ts";
-import { parseTemplateExpression } from "../../template-expression.ts";
+import type { TemplateContext, TemplateExpression } from "../../model/caller-identity.ts";
+import { parseTemplateExpression } from "../../model/template-expression.ts";
 
 export type TemplatePart = string | TemplateExpression;
 

@@ -1,6 +1,6 @@
 // Errors in the text of a policy, in Vault's format with the line number.
-import { HclError } from "#base/hcl/ast.ts";
-import { VaultError } from "#base/vault-error.ts";
+import { HclError } from "#lib/base/hcl/ast.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 
 export function refusePolicy(reason: string, line: number): VaultError {
   return new VaultError("invalid_request", `failed to parse policy: ${reason} on line ${line}`);

@@ -1,7 +1,7 @@
 // The permissions of a user's own policies, together with those of the access grants in force.
-import type { Capability } from "#contract/operation.ts";
-import { type LiveGrant, nameOfGrant } from "../../access-grant.ts";
-import type { Acl, AclQuestion } from "../../acl.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
+import { type LiveGrant, nameOfGrant } from "../../model/access-grant.ts";
+import type { Acl, AclQuestion } from "../../model/acl.ts";
 import { bitsOfWords, grantsSomething, NOTHING, wordsOf } from "../capability-set.ts";
 import type { Reason } from "../reason.ts";
 import { type CompiledAcl, outermost } from "./compiled-acl.ts";

@@ -1,5 +1,5 @@
 // Compiles policies into one ACL: renders templates for the caller and merges rules of the same path.
-import type { TemplateContext } from "../../caller-identity.ts";
+import type { TemplateContext } from "../../model/caller-identity.ts";
 import { DENY } from "../capability-set.ts";
 import { renderTemplate } from "../document/path-template.ts";
 import type { Rule } from "../document/rule.ts";

@@ -1,9 +1,9 @@
 // The compiled rules of a caller's policies. One rule applies to a path: the exact one, or the wildcard rule
 // of highest priority. `allows` takes no memory, unless it also tries a list without its slash.
-import { matchesGlob } from "#base/glob.ts";
-import { type Capability, isListOperation } from "#contract/operation.ts";
-import { ROOT_POLICY } from "#contract/policy-names.ts";
-import type { Acl, AclQuestion } from "../../acl.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
+import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
+import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import type { Acl, AclQuestion } from "../../model/acl.ts";
 import {
   bitOfOperation,
   DENY,

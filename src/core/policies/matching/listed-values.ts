@@ -1,9 +1,9 @@
 // The values that a policy lists for one parameter, indexed so that a lookup does not scan them all.
-import { utf8 } from "#base/bytes.ts";
-import { type JsonObject, type JsonValue, RawJson } from "#base/json/raw-json.ts";
-import type { MatchBudget } from "#base/match-budget.ts";
-import type { Field } from "#contract/fields/field.ts";
-import type { Parameter } from "#contract/request.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import type { MatchBudget } from "#lib/base/match-budget.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { ParameterValue } from "../document/rule.ts";
 import { TextPatterns } from "./text-patterns.ts";
 

@@ -1,13 +1,13 @@
 // Whether a request that has the capability also meets the constraints of the rule.
-import { type JsonValue, RawJson } from "#base/json/raw-json.ts";
-import { MatchBudget } from "#base/match-budget.ts";
-import { itemsIn } from "#contract/fields/collections.ts";
-import { declaredName, type Field, type Fields } from "#contract/fields/field.ts";
-import { jsonOf } from "#contract/fields/scalars.ts";
-import { isListOperation } from "#contract/operation.ts";
-import type { Parameter } from "#contract/request.ts";
-import { SNAPSHOT_PARAMETERS } from "#contract/snapshot-requests.ts";
-import type { AclQuestion } from "../../acl.ts";
+import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { itemsIn } from "#sdk/logical/fields/collections.ts";
+import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
+import { isListOperation } from "#sdk/logical/operation.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
+import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
+import type { AclQuestion } from "../../model/acl.ts";
 import type { Constraints, ParameterValue, ParameterValues } from "../document/rule.ts";
 import { mergeValues } from "./grant.ts";
 import { isParsed, listedValues, plainText } from "./listed-values.ts";

@@ -1,6 +1,6 @@
 // Parameter patterns, in which `*` matches any text at either end. A lone `*` is literal, as in Vault. Only
 // patterns with `*` at both ends are tried one by one.
-import type { MatchBudget } from "#base/match-budget.ts";
+import type { MatchBudget } from "#lib/base/match-budget.ts";
 
 /** The fixed cost of one lookup or search. */
 const STEPS_TO_FIND = 16;

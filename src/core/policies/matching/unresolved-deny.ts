@@ -1,6 +1,6 @@
 // A deny rule whose template has no value for this caller. Without it, the caller could do what the rule
 // prevents. So it denies every path that any value could match, before all other rules.
-import { matchesGlob } from "#base/glob.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
 import type { PathPattern } from "../document/path-pattern.ts";
 import type { TemplatePart } from "../document/path-template.ts";
 

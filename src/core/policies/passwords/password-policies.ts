@@ -1,11 +1,11 @@
 // Stored password policies, and password generation for all engines of a thread.
-import type { Random } from "#base/random.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import { PasswordMaker } from "#kit/passwords/password-maker.ts";
-import { DEFAULT_PASSWORD_POLICY, parsePasswordPolicy } from "#kit/passwords/password-policy.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
+import { DEFAULT_PASSWORD_POLICY, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { StateCache } from "../../state-cache.ts";
+import type { StateCache } from "../../state/state-cache.ts";
 
 interface PasswordPolicyRecord {
   /** HCL or JSON as its author wrote it, decoded from base64. */

@@ -1,18 +1,18 @@
 // sys/policies/password: rules for passwords that engines generate.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
-import { PasswordMaker } from "#kit/passwords/password-maker.ts";
-import { newPasswordPolicy, parsePasswordPolicy } from "#kit/passwords/password-policy.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
+import { newPasswordPolicy, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
 import { textOrBase64 } from "../document/decode-policy.ts";
 import { passwordPolicyPrefix, passwordPolicyRecord } from "./password-policies.ts";
 

@@ -1,21 +1,21 @@
 // sys/internal/ui/holders: who has a capability on a path, and by which rules. sys/internal/ui/rules: all
 // rules that apply to an entity. All policies of a holder are evaluated together, as for a request.
 // A holder is shown only if the caller may read its record and everything that its permissions come from.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { requireAwaited } from "#contract/awaited-request.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { Capability } from "#contract/operation.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { timeSlices } from "#kit/time-slices.ts";
-import type { Requests } from "../../dispatcher.ts";
-import { namespacesDownTo } from "../../namespace-record.ts";
-import type { PolicyHolder } from "../../policy-holder.ts";
-import type { RequestPlace } from "../../services.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../../system-path.ts";
-import type { Transaction } from "../../transaction.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Requests } from "../../model/dispatcher.ts";
+import type { PolicyHolder } from "../../model/policy-holder.ts";
+import type { RequestPlace } from "../../model/services.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
+import { namespacesDownTo } from "../../state/namespace-record.ts";
+import type { Transaction } from "../../state/transaction.ts";
 import type { Policies } from "../policies.ts";
 import { policySourcesOf } from "./policy-sources.ts";
 

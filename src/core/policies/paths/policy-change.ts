@@ -1,10 +1,10 @@
 // Computes the new record of a policy from the stored one and the request.
-import type { JsonValue } from "#base/json/raw-json.ts";
-import { parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { type Field, type FieldValues, givesAnyRight, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, jsonOf, seconds, text } from "#contract/fields/scalars.ts";
-import { DEFAULT_POLICY } from "#contract/policy-names.ts";
+import type { JsonValue } from "#lib/base/json/raw-json.ts";
+import { parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type Field, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { decodePolicyText } from "../document/decode-policy.ts";
 import { parsePolicyInSlices } from "../document/parse-policy.ts";
 import type { PolicyRecord } from "../policy-record.ts";

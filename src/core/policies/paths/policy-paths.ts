@@ -1,27 +1,27 @@
 // sys/policies/acl and the older sys/policy.
 
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { refuse } from "#base/vault-error.ts";
-import { givesAnyRight } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import {
   DEFAULT_POLICY,
   INTERNAL_POLICIES,
   normalizePolicyName,
   ROOT_POLICY,
-} from "#contract/policy-names.ts";
-import type { Reply } from "#contract/reply.ts";
-import { requireStoredPath } from "../../acl.ts";
-import { SYSTEM_MOUNT } from "../../mount-entry.ts";
+} from "#sdk/logical/policy-names.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { requireStoredPath } from "../../model/acl.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
   systemPath,
   systemReads,
   systemWrites,
-} from "../../system-path.ts";
+} from "../../model/system-path.ts";
+import { SYSTEM_MOUNT } from "../../state/mount-entry.ts";
 import type { Policies } from "../policies.ts";
 import type { PolicyRecord } from "../policy-record.ts";
 import { deletePolicy, readForChange, storedNames, writePolicy } from "../policy-store.ts";

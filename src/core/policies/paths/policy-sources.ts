@@ -1,5 +1,5 @@
 // The API paths that a caller must be able to read before a summary may explain a holder's permissions.
-import type { PolicyHolder } from "../../policy-holder.ts";
+import type { PolicyHolder } from "../../model/policy-holder.ts";
 
 export function policyPath(name: string): string {
   return `sys/policies/acl/${name}`;

@@ -1,9 +1,9 @@
 // sys/internal/ui/resultant-acl: the rules of the caller, for user interfaces.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Acl } from "../../acl.ts";
-import { LimitedAcl } from "../../limited-acl.ts";
-import { systemPath, systemReads } from "../../system-path.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Acl } from "../../model/acl.ts";
+import { LimitedAcl } from "../../model/limited-acl.ts";
+import { systemPath, systemReads } from "../../model/system-path.ts";
 import { DENY, wordsOf } from "../capability-set.ts";
 import type { Constraints, ParameterValue, ParameterValues } from "../document/rule.ts";
 import { AclWithGrants } from "../matching/acl-with-grants.ts";

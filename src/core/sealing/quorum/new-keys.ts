@@ -1,7 +1,7 @@
 // Installs new keys, each in a single proposal, so that at any time either the old or the new keys are valid.
-import { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Seal } from "#seals/seal.ts";
 import { withShamirSeal } from "#seals/shamir-seal.ts";
 import { clusterKey } from "#storage/key-areas.ts";

@@ -1,8 +1,8 @@
 // The two forms of quorum operations: the classic one with bare answers, and the newer one with Vault's
 // envelope. Both need a token, unless the listener allows the classic form without one, as Vault long did.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { GivenKey } from "./share-authority.ts";
 
 export type QuorumForm = "bare" | "enveloped";

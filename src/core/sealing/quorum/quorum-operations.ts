@@ -1,5 +1,5 @@
 // Operations that need a quorum of key holders, in the memory of one thread. Sealing the node cancels them.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { installRootKey } from "./new-keys.ts";
 import { Rekey, type RekeyDependencies } from "./rekey.ts";
 import type { RekeyTarget } from "./rekey-request.ts";

@@ -1,11 +1,11 @@
 // sys/rekey…, sys/rekey-recovery-key… and their enveloped forms under sys/rotate/.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { pemList } from "#contract/fields/collections.ts";
-import { boolean, integer, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { systemPath, systemReads, systemWrites } from "../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { pemList } from "#sdk/logical/fields/collections.ts";
+import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import { keyBackupKey, keyBackupRecord } from "./new-keys.ts";
 import { GIVEN_KEY, givenKey, type QuorumForm, replyIn } from "./quorum-form.ts";
 import type { QuorumPort } from "./quorum-methods.ts";

@@ -1,5 +1,5 @@
 // The parameters of a rekey, and their checks. Pure.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import type { ShareTexts } from "#seals/shares.ts";
 import { countProblem } from "../seal-records.ts";
 

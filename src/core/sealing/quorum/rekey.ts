@@ -1,10 +1,10 @@
 // Creates new unseal or recovery keys, authorized by a quorum of the old ones: one operation at a time, in
 // the leader's memory. With verification, they become valid once enough of them were entered again.
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import type { PgpKey } from "#crypto/pgp-key.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import type { PgpKey } from "#lib/crypto/pgp-key.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Seal } from "#seals/seal.ts";
 import { joinShares, splitKey } from "#seals/shamir-seal.ts";
 import type { ShareTexts } from "#seals/shares.ts";

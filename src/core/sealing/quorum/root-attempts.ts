@@ -1,8 +1,8 @@
 // Generates a root token, authorized by a quorum of keys. One attempt at a time, in the memory of the leader.
 // The tokens module creates the token once the quorum is complete.
-import { utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { readPgpKey } from "../share-delivery.ts";
 import { type GivenKey, QuorumProgress, readGivenKey, type ShareAuthority } from "./share-authority.ts";
 

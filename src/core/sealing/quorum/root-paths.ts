@@ -1,14 +1,14 @@
 // sys/generate-root/…, sys/generate-root-token/… and sys/decode-token.
-import { decodeBase64, encodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../../system-path.ts";
-import type { WriteOrigin } from "../../write-note.ts";
+import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
+import type { WriteOrigin } from "../../state/write-note.ts";
 import { readPgpKey } from "../share-delivery.ts";
 import { GIVEN_KEY, givenKey, type QuorumForm, replyIn } from "./quorum-form.ts";
 import type { QuorumPort } from "./quorum-methods.ts";

@@ -1,13 +1,13 @@
 // Verifies key shares on an unsealed node, against the root key or the stored recovery key.
-import type { KeyMemory } from "#barrier/key-memory.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import type { KeyMemory } from "#core/barrier/key-memory.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyText } from "#seals/key-text.ts";
 import { joinShares, SHAMIR, shamirSealUnder } from "#seals/shamir-seal.ts";
 import { ShareProgress } from "#seals/shares.ts";
-import type { CoreThread } from "../../core-thread.ts";
+import type { CoreThread } from "../../state/core-thread.ts";
 import {
   isRecoveryKey,
   ROOT_KEY_KEY,

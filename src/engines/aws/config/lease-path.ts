@@ -1,12 +1,12 @@
 // aws/config/lease: how long users live.
-import { describeDurationFault, formatDuration, parseDurationSeconds } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { LeaseTerms } from "#contract/effects/leased-secret.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+import { describeDurationFault, formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { AwsMount } from "../aws-mount.ts";
 
 const leaseRecord = jsonRecord<LeaseTerms>("aws-lease", 1);

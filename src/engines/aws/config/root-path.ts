@@ -1,13 +1,14 @@
 // aws/config/root
-import { refuse } from "#base/vault-error.ts";
-import { ROOT } from "#clouds/access-keys/credentials.ts";
-import { ringOf, secretOf } from "#clouds/access-keys/key-ring.ts";
-import { describeRole, withRoleFields } from "#clouds/aws/role-identity.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { describeWholeRotation, withRotationFields } from "#kit/rotation-schedule.ts";
-import { addressOf, isWebAddress } from "#kit/web-address.ts";
+
+import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
+import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
+import { describeRole, withRoleFields } from "#integrations/clouds/aws/role-identity.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { describeWholeRotation, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
+import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import {
   AWS,

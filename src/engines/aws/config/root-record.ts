@@ -1,11 +1,11 @@
 // How AWS is reached. The engine's access key is a credential of its own, so that it can be replaced safely.
-import { ROLE_IDENTITY_FIELDS, type RoleIdentity } from "#clouds/aws/role-identity.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean, integer, secretText, text } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { NO_ROTATION, ROTATION_FIELDS, type RotationSchedule } from "#kit/rotation-schedule.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { ROLE_IDENTITY_FIELDS, type RoleIdentity } from "#integrations/clouds/aws/role-identity.ts";
+import { NO_ROTATION, ROTATION_FIELDS, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 /** As Vault names users: at most 64 characters, sessions of GetFederationToken 32. */
 export const DEFAULT_NAMES =

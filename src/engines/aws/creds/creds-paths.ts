@@ -1,11 +1,11 @@
 // aws/creds/:name and aws/sts/:name make credentials for each request.
-import { refuse } from "#base/vault-error.ts";
-import { makesSecret } from "#contract/effects/leased-secret.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { renderName } from "#templates/render-name.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { renderName } from "#lib/templates/render-name.ts";
+import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import { leaseTerms } from "../config/lease-path.ts";
 import { AWS, DEFAULT_NAMES, readRoot } from "../config/root-record.ts";

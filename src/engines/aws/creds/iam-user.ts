@@ -1,15 +1,16 @@
 // A user of IAM who lives as long as his lease.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { listAws, numbered } from "#clouds/aws/aws-query.ts";
-import { type AwsClient, createKey, isAbsent, keyWorks } from "#clouds/aws-user-keys.ts";
-import { eventually } from "#clouds/eventually.ts";
-import { asInvalid, explained } from "#clouds/refused-call.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { defineOutsideSecret } from "#contract/effects/leased-secret.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { afterFirstStep } from "#kit/server-api.ts";
+
+import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
+import { type AwsClient, createKey, isAbsent, keyWorks } from "#integrations/clouds/aws-user-keys.ts";
+import { eventually } from "#integrations/clouds/eventually.ts";
+import { asInvalid, explained } from "#integrations/clouds/refused-call.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { afterFirstStep } from "#sdk/framework/server-api.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { AwsClients, AwsMount } from "../aws-mount.ts";
 import { leaseTerms } from "../config/lease-path.ts";
 import { AWS } from "../config/root-record.ts";

@@ -1,12 +1,13 @@
 // Temporary credentials of STS. They end by themselves, and nobody can end them earlier.
-import { refuse } from "#base/vault-error.ts";
-import { listAws, numbered } from "#clouds/aws/aws-query.ts";
-import { stsCredentials } from "#clouds/aws/sts-credentials.ts";
-import type { AwsClient } from "#clouds/aws-user-keys.ts";
-import { explained, explainedToSender } from "#clouds/refused-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { defineStoredSecret } from "#contract/effects/leased-secret.ts";
+
+import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
+import { stsCredentials } from "#integrations/clouds/aws/sts-credentials.ts";
+import type { AwsClient } from "#integrations/clouds/aws-user-keys.ts";
+import { explained, explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import type { CredentialType, RoleRecord } from "../roles/role.ts";
 

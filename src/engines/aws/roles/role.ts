@@ -1,12 +1,12 @@
 // aws/roles/:name: what the credentials of a role may do.
-import { refuse } from "#base/vault-error.ts";
-import { textList, textMap } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { orNull, type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { AwsMount } from "../aws-mount.ts";
 
 const CREDENTIAL_TYPES = ["iam_user", "assumed_role", "federation_token", "session_token"] as const;

@@ -1,11 +1,11 @@
 // broker/approvals/:id, where people allow or deny what programs want to do.
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { listFields } from "#kit/list-names.ts";
-import { isMadeBy } from "#kit/made-by.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { isMadeBy } from "#sdk/framework/made-by.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { services } from "../services/service.ts";
 import { APPROVAL_FOLDER, type Approval, findApproval, writeApproval } from "./approval.ts";

@@ -1,9 +1,9 @@
 // A request that waits for a person, or was decided by one. The decision counts for this program, method and
 // path alone, since that is what the person was shown.
-import { encodeHex } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { Program, Use } from "../use/use.ts";
 
 export interface Approval {

@@ -1,6 +1,6 @@
 // Creates the approval request for a use, once, and returns the decision.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { WriteCall } from "#contract/path.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { WriteCall } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import type { Program, Use } from "../use/use.ts";
 import {

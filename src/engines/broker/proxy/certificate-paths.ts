@@ -1,11 +1,11 @@
 // The certificates with which a proxy answers for hosts of services, and the authority that programs trust.
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { View } from "#contract/view.ts";
-import { type AuthorityFiles, issueCertificate, makeAuthority } from "#crypto/own-authority.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type AuthorityFiles, issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { View } from "#sdk/logical/view.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { services } from "../services/service.ts";
 import { isHostOf } from "../use/use.ts";

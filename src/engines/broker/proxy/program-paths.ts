@@ -1,12 +1,12 @@
 // broker/proxy/session and fetch: the proxy shows the token of the program that it serves. Both tokens must
 // allow the use, and neither gets a credential by itself.
-import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#base/permission-denied.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { boolean, secret, text } from "#contract/fields/scalars.ts";
-import type { EntitlingUpdate, OtherPaths } from "#contract/other-paths.ts";
-import { definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { fieldsIn } from "#kit/secret-fields.ts";
+import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { fieldsIn } from "#sdk/framework/secret-fields.ts";
+import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";
+import type { EntitlingUpdate, OtherPaths } from "#sdk/logical/other-paths.ts";
+import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { describeService, requireService, type Service } from "../services/service.ts";
 import { type Credential, credentialIn, isStored, requireFields } from "../use/credential.ts";

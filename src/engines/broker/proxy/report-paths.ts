@@ -1,9 +1,9 @@
 // broker/proxy/uses: for proxies of version 0.1.0, which cache credentials and report their uses afterward.
 // Each use becomes a separate request, so that it gets its own audit entry.
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { integer, json, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, type WriteCall, writes } from "#contract/path.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { integer, json, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { noteUse } from "../use/used.ts";
 

@@ -1,8 +1,8 @@
 // broker/services/:name, and what is known of services without any setting
-import { refuse } from "#base/vault-error.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { storedCredential } from "../use/credential.ts";
 import { type Settings, serviceFields, serviceSettings, services } from "./service.ts";

@@ -1,15 +1,15 @@
 // A service that programs use without its credential: where requests may go, how the credential is put in,
 // and where it is kept.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { pathProblem } from "#base/request-pattern.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { allowing, narrowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { Giver } from "#contract/giver.ts";
-import type { ReadView } from "#contract/view.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { pathProblem } from "#lib/base/request-pattern.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { Giver } from "#sdk/logical/giver.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
 
 const HOST = /^(\*\.[a-z0-9-]+\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?$/;

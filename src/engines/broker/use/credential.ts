@@ -1,10 +1,10 @@
 // The credential of a service: what it is among the fields of its source, and how long it is used.
 
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { isKvType } from "#contract/kv-type.ts";
-import type { OtherPaths } from "#contract/other-paths.ts";
-import { fieldsIn, type SecretFields } from "#kit/secret-fields.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { fieldsIn, type SecretFields } from "#sdk/framework/secret-fields.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
 import type { Settings } from "../services/service.ts";
 
 /** As the proxy gets it: `credential`, or the parts of a key of AWS. */

@@ -1,12 +1,13 @@
 // A credential that was made for one program and one service. It ends with the program's token, and is used
 // again until nine tenths of its time are over. Many requests may want the first one at once, on several
 // threads: one claims the place and makes it, the others wait.
-import { requireAwaited } from "#contract/awaited-request.ts";
-import type { Obtained, OtherPaths } from "#contract/other-paths.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Request } from "#contract/request.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { fieldsIn } from "#kit/secret-fields.ts";
+
+import { fieldsIn } from "#sdk/framework/secret-fields.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
+import type { Obtained, OtherPaths } from "#sdk/logical/other-paths.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import type { Service } from "../services/service.ts";
 import { type Credential, credentialIn, requireFields } from "./credential.ts";

@@ -1,6 +1,6 @@
 // Which services somebody may use: those whose `use/NAME` his policies let him update.
-import type { OtherPaths } from "#contract/other-paths.ts";
-import type { ReadView } from "#contract/view.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { type Service, services } from "../services/service.ts";
 

@@ -1,11 +1,11 @@
 // broker/use/:name, on which a policy says who may use a service. It decides and never answers with a
 // credential.
-import { allowsEveryReading, deniesSomeReading, namesRequest } from "#base/request-pattern.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Fields } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { standingOf } from "../approvals/ask.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { requireService } from "../services/service.ts";

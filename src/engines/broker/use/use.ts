@@ -1,8 +1,8 @@
 // One use of a service by a program, and whether the service allows it.
-import { permissionDenied } from "#base/permission-denied.ts";
-import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#base/request-pattern.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { Caller } from "#contract/request.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { Caller } from "#sdk/logical/request.ts";
 import type { Settings } from "../services/service.ts";
 
 export interface Program {

@@ -1,10 +1,10 @@
 // Who used what, for people who look after the services: the last use of each program and day. The audit log
 // has them all.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { Program, Use } from "./use.ts";
 
 interface Used extends Use {

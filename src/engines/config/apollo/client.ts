@@ -1,14 +1,14 @@
 // Who asks by Apollo's protocol, and what he may read. Apollo's clients send no token: their application's
 // access keys say which policies apply to them.
-import { utf8 } from "#base/bytes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Grantee, OtherPaths } from "#contract/other-paths.ts";
-import type { ReadCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import type { ReadView } from "#contract/view.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import type { Grantee, OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { accessKeysOf, applications } from "../applications/application.ts";
 import { findDefinition, findPublic, findSpelling } from "../namespaces/definition.ts";
 import type { ConfigMount } from "../place.ts";

@@ -1,6 +1,6 @@
 // Answers of Apollo's protocol that the leader only begins: the node that was asked ends them, because it
 // holds the client's connection. Between the two they have this content type, which no client sees.
-import { utf8Text } from "#base/bytes.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
 
 export const DEFERRED = "application/x-coffer-deferred+json";
 

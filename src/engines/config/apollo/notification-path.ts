@@ -1,11 +1,11 @@
 // <mount>/apollo/notifications/v2: long polling. A client tells which changes it knows, and waits.
-import { utf8 } from "#base/bytes.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { OtherPaths } from "#contract/other-paths.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { clustersFor } from "../effective/layers.ts";
 import { dataPathOf } from "../effective/resolve.ts";
 import { DEFAULT_CLUSTER, type Definition, lineageOf } from "../namespaces/definition.ts";

@@ -1,12 +1,12 @@
 // <mount>/apollo/configs and …/configfiles: settings in the forms of Apollo's protocol. What a client gets is
 // a read of data/… with the rights of its access key.
-import { utf8 } from "#base/bytes.ts";
-import { writeProperties } from "#base/properties.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { OtherPaths } from "#contract/other-paths.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Parameter } from "#contract/request.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { writeProperties } from "#lib/base/properties.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import { CONTENT, type Format } from "../namespaces/format.ts";
 import { type ConfigMount, placeFields } from "../place.ts";
 import { forClient, SIGNATURE_HEADERS, storedName } from "./client.ts";

@@ -1,13 +1,13 @@
 // <mount>/apps: applications.
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { givenPolicies } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { grantablePolicies } from "#contract/policy-names.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { givenPolicies } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { grantablePolicies } from "#sdk/logical/policy-names.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { forgetClusters, listDefinitions } from "../namespaces/definition.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
 import { accessKeysOf, applications, MAX_KEYS, requireApplication } from "./application.ts";

@@ -1,8 +1,8 @@
 // Stored applications. Their namespaces, clusters and access keys are records of their own.
-import { VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 export interface Application {
   readonly description: string;

@@ -1,10 +1,10 @@
 // <mount>/draft/…: the settings of a namespace as they are being edited, together and one by one.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { CONTENT, formatOf } from "../namespaces/format.ts";
 import {
   type ConfigMount,

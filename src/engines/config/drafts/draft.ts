@@ -1,9 +1,9 @@
 // The settings of a namespace as people edit them, in one cluster. Readers get them with the next release.
 // The draft stays then, as the place where the next change begins.
-import { refuse } from "#base/vault-error.ts";
-import type { WriteCall } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { WriteCall } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { contentFolder, noteCluster } from "../namespaces/definition.ts";
 import { formatOf } from "../namespaces/format.ts";
 import { type Place, pathOf, requireName } from "../place.ts";

@@ -1,9 +1,9 @@
 // The items of a namespace, in the order in which people wrote them. Without properties: one item, its text.
-import { utf8Text } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { textMap } from "#contract/fields/collections.ts";
-import type { Field } from "#contract/fields/field.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { textMap } from "#sdk/logical/fields/collections.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
 import { CONTENT, type Format, requireFormat } from "../namespaces/format.ts";
 
 export interface Item {

@@ -1,14 +1,14 @@
 // <mount>/data/:application/:cluster/:namespace: settings as programs read them. The answer has the form of
 // kv version 2, so templates and clients read both alike.
-import { utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import type { OtherPaths } from "#contract/other-paths.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { applications } from "../applications/application.ts";
 import { type Item, valuesOf } from "../drafts/item.ts";
 import { DEFAULT_CLUSTER, listClusters, listDefinitions } from "../namespaces/definition.ts";

@@ -1,6 +1,7 @@
 // The releases that make up what a reader gets, in the order in which they apply: inherited ones and its own.
-import type { ReadView } from "#contract/view.ts";
-import { addressesIn, holdsAddress } from "#kit/bound-cidrs.ts";
+
+import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { DEFAULT_CLUSTER, type Definition, lineageOf } from "../namespaces/definition.ts";
 import type { PlaceNames } from "../place.ts";
 import { type ActiveRelease, findHead, type Head } from "../releases/stored-release.ts";

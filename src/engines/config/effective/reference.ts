@@ -1,8 +1,8 @@
 // References to secrets within values: `${secret:secret/app/db#password}`. Without `#` it is another
 // program's placeholder, such as Spring's `${secret:default}`, and stays as it is.
-import { refuse } from "#base/vault-error.ts";
-import { parseYamlDocuments } from "#kit/parse-yaml.ts";
-import { timeSlices } from "#kit/time-slices.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { parseYamlDocuments } from "#sdk/framework/parse-yaml.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { Format } from "../namespaces/format.ts";
 
 const REFERENCE = /\$\{secret:\/?([^{}#\s]+)#([^{}#\s]+)\}/g;

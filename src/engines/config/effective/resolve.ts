@@ -1,9 +1,9 @@
 // Puts secrets in the places of their references, each read by a request of its own with the reader's rights.
-import { isPlainDenial } from "#base/permission-denied.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { OtherPaths } from "#contract/other-paths.ts";
-import { fieldsIn, isVersioned, type SecretFields } from "#kit/secret-fields.ts";
-import { timeSlices } from "#kit/time-slices.ts";
+import { isPlainDenial } from "#lib/base/permission-denied.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { fieldsIn, isVersioned, type SecretFields } from "#sdk/framework/secret-fields.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
 import type { Item } from "../drafts/item.ts";
 import type { Format } from "../namespaces/format.ts";
 import { insertedSize, type Reference, referencesIn, withSecrets } from "./reference.ts";

@@ -1,7 +1,7 @@
 // What a namespace is, in all clusters of its application: who may inherit it, and what it inherits.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 /**
  * No two names differ by case alone, in an application or among public ones: Apollo clients write any case.

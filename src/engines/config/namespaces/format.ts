@@ -1,7 +1,7 @@
 // The format of a namespace's content. Its name says it, as for Apollo's clients: `application` holds
 // properties, `routes.yaml` YAML. The parsers are loaded with the first content that needs them.
-import { refuse } from "#base/vault-error.ts";
-import { parseYamlDocuments, requireYamlSize } from "#kit/parse-yaml.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { parseYamlDocuments, requireYamlSize } from "#sdk/framework/parse-yaml.ts";
 
 export type Format = "properties" | "json" | "yaml" | "toml" | "xml" | "text";
 

@@ -1,7 +1,8 @@
 // Makes a release: from its commit on readers get it.
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { sha256 } from "#crypto/sha256.ts";
+
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { Item } from "../drafts/item.ts";
 import { referencesIn } from "../effective/reference.ts";
 import { type ConfigMount, findPlace, type Place, pathOf, placeFields, requireComment } from "../place.ts";

@@ -1,10 +1,10 @@
 // <mount>/releases/:application/:cluster/:namespace: releases a draft, and tells who released what and when.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { readDraft, writeDraft } from "../drafts/draft.ts";
 import { areSame, compareItems, type Item, valuesOf } from "../drafts/item.ts";
 import { type ConfigMount, findPlace, type Place, placeFields, requirePlace } from "../place.ts";

@@ -1,9 +1,9 @@
 // Releases of a namespace in one cluster, numbered from 1. They stay until the namespace is deleted.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { WriteCall } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { WriteCall } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { Item } from "../drafts/item.ts";
 import { contentFolder } from "../namespaces/definition.ts";
 import { type Place, type PlaceNames, pathOf } from "../place.ts";

@@ -1,10 +1,10 @@
 // An account that was created for a role and exists until its lease ends.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { defineOutsideSecret } from "#contract/effects/leased-secret.ts";
-import { isMadeName } from "#kit/made-name.ts";
-import { renderName } from "#templates/render-name.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { renderName } from "#lib/templates/render-name.ts";
+import { isMadeName } from "#sdk/framework/made-name.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
 import {
   CONNECTIONS,
   type ConnectionRecord,

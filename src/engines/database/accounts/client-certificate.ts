@@ -1,18 +1,18 @@
 // Client certificates for accounts, signed by a CA that is stored in their role.
-import { pemOf } from "#base/pem.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
-import { type Certificate, readCertificates } from "#crypto/x509/certificate.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import {
   authorityKeyIdExtension,
   extendedKeyUsageExtension,
   keyUsageExtension,
   subjectKeyIdExtension,
-} from "#crypto/x509/extensions.ts";
-import { ATTRIBUTES, nameText, writeName } from "#crypto/x509/name.ts";
-import { signCertificate } from "#crypto/x509/sign-certificate.ts";
-import { keyIdOf, type SignatureBits, signerOf } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+} from "#lib/crypto/x509/extensions.ts";
+import { ATTRIBUTES, nameText, writeName } from "#lib/crypto/x509/name.ts";
+import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
+import { keyIdOf, type SignatureBits, signerOf } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
 
 const CLIENT_AUTHENTICATION = "1.3.6.1.5.5.7.3.2";
 /** Clocks of servers may be behind. */

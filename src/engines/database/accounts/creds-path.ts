@@ -1,12 +1,12 @@
 // database/creds/:name makes a new account for each request.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { delegates } from "#contract/effects/delegated.ts";
-import { makesSecret } from "#contract/effects/leased-secret.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { delegates } from "#sdk/logical/effects/delegated.ts";
+import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import {
   isSelfManaged,
   readConnection,

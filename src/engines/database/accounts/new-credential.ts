@@ -1,10 +1,10 @@
 // Creates the credential of a new account, in the forms for the database and for the client.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { pemOf } from "#base/pem.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
-import type { KeyShape } from "#crypto/x509/signer.ts";
-import { ownKeyWork } from "#kit/key-work-queue.ts";
-import { renderName } from "#templates/render-name.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
+import type { KeyShape } from "#lib/crypto/x509/signer.ts";
+import { renderName } from "#lib/templates/render-name.ts";
+import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import type { DatabaseContext } from "../database-mount.ts";
 import type { CredentialValues } from "../plugins/plugin.ts";
 import type { CredentialSettings } from "../roles/credential-config.ts";

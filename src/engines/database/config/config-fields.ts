@@ -1,8 +1,17 @@
 // The parameters of `config/:name`.
-import { nameList, wholeTexts } from "#contract/fields/collections.ts";
-import { allowing } from "#contract/fields/field.ts";
-import { boolean, commaText, ignored, integer, seconds, secretText, text } from "#contract/fields/scalars.ts";
-import { ROTATION_FIELDS } from "#kit/rotation-schedule.ts";
+
+import { ROTATION_FIELDS } from "#sdk/framework/rotation-schedule.ts";
+import { nameList, wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { allowing } from "#sdk/logical/fields/field.ts";
+import {
+  boolean,
+  commaText,
+  ignored,
+  integer,
+  seconds,
+  secretText,
+  text,
+} from "#sdk/logical/fields/scalars.ts";
 import { PLUGIN_NAMES } from "../plugins/all.ts";
 
 /** Fields that only the plugin of the database reads. */

@@ -1,10 +1,10 @@
 // The stored settings of a connection. The password with which the engine logs in is a separate credential,
 // so that it can change safely and no answer shows it.
-import { matchesGlob } from "#base/glob.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import type { RotationSchedule } from "#kit/rotation-schedule.ts";
+import { matchesGlob } from "#lib/base/glob.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { pluginOf } from "../plugins/all.ts";
 import type { ConnectionDetails, CredentialType } from "../plugins/plugin.ts";
 

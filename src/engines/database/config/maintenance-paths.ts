@@ -1,15 +1,15 @@
 // database/rotate-root/:name, reset/:name and reload/:plugin
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { changesCredential, defineCredential } from "#contract/effects/credential-kind.ts";
-import type { CredentialChange } from "#contract/effects/intent.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { nextRotationMs } from "#kit/rotation-schedule.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { nextRotationMs } from "#sdk/framework/rotation-schedule.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf, requirePlugin } from "../plugins/all.ts";
 import { statementsOf } from "../statements/statement-list.ts";

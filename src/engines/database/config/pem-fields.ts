@@ -1,6 +1,6 @@
 // Certificates and keys in `config/:name`, checked when written: drivers would name the wrong field.
-import { refuse } from "#base/vault-error.ts";
-import { holdsCertificates, inspectCertificatePair } from "#crypto/certificate-check.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { type ConnectionDetails, textIn } from "../plugins/plugin.ts";
 
 const AUTHORITIES = ["tls_ca", "ca_cert"];

@@ -1,6 +1,6 @@
 // The supported databases, one per line.
-import { refuse } from "#base/vault-error.ts";
-import type { DatabasePrograms } from "#contract/database-programs.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import { cassandraPlugin } from "./cassandra/cassandra-plugin.ts";
 import { couchbasePlugin } from "./couchbase/couchbase-plugin.ts";
 import { elasticachePlugin } from "./elasticache/elasticache-plugin.ts";

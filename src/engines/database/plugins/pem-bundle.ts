@@ -1,7 +1,7 @@
 // `pem_bundle` and `pem_json`: authorities, and a certificate with its key, in one setting.
-import { pemBlocks, pemOf } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { ClientIdentity } from "#contract/outside.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { ClientIdentity } from "#sdk/logical/outside.ts";
 import { type ConnectionDetails, textIn } from "./plugin.ts";
 
 export interface PemBundle {

@@ -1,10 +1,10 @@
 // What the engine asks of a database. Each kind has a file or folder, and a line in `all.ts`.
 import type { Duplex } from "node:stream";
-import { refuse } from "#base/vault-error.ts";
-import type { CloudContext } from "#clouds/service-call.ts";
-import type { DatabasePrograms } from "#contract/database-programs.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError, type OutsideExchange, type SocketPlace } from "#contract/outside.ts";
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError, type OutsideExchange, type SocketPlace } from "#sdk/logical/outside.ts";
 
 /** The settings of a server by the names of the fields of `config/:name`, without the password. */
 export type ConnectionDetails = Readonly<Record<string, string | number | boolean>>;

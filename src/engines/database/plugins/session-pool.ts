@@ -1,10 +1,10 @@
 // Sessions with one database that are kept for the next request. The core limits the number of concurrent
 // acts per server, so there is no queue here.
 import type { Duplex } from "node:stream";
-import { VaultError } from "#base/vault-error.ts";
-import type { DatabasePrograms } from "#contract/database-programs.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { type Outside, OutsideError } from "#contract/outside.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
 import type { Line, Session } from "./plugin.ts";
 
 /** Shorter than the time after which firewalls drop idle connections. */

@@ -1,7 +1,8 @@
 // Accounts that are made, changed and dropped by statements: those of the role, or else the usual ones of the
 // database.
-import { RefusedAct } from "#contract/effects/act.ts";
-import { afterFirstStep } from "#kit/server-api.ts";
+
+import { afterFirstStep } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { fillEach, type StatementValues } from "../statements/fill-statement.ts";
 import type { SqlSyntax } from "../statements/sql-text.ts";
 import {

@@ -1,8 +1,8 @@
 // Databases with an HTTP API.
-import { encodeBase64, utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { type ApiCall, ApiRefusal, type ApiServer, callApi } from "#kit/server-api.ts";
+import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type ApiCall, ApiRefusal, type ApiServer, callApi } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { type Line, LoginRefused, withoutSecrets } from "./plugin.ts";
 
 export interface WebCall extends ApiCall {

@@ -1,8 +1,8 @@
 // credential_type and credential_config of a role: passwords, RSA keys, or certificates from its own CA.
-import { refuse } from "#base/vault-error.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { holdsCertificates } from "#crypto/certificate-check.ts";
-import type { Certificate } from "#crypto/x509/certificate.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { certificateOfKey } from "../accounts/client-certificate.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
 

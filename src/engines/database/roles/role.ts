@@ -1,11 +1,11 @@
 // database/roles/:name: what accounts may do, as statements.
-import { refuse } from "#base/vault-error.ts";
-import { textMap, wholeTexts } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { type WriteCall, writes } from "#contract/path.ts";
-import { defineRoles } from "#kit/define-roles.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { DatabaseMount } from "../database-mount.ts";
 import { emptyPlaceholders } from "../statements/fill-statement.ts";
 import { statementsOf } from "../statements/statement-list.ts";

@@ -1,7 +1,7 @@
 // Inserts names and passwords into statements of roles, in which operators write `"{{name}}"` and
 // `'{{password}}'`. People choose parts of names, and passwords may have any character: so each value is
 // quoted as its place requires.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "./sql-text.ts";
 

@@ -1,5 +1,5 @@
 // Divides SQL into code, quoted texts and comments, so that inserted values cannot change the statement.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 export type SqlPiece =
   | { readonly kind: "code" | "comment"; readonly text: string }

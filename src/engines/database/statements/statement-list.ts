@@ -1,6 +1,6 @@
 // Statements as operators send them: SQL, a JSON array of it, or base64 of either. They are stored and shown
 // as they were sent, since Terraform compares.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 
 export function statementsOf(sent: readonly string[]): string[] {
   return sent.flatMap((text) => arrayOf(fromBase64(text))).filter((text) => text.trim() !== "");

@@ -1,18 +1,18 @@
 // Static roles as they are stored, and their passwords, which the engine changes.
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { defineCredential } from "#contract/effects/credential-kind.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { describeRotation, nextRotationMs, type RotationSchedule } from "#kit/rotation-schedule.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
-import { requireKnownServers } from "#kit/stored-secret.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { describeRotation, nextRotationMs, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import { requireKnownServers } from "#sdk/framework/stored-secret.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { makeRsaKey } from "../accounts/new-credential.ts";
 import {
   isSelfManaged,

@@ -1,20 +1,20 @@
 // database/static-roles/:name and rotate-role/:name
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import { changesCredential } from "#contract/effects/credential-kind.ts";
-import type { CredentialChange } from "#contract/effects/intent.ts";
-import { textMap, wholeTexts } from "#contract/fields/collections.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
   NO_ROTATION,
   ROTATION_FIELDS,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import {
   type ConnectionRecord,
   isSelfManaged,

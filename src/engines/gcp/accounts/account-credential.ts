@@ -1,19 +1,19 @@
 // Makes service accounts, gives them their roles and keys, and takes back what a change has left.
-import { eventually } from "#clouds/eventually.ts";
-import type { GoogleApi } from "#clouds/gcp/google-api.ts";
+import { eventually } from "#integrations/clouds/eventually.ts";
+import type { GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
 import {
   createAccount,
   createKey,
   deleteAccount,
   deleteKey,
   findAccount,
-} from "#clouds/gcp/service-accounts.ts";
-import { asInvalid, explained } from "#clouds/refused-call.ts";
-import { isAbsent, ServiceRefusal } from "#clouds/service-call.ts";
-import { type Act, RefusedAct } from "#contract/effects/act.ts";
-import { defineCredential } from "#contract/effects/credential-kind.ts";
-import { OutsideError, UNSENT_FAILURES } from "#contract/outside.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+} from "#integrations/clouds/gcp/service-accounts.ts";
+import { asInvalid, explained } from "#integrations/clouds/refused-call.ts";
+import { isAbsent, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { OutsideError, UNSENT_FAILURES } from "#sdk/logical/outside.ts";
 import { type Bindings, without } from "../bindings.ts";
 import type { GcpMount } from "../gcp-mount.ts";
 import { callsOf } from "../iam-resource.ts";

@@ -1,11 +1,11 @@
 // What role sets and static accounts have in common: a service account, as a credential of the same name.
-import { refuse } from "#base/vault-error.ts";
-import { type CredentialSteps, changesCredential } from "#contract/effects/credential-kind.ts";
-import type { CredentialChange } from "#contract/effects/intent.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, type WriteCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { type CredentialSteps, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type Bindings, parseBindings, without } from "../bindings.ts";
 import type { GcpMount } from "../gcp-mount.ts";
 import { accountCredential } from "./account-credential.ts";

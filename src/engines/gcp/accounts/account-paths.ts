@@ -1,11 +1,11 @@
 // gcp/roleset/:name has a service account of its own, static-account/:name one that exists already.
-import { refuse } from "#base/vault-error.ts";
-import { changesCredential } from "#contract/effects/credential-kind.ts";
-import { textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, reads } from "#contract/path.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, reads } from "#sdk/logical/path.ts";
 import type { GcpMount } from "../gcp-mount.ts";
 import { accountCredential, requestedAccount } from "./account-credential.ts";
 import {

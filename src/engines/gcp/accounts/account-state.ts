@@ -1,13 +1,13 @@
 // A service account that a mount looks after, as its credential: what is in force, and what is wanted.
-import { utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { ReadCredentials } from "#contract/effects/credentials.ts";
-import type { CredentialChange } from "#contract/effects/intent.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Bindings } from "../bindings.ts";
 import { GCP } from "../gcp-mount.ts";
 

@@ -1,8 +1,8 @@
 // The authorities that a mount trusts: its own one, which `config` makes, and others by name. Some are the
 // clients' own: then the mount has no key of theirs, and their certificates say who the client is.
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import type { Identity } from "./issue.ts";
 
 /** Which part of a client's certificate names its scope, or its role. */

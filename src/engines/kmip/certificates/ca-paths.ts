@@ -1,11 +1,11 @@
 // <mount>/ca: the certificates by which clients know the server, and further CAs by name. One that clients
 // have of their own is imported: its certificates name the scope and the role.
-import { refuse } from "#base/vault-error.ts";
-import { integer, seconds, text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { listFields } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { readListeners } from "../listeners/listener-records.ts";
 import {

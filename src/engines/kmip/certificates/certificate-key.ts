@@ -1,6 +1,6 @@
 // Types and sizes of keys for certificates, as Vault's fields name them.
-import { refuse } from "#base/vault-error.ts";
-import type { KeyShape } from "#crypto/x509/signer.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { KeyShape } from "#lib/crypto/x509/signer.ts";
 
 const SIZES = { ec: [521, 384, 256, 224], rsa: [2048, 3072, 4096] } as const;
 type KeyType = keyof typeof SIZES;

@@ -1,13 +1,13 @@
 // Makes the certificates of the engine: authorities, servers and clients. All are valid from a day ago on:
 // the clocks of appliances differ.
-import { pemOf } from "#base/pem.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { signLeaf, signOwnCertificate } from "#crypto/authority-certificates.ts";
-import { alternativeNames, DAY_MS, SERIAL_BYTES } from "#crypto/self-signed-certificate.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { ATTRIBUTES, writeName } from "#crypto/x509/name.ts";
-import { makeKey } from "#crypto/x509/new-key.ts";
-import type { KeyShape } from "#crypto/x509/signer.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { signLeaf, signOwnCertificate } from "#lib/crypto/authority-certificates.ts";
+import { alternativeNames, DAY_MS, SERIAL_BYTES } from "#lib/crypto/self-signed-certificate.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
+import { makeKey } from "#lib/crypto/x509/new-key.ts";
+import type { KeyShape } from "#lib/crypto/x509/signer.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 
 /** A certificate with its key, as PEM. */

@@ -1,13 +1,13 @@
 // <mount>/config: the mount's own CA, its first listener, and what new certificates of clients are like. The
 // first write makes the CA.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { ignored, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { OWN, readAuthority, writeAuthority } from "../certificates/authorities.ts";
 import { keyType, shapeFor } from "../certificates/certificate-key.ts";
 import { type Identity, makeAuthority, makeServerIdentity } from "../certificates/issue.ts";

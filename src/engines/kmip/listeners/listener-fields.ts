@@ -1,11 +1,12 @@
 // Settings that the mount's first listener and all others share, and their rules.
-import { opensslCipherNames } from "#base/cipher-suites.ts";
-import { refuse } from "#base/vault-error.ts";
-import { parseHostPort } from "#config/address/host-port.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { addressBytes } from "#crypto/x509/ip-address.ts";
-import { setting } from "#kit/setting.ts";
+
+import { parseHostPort } from "#lib/address/host-port.ts";
+import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
+import { setting } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
 
 const TLS_VERSIONS = ["tls12", "tls13"] as const;
 export type TlsVersion = (typeof TLS_VERSIONS)[number];

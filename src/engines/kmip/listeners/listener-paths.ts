@@ -1,8 +1,8 @@
 // <mount>/listener/:name: additional listeners, each with its own certificate and client CAs.
-import { refuse } from "#base/vault-error.ts";
-import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { requireAuthority } from "../certificates/authorities.ts";
 import { makeServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";

@@ -1,9 +1,10 @@
 // Settings and storage of the named listeners. The mount's first listener is part of its config.
-import { nameList } from "#contract/fields/collections.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Identity } from "../certificates/issue.ts";
 import { requireHostPort, serverNameFields, tlsLimitFields } from "./listener-fields.ts";
 

@@ -1,8 +1,9 @@
 // KMIP listeners use SO_REUSEPORT, so the kernel would split a port's connections between two of them instead
 // of rejecting the second.
-import { refuse } from "#base/vault-error.ts";
-import { parseHostPort } from "#config/address/host-port.ts";
-import { addressBytes } from "#crypto/x509/ip-address.ts";
+
+import { parseHostPort } from "#lib/address/host-port.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 
 const IPV4_MAPPED = /^0{20}f{4}/;

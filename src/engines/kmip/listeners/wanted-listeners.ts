@@ -1,6 +1,6 @@
 // What a node has to listen on for a mount (apps/server/request/kmip).
-import { opensslCipherNames } from "#base/cipher-suites.ts";
-import type { ReadView } from "#contract/view.ts";
+import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { OWN, readAuthority } from "../certificates/authorities.ts";
 import type { Identity } from "../certificates/issue.ts";
 import { readConfig } from "./config-path.ts";

@@ -1,7 +1,7 @@
 // Attributes of managed objects (KMIP 1.4 §3): a name, an index where there are several of a name, a value.
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { type Item, numberIn, retagged, sameValue, TYPE, textIn } from "#kmip/message/ttlv.ts";
-import { find, findAll, item, need, numberOf, TAG } from "#kmip/message/vocabulary.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { type Item, numberIn, retagged, sameValue, TYPE, textIn } from "#integrations/kmip/message/ttlv.ts";
+import { find, findAll, item, need, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";
 
 export interface Attribute {
   readonly name: string;

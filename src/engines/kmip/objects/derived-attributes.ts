@@ -1,8 +1,9 @@
 // Attributes that follow from an object's content, and so are not stored (KMIP 1.4 §3.8, §3.17).
-import { sha256 } from "#crypto/sha256.ts";
-import type { Version } from "#kmip/message/messages.ts";
-import type { Item } from "#kmip/message/ttlv.ts";
-import { find, item, KEY_FORMAT, TAG } from "#kmip/message/vocabulary.ts";
+
+import type { Version } from "#integrations/kmip/message/messages.ts";
+import type { Item } from "#integrations/kmip/message/ttlv.ts";
+import { find, item, KEY_FORMAT, TAG } from "#integrations/kmip/message/vocabulary.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Attributes, firstValue, isProtection, withValue } from "./attributes.ts";
 import { embeddedIn, type ManagedObject } from "./managed-object.ts";
 import { DEFAULT_POLICY } from "./supported-attributes.ts";

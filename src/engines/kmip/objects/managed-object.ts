@@ -1,8 +1,9 @@
 // A key, a secret or another object with its attributes, and the states of its life (KMIP 1.4 §3.22).
-import { bytesCodec } from "#contract/record.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { decodeItem, encodeItem, type Item } from "#kmip/message/ttlv.ts";
-import { find, item, need, numberOf, TAG, textOf } from "#kmip/message/vocabulary.ts";
+
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { decodeItem, encodeItem, type Item } from "#integrations/kmip/message/ttlv.ts";
+import { find, item, need, numberOf, TAG, textOf } from "#integrations/kmip/message/vocabulary.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
 import {
   type Attributes,
   attributeItem,

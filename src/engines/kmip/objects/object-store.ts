@@ -1,13 +1,14 @@
 // The objects of a scope as the operations of one batch see them: with what the batch has changed, which is
 // written at its end or not at all.
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { bytesRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { sha256Prefix } from "#crypto/sha256.ts";
-import { timeSlices } from "#kit/time-slices.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { encodeItem, sameValue, TYPE } from "#kmip/message/ttlv.ts";
+
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { encodeItem, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { sha256Prefix } from "#lib/crypto/sha256.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { bytesRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { type Attribute, type Attributes, isCustom, sizeOf, withDate } from "./attributes.ts";
 import { DERIVED, searchedAttributes } from "./derived-attributes.ts";
 import { type ManagedObject, objectRecord, STATE, settled, stateOf } from "./managed-object.ts";

@@ -1,6 +1,6 @@
 // The criteria of Locate (KMIP 1.4 §4.9).
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { numberIn, sameValue, TYPE } from "#kmip/message/ttlv.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { type Attribute, type Attributes, isCustom } from "./attributes.ts";
 
 /** Each is compared with everything that an object stores, without yielding. */

@@ -1,8 +1,8 @@
 // The attributes that this server implements. Storing any other could promise a restriction that does not
 // hold.
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { type Item, sameValue } from "#kmip/message/ttlv.ts";
-import { item } from "#kmip/message/vocabulary.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { type Item, sameValue } from "#integrations/kmip/message/ttlv.ts";
+import { item } from "#integrations/kmip/message/vocabulary.ts";
 import { type Attributes, isCustom, isRepeated, isSettable, LIFECYCLE_DATES } from "./attributes.ts";
 
 /** These limit Encrypt and Decrypt. */

@@ -1,7 +1,7 @@
 // Get Attributes, Get Attribute List, Add Attribute, Modify Attribute and Delete Attribute.
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { type Content, type Item, textIn } from "#kmip/message/ttlv.ts";
-import { findAll, item, need, numberOf, textOf } from "#kmip/message/vocabulary.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { type Content, type Item, textIn } from "#integrations/kmip/message/ttlv.ts";
+import { findAll, item, need, numberOf, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import {
   type Attribute,
   attributeItem,

@@ -1,9 +1,10 @@
 // What the operations of one message share.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Version } from "#kmip/message/messages.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import type { Content, Item } from "#kmip/message/ttlv.ts";
-import { textOf } from "#kmip/message/vocabulary.ts";
+
+import type { Version } from "#integrations/kmip/message/messages.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
+import { textOf } from "#integrations/kmip/message/vocabulary.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import type { ManagedObject } from "../objects/managed-object.ts";
 import type { ObjectStore } from "../objects/object-store.ts";

@@ -1,8 +1,7 @@
 // Encrypt and Decrypt, with AES in the mode that the client chooses.
-import { concatBytes, EMPTY_BYTES } from "#base/bytes.ts";
-import { type AesCall, type AesMode, decryptAes, encryptAes, ivBytes } from "#crypto/aes-modes.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import type { Content, Item } from "#kmip/message/ttlv.ts";
+
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import {
   ALGORITHM,
   bytesOf,
@@ -12,7 +11,9 @@ import {
   numberOf,
   OBJECT_TYPE,
   wordsOf,
-} from "#kmip/message/vocabulary.ts";
+} from "#integrations/kmip/message/vocabulary.ts";
+import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { type AesCall, type AesMode, decryptAes, encryptAes, ivBytes } from "#lib/crypto/aes-modes.ts";
 import { firstValue, numberValue } from "../objects/attributes.ts";
 import { keyBytesOf, type ManagedObject, STATE, stateOf } from "../objects/managed-object.ts";
 import { type Batch, target } from "./batch.ts";

@@ -1,10 +1,11 @@
 // Key blocks: a key with its algorithm and length, in the form that a client wants (KMIP 1.4 §2.1.3).
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { type KeyHalf, type RsaForm, readRsa, writeRsa } from "#crypto/rsa/key-forms.ts";
-import { modulusBits } from "#crypto/rsa/rsa-numbers.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { type Item, itemMaker } from "#kmip/message/ttlv.ts";
-import { ALGORITHM, find, item, KEY_FORMAT, numberOf, TAG } from "#kmip/message/vocabulary.ts";
+
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { type Item, itemMaker } from "#integrations/kmip/message/ttlv.ts";
+import { ALGORITHM, find, item, KEY_FORMAT, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { type KeyHalf, type RsaForm, readRsa, writeRsa } from "#lib/crypto/rsa/key-forms.ts";
+import { modulusBits } from "#lib/crypto/rsa/rsa-numbers.ts";
 
 interface KeyContent {
   readonly format: number;

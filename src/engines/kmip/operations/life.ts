@@ -1,7 +1,7 @@
 // Activate, Revoke and Destroy: the life of an object.
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import type { Content, Item } from "#kmip/message/ttlv.ts";
-import { find, item, need, numberOf } from "#kmip/message/vocabulary.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
+import { find, item, need, numberOf } from "#integrations/kmip/message/vocabulary.ts";
 import { withDate, withValue } from "../objects/attributes.ts";
 import { activated, inState, type ManagedObject, STATE, stateOf } from "../objects/managed-object.ts";
 import { type Batch, target } from "./batch.ts";

@@ -1,8 +1,8 @@
 // Locate, Get, Query and Discover Versions.
-import { VERSIONS, versionItem } from "#kmip/message/messages.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import type { Content, Item } from "#kmip/message/ttlv.ts";
-import { findAll, item, numberOf, OBJECT_TYPE } from "#kmip/message/vocabulary.ts";
+import { VERSIONS, versionItem } from "#integrations/kmip/message/messages.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
+import { findAll, item, numberOf, OBJECT_TYPE } from "#integrations/kmip/message/vocabulary.ts";
 import { attributesIn, isProtection, numberValue } from "../objects/attributes.ts";
 import { bodyOf, embeddedIn } from "../objects/managed-object.ts";
 import { isMaintained } from "../objects/supported-attributes.ts";

@@ -1,7 +1,7 @@
 // Create, Create Key Pair, Register, Import and Re-key: what makes objects.
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import { type Content, type Item, numberIn, sameValue } from "#kmip/message/ttlv.ts";
+
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { type Content, type Item, numberIn, sameValue } from "#integrations/kmip/message/ttlv.ts";
 import {
   ALGORITHM,
   find,
@@ -13,7 +13,8 @@ import {
   OBJECT_TYPE,
   TAG,
   textOf,
-} from "#kmip/message/vocabulary.ts";
+} from "#integrations/kmip/message/vocabulary.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import {
   type Attributes,
   attributesIn,

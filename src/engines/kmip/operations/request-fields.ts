@@ -1,7 +1,13 @@
 // The fields that each operation implements. Any other is rejected: skipping it could drop a restriction.
-import { refuseKmip } from "#kmip/message/refusal.ts";
-import type { Item } from "#kmip/message/ttlv.ts";
-import { OBJECT_TYPE, type OperationName, TAG, type TagName, wordsOf } from "#kmip/message/vocabulary.ts";
+import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import type { Item } from "#integrations/kmip/message/ttlv.ts";
+import {
+  OBJECT_TYPE,
+  type OperationName,
+  TAG,
+  type TagName,
+  wordsOf,
+} from "#integrations/kmip/message/vocabulary.ts";
 
 const ID = "uniqueIdentifier";
 const OBJECTS = Object.keys(OBJECT_TYPE) as (keyof typeof OBJECT_TYPE)[];

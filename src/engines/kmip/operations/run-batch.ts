@@ -1,9 +1,15 @@
 // Runs the operations of a message one after the other, each with what those before have changed.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { KmipRequest, Operation, Result } from "#kmip/message/messages.ts";
-import { KmipRefusal, refuseKmip } from "#kmip/message/refusal.ts";
-import { type Content, encodedSize } from "#kmip/message/ttlv.ts";
-import { OPERATION, type OperationName, operationName, wordsOf } from "#kmip/message/vocabulary.ts";
+
+import type { KmipRequest, Operation, Result } from "#integrations/kmip/message/messages.ts";
+import { KmipRefusal, refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { type Content, encodedSize } from "#integrations/kmip/message/ttlv.ts";
+import {
+  OPERATION,
+  type OperationName,
+  operationName,
+  wordsOf,
+} from "#integrations/kmip/message/vocabulary.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { mayUse, type Role } from "../scopes/role.ts";
 import {
   addAttribute,

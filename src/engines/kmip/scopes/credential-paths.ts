@@ -1,15 +1,15 @@
 // <mount>/scope/:scope/role/:role/credential: certificates by which clients show who they are.
-import { encodeBase64 } from "#base/bytes.ts";
-import { pemOf, readPem } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { readCertificate, readCertificates } from "#crypto/x509/certificate.ts";
-import { hasWeakNumbers } from "#crypto/x509/new-key.ts";
-import { readCertificateRequest } from "#crypto/x509/request.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import { pemOf, readPem } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
+import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
+import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { OWN, requireAuthority } from "../certificates/authorities.ts";
 import { shapeFor } from "../certificates/certificate-key.ts";
 import { commonName, issue, keyPem, newKey } from "../certificates/issue.ts";

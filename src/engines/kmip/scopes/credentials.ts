@@ -1,9 +1,9 @@
 // The client certificates that a mount has issued, by serial number. A certificate that has no record, or
 // whose record has no role, is rejected.
-import { sameBytes } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { MountViews, ReadView, View } from "#contract/view.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { MountViews, ReadView, View } from "#sdk/logical/view.ts";
 import type { RoleName } from "./role.ts";
 
 export interface Credential extends RoleName {

@@ -1,10 +1,10 @@
 // Revokes client certificates: those that the mount issued, and those of imported CAs.
-import { concatBytes, utf8 } from "#base/bytes.ts";
-import { pemOf } from "#base/pem.ts";
-import { bytesRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import type { Certificate } from "#crypto/x509/certificate.ts";
+import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { bytesRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { type Credential, decimalSerial, readCredential, writeCredential } from "./credentials.ts";
 import type { RoleName } from "./role.ts";
 

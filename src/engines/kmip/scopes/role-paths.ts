@@ -1,7 +1,8 @@
 // <mount>/scope/:scope/role/:role
-import { text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, reads, writes } from "#contract/path.ts";
-import { listFields } from "#kit/list-names.ts";
+
+import { listFields } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { deleteCredentialsOf } from "./credentials.ts";
 import { deleteRole, describeRole, listRoles, readRole, roleAfter, roleFields, writeRole } from "./role.ts";

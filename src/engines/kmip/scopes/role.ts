@@ -1,11 +1,12 @@
 // A role of a scope: which operations its clients may use, and what their certificates are like.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, ignored, integer, seconds, text } from "#contract/fields/scalars.ts";
-import type { ReadCall } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { OPERATION, type OperationName, wordsOf } from "#kmip/message/vocabulary.ts";
+
+import { OPERATION, type OperationName, wordsOf } from "#integrations/kmip/message/vocabulary.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import { keyType } from "../certificates/certificate-key.ts";
 
 const OPERATIONS = Object.keys(OPERATION) as OperationName[];

@@ -1,11 +1,11 @@
 // <mount>/scope/:scope: a set of objects that its roles share. Its data lie below an id of its own, so that a
 // new scope of the same name has none of them.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { type AnyPath, definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { MountViews, ReadView } from "#contract/view.ts";
-import { namesPath } from "#kit/list-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { MountViews, ReadView } from "#sdk/logical/view.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { deleteCredentialsOf } from "./credentials.ts";
 import { deleteRoles } from "./role.ts";

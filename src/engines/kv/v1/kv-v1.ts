@@ -1,17 +1,17 @@
 // kv version 1: the body of a write is the secret. Each path holds one.
-import { ByteReader } from "#base/byte-reader.ts";
-import { parseDurationSeconds } from "#base/duration.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineEngine } from "#contract/engine.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { MountContext } from "#contract/mount-context.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { bytesCodec } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Parameter } from "#contract/request.ts";
-import { objectOf, readMembers } from "#kit/json/body-object.ts";
-import { scanNames } from "#kit/list-names.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { objectOf, readMembers } from "#sdk/framework/json/body-object.ts";
+import { scanNames } from "#sdk/framework/list-names.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 
 interface KvV1 {
   defaultLeaseSeconds: number;

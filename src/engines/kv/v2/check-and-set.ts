@@ -1,7 +1,7 @@
 // Check-and-set: a write names the version that it replaces, so that it cannot overwrite a concurrent one.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { integer } from "#contract/fields/scalars.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { integer } from "#sdk/logical/fields/scalars.ts";
 
 const casField = integer(
   "Write only if this is the current version; 0 means that the secret must not exist.",

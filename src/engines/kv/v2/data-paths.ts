@@ -1,13 +1,13 @@
 // <mount>/data/:path: secrets. Their bytes go from the request to storage and back without being parsed.
-import { utf8 } from "#base/bytes.ts";
-import { isMembers, mergePatch } from "#base/json/merge-patch.ts";
-import { type JsonObject, type JsonValue, parseKeepingNumbers, RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { object } from "#contract/fields/collections.ts";
-import type { Field } from "#contract/fields/field.ts";
-import { integer } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
+import { type JsonObject, type JsonValue, parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { object } from "#sdk/logical/fields/collections.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import { integer } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { requireCas } from "./check-and-set.ts";
 import { deleteNewest } from "./deletion.ts";
 import type { StoredKey } from "./key-record.ts";

@@ -1,8 +1,8 @@
 // Deletes, undeletes and destroys versions. Others are skipped, and a repetition changes nothing.
-import { refuse } from "#base/vault-error.ts";
-import { integerList } from "#contract/fields/collections.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { integerList } from "#sdk/logical/fields/collections.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { deletionOf, type KvMount, readSettings } from "./mount-settings.ts";
 import { authorOf, type SecretKey, withDeleter } from "./secret-key.ts";
 import { eventVersions, forSecret, secretPathField } from "./secret-path.ts";

@@ -1,8 +1,8 @@
 // A key in the answer of a metadata read.
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { SecretMetadata } from "#contract/searched-names.ts";
-import type { ReadView } from "#contract/view.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { SecretMetadata } from "#sdk/logical/searched-names.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { keySettings } from "./metadata-change.ts";
 import { deletersOf, deletionTime, type SecretKey } from "./secret-key.ts";
 import { allInfos, readKey } from "./stored-keys.ts";

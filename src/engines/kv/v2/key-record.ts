@@ -3,12 +3,12 @@
 // custom(4+n) newest(4+n) inline(4+n), and as far as there are any: earlierFrom(4) earlier(4+n)
 // writersFrom(4) writers(4+n) deleters(n). `newest` is the JSON that answers contain for the newest version,
 // so that reads, which are far more frequent than writes, format no times.
-import { ByteReader } from "#base/byte-reader.ts";
-import type { ByteWriter } from "#base/byte-writer.ts";
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { encodeJson } from "#base/json/json-text.ts";
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { bytesCodec } from "#contract/record.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import type { ByteWriter } from "#lib/base/byte-writer.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
 import { describeVersion, ID_BYTES, NOTHING, type SecretKey } from "./secret-key.ts";
 import { VersionInfos } from "./version-infos.ts";
 import { VersionValues } from "./version-values.ts";

@@ -1,12 +1,12 @@
 // Changes the settings of a key. Given settings replace (POST) or merge into (PATCH) the stored ones.
-import { utf8 } from "#base/bytes.ts";
-import { encodeJson } from "#base/json/json-text.ts";
-import { isMembers, mergePatch } from "#base/json/merge-patch.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, json, seconds } from "#contract/fields/scalars.ts";
-import { setting, settingsOf } from "#kit/setting.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { setting, settingsOf } from "#sdk/framework/setting.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, json, seconds } from "#sdk/logical/fields/scalars.ts";
 import { checkedMaxVersions, showSeconds } from "./mount-settings.ts";
 import type { KeySettings, SecretKey } from "./secret-key.ts";
 

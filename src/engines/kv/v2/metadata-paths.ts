@@ -1,10 +1,10 @@
 // <mount>/metadata/:path: settings and versions of a key, without its values.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { boolean, integer } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { listFields, scanNames } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { listFields, scanNames } from "#sdk/framework/list-names.ts";
+import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { requireMetadataCas } from "./check-and-set.ts";
 import { customOf, describeKey } from "./describe-key.ts";
 import { givesSettings, patched, replaced, settingsFields, withSettings } from "./metadata-change.ts";

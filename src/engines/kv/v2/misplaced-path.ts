@@ -1,7 +1,7 @@
 // Answers requests for paths of version 1. Clients show the hint that comes with the 404.
-import { text } from "#contract/fields/scalars.ts";
-import type { DeclaredOperation } from "#contract/operation.ts";
-import { definePath, type OperationDeclaration, reads } from "#contract/path.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { DeclaredOperation } from "#sdk/logical/operation.ts";
+import { definePath, type OperationDeclaration, reads } from "#sdk/logical/path.ts";
 import type { KvMount } from "./mount-settings.ts";
 
 const VERBS: Readonly<Record<DeclaredOperation, string>> = {

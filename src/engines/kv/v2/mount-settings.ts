@@ -1,14 +1,14 @@
 // Settings of a mount: defaults for its keys, and the progress of an upgrade.
-import { formatDuration, parseDurationSeconds } from "#base/duration.ts";
-import type { Random } from "#base/random.ts";
-import { refuse } from "#base/vault-error.ts";
-import { type Field, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, jsonOf } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, jsonOf } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { ID_BYTES, newSecretKey, type SecretKey } from "./secret-key.ts";
 
 const STANDARD_MAX_VERSIONS = 10;

@@ -1,10 +1,10 @@
 // A key of kv v2 with its settings, versions and small values. All of that is one record: reading the newest
 // value is one read, and adding a version is one write.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { encodeJson } from "#base/json/json-text.ts";
-import { type JsonObject, RawJson } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { WriteCall } from "#contract/path.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { WriteCall } from "#sdk/logical/path.ts";
 import { type VersionInfo, VersionInfos } from "./version-infos.ts";
 import { VersionValues } from "./version-values.ts";
 

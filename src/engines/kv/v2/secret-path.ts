@@ -1,8 +1,8 @@
 // Shared by the paths data/, delete/, undelete/, destroy/, metadata/ and subkeys/, which all name a key.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { ReadCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { ReadCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { KvMount } from "./mount-settings.ts";
 import type { SecretKey } from "./secret-key.ts";
 import { keyPath } from "./stored-keys.ts";

@@ -1,11 +1,11 @@
 // Reads and writes keys and their versions. Small values are in the key's record, the newest and as many
 // earlier ones as fit, so most writes are one record. Older values move to records of their own and infos of
 // old versions to chunks, so the size of a write does not grow with the number of versions.
-import { assert } from "#base/assert.ts";
-import { encodeBase64Url } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { bytesCodec, bytesRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import { assert } from "#lib/base/assert.ts";
+import { encodeBase64Url } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { bytesCodec, bytesRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { keyRecord, type StoredKey, withNewest } from "./key-record.ts";
 import type { SecretKey } from "./secret-key.ts";
 import { type VersionInfo, VersionInfos } from "./version-infos.ts";

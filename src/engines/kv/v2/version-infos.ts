@@ -1,6 +1,6 @@
 // Times and state of consecutive versions, packed as created(8) deletion(8) flags(1) each. Packed, because
 // every write of a secret writes them again and reads only need the last one.
-import { concatBytes, EMPTY_BYTES, setUint64At, uint32At } from "#base/bytes.ts";
+import { concatBytes, EMPTY_BYTES, setUint64At, uint32At } from "#lib/base/bytes.ts";
 
 const INFO_BYTES = 17;
 const DESTROYED = 1;

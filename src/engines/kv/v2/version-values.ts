@@ -1,6 +1,6 @@
 // One small JSON text for each of some successive versions, kept in the key's record: length(4) and text of
 // each, in order. Length 0, which no JSON text has, means that there is none here.
-import { EMPTY_BYTES, setUint32At, uint32At } from "#base/bytes.ts";
+import { EMPTY_BYTES, setUint32At, uint32At } from "#lib/base/bytes.ts";
 
 const LENGTH_BYTES = 4;
 

@@ -1,15 +1,15 @@
 // ldap/creds/:name makes a new account for each request.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#contract/effects/leased-secret.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { type Directory, type DirectoryChange, OutsideError } from "#contract/outside.ts";
-import { definePath, type WriteCall } from "#contract/path.ts";
-import { DIRECTORY, orRefused } from "#kit/directory/bind-password.ts";
-import { comparableDn } from "#kit/directory/names.ts";
-import { isMadeName } from "#kit/made-name.ts";
-import { afterFirstStep } from "#kit/server-api.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { DIRECTORY, orRefused } from "#sdk/framework/directory/bind-password.ts";
+import { comparableDn } from "#sdk/framework/directory/names.ts";
+import { isMadeName } from "#sdk/framework/made-name.ts";
+import { afterFirstStep } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { type Directory, type DirectoryChange, OutsideError } from "#sdk/logical/outside.ts";
+import { definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { LdapMount } from "../ldap-mount.ts";
 import { accountName, changesOf, type RoleRecord, storedRoles } from "./role-path.ts";
 

@@ -1,14 +1,14 @@
 // ldap/role/:name: accounts that are made when they are needed.
-import { decodeBase64 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { DirectoryChange } from "#contract/outside.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { listFields } from "#kit/list-names.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
-import { renderName, renderText } from "#templates/render-name.ts";
+import { decodeBase64 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { renderName, renderText } from "#lib/templates/render-name.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { DirectoryChange } from "#sdk/logical/outside.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type LdapMount, namesBelow } from "../ldap-mount.ts";
 import { LdifError, parseLdif } from "./ldif.ts";
 

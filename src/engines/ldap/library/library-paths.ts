@@ -1,19 +1,19 @@
 // ldap/library/:name and its status
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Act } from "#contract/effects/act.ts";
-import { queriesOutside } from "#contract/effects/query.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { DIRECTORY } from "#kit/directory/bind-password.ts";
-import { comparable } from "#kit/directory/names.ts";
-import { listFields } from "#kit/list-names.ts";
-import { type SettingsOf, setting, settingsOf } from "#kit/setting.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
+import { comparable } from "#sdk/framework/directory/names.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { findAccount, type LdapMount, namesBelow, release, requireFree, take } from "../ldap-mount.ts";
 import { LENT, lentAccountRecord, lentKey, readLent } from "./loans.ts";
 

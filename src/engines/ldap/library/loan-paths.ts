@@ -1,15 +1,15 @@
 // ldap/library/:name/check-out and check-in, and check-in for others at library/manage/:name
-import { utf8, utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { changesCredential } from "#contract/effects/credential-kind.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { DIRECTORY } from "#kit/directory/bind-password.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
+import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { LdapMount } from "../ldap-mount.ts";
 import { type LibraryRecord, requireLibrary } from "./library-paths.ts";
 import {

@@ -1,13 +1,13 @@
 // Accounts of libraries. Each loan begins with a new password, and ends with one that nobody knows.
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { defineCredential } from "#contract/effects/credential-kind.ts";
-import { defineStoredSecret } from "#contract/effects/leased-secret.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { setPassword } from "#kit/directory/password.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { setPassword } from "#sdk/framework/directory/password.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { findAccount, type LdapMount, ownerOf } from "../ldap-mount.ts";
 
 export interface Borrower {

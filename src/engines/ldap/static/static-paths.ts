@@ -1,18 +1,10 @@
 // ldap/static-role/:name, static-cred/:name and rotate-role/:name
-import { utf8Text } from "#base/bytes.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { changesCredential, defineCredential } from "#contract/effects/credential-kind.ts";
-import type { CredentialChange } from "#contract/effects/intent.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { DIRECTORY } from "#kit/directory/bind-password.ts";
-import { setPassword } from "#kit/directory/password.ts";
-import { listFields } from "#kit/list-names.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
+import { setPassword } from "#sdk/framework/directory/password.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
   NO_ROTATION,
@@ -20,7 +12,15 @@ import {
   ROTATION_FIELDS,
   type RotationSchedule,
   withRotationFields,
-} from "#kit/rotation-schedule.ts";
+} from "#sdk/framework/rotation-schedule.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { findAccount, type LdapMount, namesBelow, release, requireConfig, take } from "../ldap-mount.ts";
 
 const nameFields = { name: text("Name of the role.") };

@@ -1,11 +1,11 @@
 // new-account, account, key-change (RFC 8555 §7.3).
 
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { plainJwk, thumbprintOf } from "#crypto/jws.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { plainJwk, thumbprintOf } from "#lib/crypto/jws.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { parsedIssuers } from "../issuers/stored-issuers.ts";
 import { revokeCertificate } from "../revocation/revoke-paths.ts";
 import { findRevocation } from "../revocation/revoked.ts";

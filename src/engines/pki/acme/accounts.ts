@@ -1,9 +1,9 @@
 // Accounts of ACME: keys that have registered with a directory.
-import { utf8 } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { type Jwk, thumbprintOf } from "#crypto/jws.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { type Jwk, thumbprintOf } from "#lib/crypto/jws.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 
 export interface Account {
   readonly id: string;

@@ -1,14 +1,14 @@
 // config/acme: whether clients of ACME get certificates, and of which kinds.
-import { refuse } from "#base/vault-error.ts";
-import { nameList, textList } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
-import { firstValues } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { firstValues } from "#sdk/framework/setting.ts";
+import { nameList, textList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { clusterOf } from "../issuers/authority-urls.ts";
 import { findIssuer } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";

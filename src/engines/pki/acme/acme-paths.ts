@@ -1,12 +1,12 @@
 // The paths of ACME (RFC 8555), below each of the four directories. They are open to everybody: requests are
 // signed instead. Each has a nonce that is good once, so a standby may send one again when the leader is
 // lost: if it was executed, the client hears that the nonce is bad, and tries with the new one automatically.
-import { utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Fields } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import {
   changeAccount,

@@ -1,15 +1,15 @@
 // authorization and challenge (RFC 8555 §7.5). A host is asked by the requests that want to know, so that
 // nothing is left undone when a leader ends: the client's next question goes to the next one.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { type HostProof, OutsideError } from "#contract/outside.ts";
-import { thumbprintOf } from "#crypto/jws.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { derValue } from "#crypto/x509/der.ts";
-import { subjectNamesOf } from "#crypto/x509/general-names.ts";
-import { addressBytes, addressText } from "#crypto/x509/ip-address.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { thumbprintOf } from "#lib/crypto/jws.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { derValue } from "#lib/crypto/x509/der.ts";
+import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
+import { addressBytes, addressText } from "#lib/crypto/x509/ip-address.ts";
+import { type HostProof, OutsideError } from "#sdk/logical/outside.ts";
 import type { Account } from "./accounts.ts";
 import {
   type Authorization,

@@ -1,7 +1,7 @@
 // The four directories of ACME: of the mount, a role, an issuer, and both. They differ in who signs what.
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { ReadView } from "#contract/view.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { clusterOf } from "../issuers/authority-urls.ts";
 import { findIssuer, type Issuer } from "../issuers/stored-issuers.ts";
 import { FREE_ROLE, type Role, storedRoles } from "../roles/role.ts";

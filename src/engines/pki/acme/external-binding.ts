@@ -1,14 +1,14 @@
 // External account bindings (RFC 8555 §7.3.4): an operator makes a key, with which a client registers.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { View } from "#contract/view.ts";
-import { isJwsAuthenticated, type Jwk, plainJwk, thumbprintOf } from "#crypto/jws.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { listFields } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { isJwsAuthenticated, type Jwk, plainJwk, thumbprintOf } from "#lib/crypto/jws.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { View } from "#sdk/logical/view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { type Directory, directoryFields, directoryName, PREFIXES } from "./directory.ts";
 import { AcmeProblem } from "./problem.ts";

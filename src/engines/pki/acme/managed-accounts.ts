@@ -1,12 +1,12 @@
 // acme/mgmt/account/keyid: the accounts of ACME for operators, who may shut one out.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { listFields } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { type Account, accountById, listAccounts, writeAccount } from "./accounts.ts";

@@ -1,11 +1,11 @@
 // Nonces of ACME: each is good for one request (RFC 8555 §6.5). Any node makes them without writing, and
 // knows others' by their authentication code; only used ones are stored, until they are too old.
-import { utf8 } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { nonceKey } from "./acme-config.ts";
 
 const FOLDER = "acme/nonce/";

@@ -1,6 +1,6 @@
 // When an order's certificate begins and ends: as clients ask, but for no longer than the directory gives.
-import type { JsonValue } from "#base/json/raw-json.ts";
-import { parseRfc3339 } from "#base/rfc3339.ts";
+import type { JsonValue } from "#lib/base/json/raw-json.ts";
+import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { longestLife } from "../certificates/validity.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import type { Directory } from "./directory.ts";

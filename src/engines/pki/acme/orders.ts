@@ -1,9 +1,10 @@
 // Orders and their authorizations (RFC 8555 §7.1). Both lie below their account: nobody finds another's.
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import type { Extension } from "#crypto/x509/certificate.ts";
-import { subjectNamesOf } from "#crypto/x509/general-names.ts";
-import { addressText } from "#crypto/x509/ip-address.ts";
+
+import type { Extension } from "#lib/crypto/x509/certificate.ts";
+import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
+import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { serialKey } from "../certificates/stored-certificates.ts";
 import type { ProblemDocument } from "./problem.ts";
 

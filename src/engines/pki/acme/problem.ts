@@ -1,7 +1,7 @@
 // Refusals of ACME (RFC 8555 §6.7).
-import { utf8 } from "#base/bytes.ts";
-import type { Reply } from "#contract/reply.ts";
-import { SIGNATURE_ALGORITHMS } from "#crypto/jws.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { SIGNATURE_ALGORITHMS } from "#lib/crypto/jws.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 
 const STATUS = {
   accountDoesNotExist: 400,

@@ -1,8 +1,8 @@
 // Renewal of certificates (RFC 9773): when it is due, and orders that name the certificate that they replace.
-import type { JsonValue } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
+import type { JsonValue } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { findCertificate, plainSerial } from "../certificates/stored-certificates.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import { findOrder, type Identifier, issuedTo, namesIn, noteIssued, statusOf } from "./orders.ts";

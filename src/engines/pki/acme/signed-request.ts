@@ -1,10 +1,10 @@
 // A request of an ACME client is signed by its account's key (RFC 8555 §6.2), in place of a token.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { WriteCall } from "#contract/path.ts";
-import { isJwsSigned, type Jwk, plainJwk, SIGNATURE_ALGORITHMS } from "#crypto/jws.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { isJwsSigned, type Jwk, plainJwk, SIGNATURE_ALGORITHMS } from "#lib/crypto/jws.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { WriteCall } from "#sdk/logical/path.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { type Account, findAccount } from "./accounts.ts";
 import type { Directory } from "./directory.ts";

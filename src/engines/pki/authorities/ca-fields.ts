@@ -1,13 +1,13 @@
 // Parameters of paths that make CAs, and the pseudo role that they stand for.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { derValue } from "#crypto/x509/der.ts";
-import type { KeyUsage, NameLimits } from "#crypto/x509/extensions.ts";
-import { addressBytes } from "#crypto/x509/ip-address.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
-import { managedKeyFields } from "#kit/managed-key-fields.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { derValue } from "#lib/crypto/x509/der.ts";
+import type { KeyUsage, NameLimits } from "#lib/crypto/x509/extensions.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { managedKeyFields } from "#sdk/framework/managed-key-fields.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { formatFields } from "../certificates/answer.ts";
 import type { CaConstraints } from "../certificates/make-certificate.ts";
 import { subjectFields } from "../certificates/subject.ts";

@@ -1,23 +1,23 @@
 // root/generate, issuers/generate/root, root/rotate: a CA that signs itself.
-import { encodeBase64 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { pemOf } from "#base/pem.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import {
   basicConstraintsExtension,
   keyUsageExtension,
   subjectNamesExtension,
-} from "#crypto/x509/extensions.ts";
-import { writeCertificateRequest } from "#crypto/x509/request.ts";
-import { keyIdOf, shapeOf } from "#crypto/x509/signer.ts";
-import { managedKeyIn } from "#kit/managed-key-fields.ts";
+} from "#lib/crypto/x509/extensions.ts";
+import { writeCertificateRequest } from "#lib/crypto/x509/request.ts";
+import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
+import { managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { type AnswerFormat, certificateText, formatOf, privateKeyText } from "../certificates/answer.ts";
 import { newCertificate } from "../certificates/make-certificate.ts";
 import { holderFor, serialWithColons, storeCertificate } from "../certificates/stored-certificates.ts";

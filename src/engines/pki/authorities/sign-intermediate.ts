@@ -1,14 +1,14 @@
 // root/sign-intermediate, issuer/:ref/sign-intermediate: certificates for CAs below.
-import { pemOf } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { type Certificate, EXTENSIONS, readCertificate } from "#crypto/x509/certificate.ts";
-import { NO_NAMES } from "#crypto/x509/general-names.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { type Certificate, EXTENSIONS, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { formatOf, issuedAnswer } from "../certificates/answer.ts";
 import { type CaConstraints, makeCertificate, newCertificate } from "../certificates/make-certificate.ts";
 import { copiedExtensions, requireSigningRequest } from "../certificates/signing-request.ts";

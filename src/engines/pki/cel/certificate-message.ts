@@ -1,10 +1,10 @@
 // The messages by which programs in CEL say what a certificate is to be, with the names of OpenBao, and their
 // parts as the rest of the engine has them.
-import { EXTENSIONS } from "#crypto/x509/certificate.ts";
-import { extension, KEY_USAGES, type KeyUsage, type Policy } from "#crypto/x509/extensions.ts";
-import { NO_NAMES, type SubjectNames } from "#crypto/x509/general-names.ts";
-import { ATTRIBUTES, writeName } from "#crypto/x509/name.ts";
-import type { MessageTypes } from "#kit/cel/message-types.ts";
+import { EXTENSIONS } from "#lib/crypto/x509/certificate.ts";
+import { extension, KEY_USAGES, type KeyUsage, type Policy } from "#lib/crypto/x509/extensions.ts";
+import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
+import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
+import type { MessageTypes } from "#sdk/framework/cel/message-types.ts";
 import type { CaConstraints } from "../certificates/make-certificate.ts";
 import { requireFewNames } from "../names/requested-names.ts";
 import { extendedUsagesOf, purposeNamed } from "../roles/key-usages.ts";

@@ -1,14 +1,14 @@
 // cel/issue/:role and cel/sign/:role: certificates as a role's program makes them.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { boolean, jsonOf, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { addressText } from "#crypto/x509/ip-address.ts";
-import { valuesOf } from "#crypto/x509/name.ts";
-import type { CertificateRequest } from "#crypto/x509/request.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
-import { runProgram } from "#kit/cel/cel-program.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { valuesOf } from "#lib/crypto/x509/name.ts";
+import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { runProgram } from "#sdk/framework/cel/cel-program.ts";
+import { boolean, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { constraintsBelow } from "../authorities/sign-intermediate.ts";
 import { leafReply } from "../certificates/issue-paths.ts";
 import { requireNamesOfIssuer } from "../certificates/issuer-limits.ts";

@@ -1,13 +1,13 @@
 // cel/roles: roles whose program in CEL says what a certificate is to be. No other rule limits them.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type CelProgram, checkedProgram, programField } from "#kit/cel/cel-program.ts";
-import { namesPath } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { type CelProgram, checkedProgram, programField } from "#sdk/framework/cel/cel-program.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 
 interface ProgramRole {

@@ -1,12 +1,12 @@
 // Certificates and keys in the forms that requests ask for.
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { pemBlocks, pemOf } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
 
 export const formatFields = {
   format: text("pem (default), der in base64, or pem_bundle: key, certificate and chain in one value."),

@@ -1,15 +1,15 @@
 // Certificates to read, of issuers and those that were issued: as JSON, PEM or DER, mostly without a token.
-import { utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { pemOf } from "#base/pem.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { catalogueOf } from "../issuers/catalogue.ts";
 import {
   certificateOf,

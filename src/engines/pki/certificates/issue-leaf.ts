@@ -1,12 +1,13 @@
 // Issues a certificate that is no CA, within the limits of a role.
-import type { FieldValues } from "#contract/fields/field.ts";
-import type { Caller, Request } from "#contract/request.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import type { KeyUsage } from "#crypto/x509/extensions.ts";
-import { addressBytes } from "#crypto/x509/ip-address.ts";
-import type { CertificateRequest } from "#crypto/x509/request.ts";
-import { type KeyShape, type PublicKeyType, shapeOf } from "#crypto/x509/signer.ts";
+
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import type { KeyUsage } from "#lib/crypto/x509/extensions.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
+import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
+import { type KeyShape, type PublicKeyType, shapeOf } from "#lib/crypto/x509/signer.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import type { Caller, Request } from "#sdk/logical/request.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { authorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, type Issuer, type LeafNotAfterBehavior } from "../issuers/stored-issuers.ts";

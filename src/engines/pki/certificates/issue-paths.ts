@@ -1,12 +1,12 @@
 // issue/:role makes key and certificate, sign/:role signs a client's key, sign-verbatim whatever is asked.
 
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean, integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { keyIdOfCa } from "#crypto/x509/signer.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { isSelfIssued } from "../issuers/chains.ts";
 import { certificateOf, chainOf, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";
 import { keyForRole, requireAllowedKey } from "../keys/key-shape.ts";

@@ -1,7 +1,7 @@
 // Name constraints of the issuer (RFC 5280 §4.2.1.10), by which clients refuse what it signs for other names.
-import { refuse } from "#base/vault-error.ts";
-import { extensionValue, readCertificate } from "#crypto/x509/certificate.ts";
-import { allowsNames, describeConstraints } from "#crypto/x509/name-constraints.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { allowsNames, describeConstraints } from "#lib/crypto/x509/name-constraints.ts";
 import { certificateOf, type Issuer } from "../issuers/stored-issuers.ts";
 
 /** @param der of a new certificate. @throws VaultError when the issuer may not vouch for its names */

@@ -1,16 +1,16 @@
 // Lists of the certificates that the mount has issued.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ListedItem, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ListOptions } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { nameText, readName } from "#crypto/x509/name.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
-import { listFields, namesPath } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { nameText, readName } from "#lib/crypto/x509/name.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { listFields, namesPath } from "#sdk/framework/list-names.ts";
+import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ListedItem, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ListOptions } from "#sdk/logical/view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import {

@@ -1,6 +1,6 @@
 // Signs certificates with an issuer of the mount, or with their own key.
-import { encodeHex } from "#base/bytes.ts";
-import { EXTENSIONS } from "#crypto/x509/certificate.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
+import { EXTENSIONS } from "#lib/crypto/x509/certificate.ts";
 import {
   authorityInfoExtension,
   authorityKeyIdExtension,
@@ -15,10 +15,10 @@ import {
   policiesExtension,
   subjectKeyIdExtension,
   subjectNamesExtension,
-} from "#crypto/x509/extensions.ts";
-import type { SubjectNames } from "#crypto/x509/general-names.ts";
-import { signCertificate } from "#crypto/x509/sign-certificate.ts";
-import { keyIdOf, type Signer } from "#crypto/x509/signer.ts";
+} from "#lib/crypto/x509/extensions.ts";
+import type { SubjectNames } from "#lib/crypto/x509/general-names.ts";
+import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
+import { keyIdOf, type Signer } from "#lib/crypto/x509/signer.ts";
 import type { UrlSettings } from "../issuers/authority-urls.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import type { Validity } from "./validity.ts";

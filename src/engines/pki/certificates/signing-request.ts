@@ -1,9 +1,9 @@
 // Signing requests (CSR) as clients send them, and the extensions that are taken from them.
-import { refuse } from "#base/vault-error.ts";
-import { EXTENSIONS, type Extension, extensionValue } from "#crypto/x509/certificate.ts";
-import { derValue, derValues } from "#crypto/x509/der.ts";
-import { extension } from "#crypto/x509/extensions.ts";
-import { type CertificateRequest, readCertificateRequest } from "#crypto/x509/request.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { EXTENSIONS, type Extension, extensionValue } from "#lib/crypto/x509/certificate.ts";
+import { derValue, derValues } from "#lib/crypto/x509/der.ts";
+import { extension } from "#lib/crypto/x509/extensions.ts";
+import { type CertificateRequest, readCertificateRequest } from "#lib/crypto/x509/request.ts";
 
 /** @throws VaultError invalid_request unless `pem` is a request that its key has signed */
 export function requireSigningRequest(pem: string): CertificateRequest {

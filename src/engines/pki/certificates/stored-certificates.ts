@@ -1,8 +1,8 @@
 // Certificates that the mount has issued: by serial number, and by their end with who got them.
-import { encodeHex, utf8, utf8Text } from "#base/bytes.ts";
-import { bytesCodec, jsonRecord } from "#contract/record.ts";
-import type { Caller } from "#contract/request.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
+import { encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { bytesCodec, jsonRecord } from "#sdk/logical/record.ts";
+import type { Caller } from "#sdk/logical/request.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 
 export interface StoredCertificate {
   /** Id of the issuer; "": it is not an issuer of this mount. */

@@ -1,7 +1,7 @@
 // The subject's distinguished name.
-import { refuse } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { ATTRIBUTES, type NameAttribute, writeName } from "#crypto/x509/name.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { ATTRIBUTES, type NameAttribute, writeName } from "#lib/crypto/x509/name.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
 import type { RequestedNames } from "../names/requested-names.ts";
 import type { Role } from "../roles/role.ts";
 

@@ -1,10 +1,10 @@
 // When a certificate begins and ends.
-import { formatDurationShort } from "#base/duration.ts";
-import { parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { MountLimits } from "#contract/mount-context.ts";
+import { formatDurationShort } from "#lib/base/duration.ts";
+import { parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { LeafNotAfterBehavior } from "../issuers/stored-issuers.ts";
 import type { Role } from "../roles/role.ts";
 

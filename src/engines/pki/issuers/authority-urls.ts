@@ -1,13 +1,13 @@
 // Addresses in certificates at which clients find the issuer, its revocation lists and its OCSP responder.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { firstValues } from "#kit/setting.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { firstValues } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { rotateAfterChange } from "../revocation/crl-config.ts";
 

@@ -1,8 +1,8 @@
 // The names of the mount's issuers and keys, in one record: to find one by its name is one lookup, and two
 // requests cannot give one name twice.
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 
 export interface Named {
   readonly id: string;

@@ -1,7 +1,7 @@
 // Builds certificate chains by signatures. It yields between checks: a mount may have 1,000 issuers.
-import { encodeBase64, sameBytes } from "#base/bytes.ts";
-import type { Certificate } from "#crypto/x509/certificate.ts";
-import { mapInSlices, type Pause, timeSlices } from "#kit/time-slices.ts";
+import { encodeBase64, sameBytes } from "#lib/base/bytes.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { mapInSlices, type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 
 interface ChainLink {
   readonly id: string;

@@ -1,9 +1,9 @@
 // Which issuer is the default: config/issuers, and root/replace at the end of a rotation.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { catalogueOf, NEXT_REFERENCE, writeCatalogue } from "./catalogue.ts";
 import { requireIssuer } from "./stored-issuers.ts";

@@ -1,14 +1,14 @@
 // Certificates of CAs, and their keys, that come from elsewhere.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { type PemBlock, pemBlocks, pemOf, readPem } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { View } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { mapInSlices } from "#kit/time-slices.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { type PemBlock, pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { View } from "#sdk/logical/view.ts";
 import { addKey, entryOfKey, loadKeys, readPrivateKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { hasUrls, NO_URLS_WARNING, urlsOf } from "./authority-urls.ts";

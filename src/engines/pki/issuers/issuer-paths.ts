@@ -1,15 +1,15 @@
 // <mount>/issuers, issuer/:issuer_ref with all its settings, and DELETE root, the end of all of them.
 
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { textList } from "#contract/fields/collections.ts";
-import { boolean, ignored, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { listFields } from "#kit/list-names.ts";
-import { mapInSlices } from "#kit/time-slices.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
+import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import { deleteKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";

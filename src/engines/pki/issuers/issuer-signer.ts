@@ -1,10 +1,10 @@
 // How an issuer signs certificates with its key, and revocation lists with an algorithm that may be chosen.
-import { refuse } from "#base/vault-error.ts";
-import type { ReadView } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import type { Certificate } from "#crypto/x509/certificate.ts";
-import { keyIdOfCa, type SignatureBits, type SignatureChoice, shapeOf } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { keyIdOfCa, type SignatureBits, type SignatureChoice, shapeOf } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { Authority } from "../certificates/make-certificate.ts";
 import { keyById, openKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";

@@ -1,13 +1,13 @@
 // The mount's issuers: certificates of CAs, most of them with a key that signs.
-import { sameBytes } from "#base/bytes.ts";
-import { pemBlocks, pemOf } from "#base/pem.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { type Certificate, extensionValue, readCertificate } from "#crypto/x509/certificate.ts";
-import { derValue } from "#crypto/x509/der.ts";
-import { mapInSlices } from "#kit/time-slices.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { type Certificate, extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { derValue } from "#lib/crypto/x509/der.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { UrlSettings } from "./authority-urls.ts";
 import {
   catalogueOf,

@@ -1,13 +1,13 @@
 // <mount>/keys, key/:key_ref, config/keys.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { integer, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { keyIdOf, shapeOf } from "#crypto/x509/signer.ts";
-import { listFields } from "#kit/list-names.ts";
-import { managedKeyFields, managedKeyIn } from "#kit/managed-key-fields.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
+import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { privateKeyText } from "../certificates/answer.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../issuers/catalogue.ts";

@@ -1,14 +1,14 @@
 // Types and sizes of keys: as requests name them, and as roles allow them.
-import { refuse } from "#base/vault-error.ts";
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { hasWeakNumbers } from "#crypto/x509/new-key.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import {
   type KeyShape,
   SIGNATURE_BITS,
   type SignatureBits,
   type SignatureChoice,
   shapeOf,
-} from "#crypto/x509/signer.ts";
+} from "#lib/crypto/x509/signer.ts";
 import type { Role } from "../roles/role.ts";
 
 const SIZES = { rsa: [2048, 3072, 4096, 8192], ec: [256, 224, 384, 521], ed25519: [256] } as const;

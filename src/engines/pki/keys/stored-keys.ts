@@ -1,13 +1,13 @@
 // Private keys of the mount: those of its issuers, and of intermediates that wait for their certificate.
-import { decodeBase64, encodeBase64, utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { digestOf } from "#crypto/hash-function.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
-import { mapInSlices } from "#kit/time-slices.ts";
+import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { digestOf } from "#lib/crypto/hash-function.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { catalogueOf, type Named, requireFreeName, resolve, writeCatalogue } from "../issuers/catalogue.ts";
 
 export interface StoredKey {

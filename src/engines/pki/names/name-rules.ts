@@ -1,9 +1,9 @@
 // Checks whether a role allows the name of a host or an email address, and says which rule forbids it.
-import { MatchBudget } from "#base/match-budget.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { Caller } from "#contract/request.ts";
-import { DomainSet } from "#kit/domain-set.ts";
-import { filledTemplate } from "#kit/identity-template.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { DomainSet } from "#sdk/framework/domain-set.ts";
+import { filledTemplate } from "#sdk/framework/identity-template.ts";
+import type { Caller } from "#sdk/logical/request.ts";
 import type { Role } from "../roles/role.ts";
 import { asciiHostName, isHostName } from "./host-names.ts";
 

@@ -1,12 +1,12 @@
 // The names that a certificate gets, by parameters or a signing request, as far as the role allows.
-import { refuse } from "#base/vault-error.ts";
-import { nameList, textList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { NO_NAMES, type SubjectNames } from "#crypto/x509/general-names.ts";
-import { addressBytes } from "#crypto/x509/ip-address.ts";
-import { valuesOf } from "#crypto/x509/name.ts";
-import type { CertificateRequest } from "#crypto/x509/request.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
+import { valuesOf } from "#lib/crypto/x509/name.ts";
+import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
+import { nameList, textList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { asciiHostName } from "./host-names.ts";
 import { faultOfCommonName, faultOfName, type NameRules, refuseByRule } from "./name-rules.ts";
 import {

@@ -1,9 +1,9 @@
 // Rules of a role for names that are neither hosts nor email addresses.
-import { MatchBudget } from "#base/match-budget.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { OtherName } from "#crypto/x509/general-names.ts";
-import { addressText } from "#crypto/x509/ip-address.ts";
-import { addressesIn, holdsAddress } from "#kit/bound-cidrs.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { OtherName } from "#lib/crypto/x509/general-names.ts";
+import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
 import { filledList, type NameRules, refuseByRule } from "./name-rules.ts";
 
 export function requireAddresses(request: NameRules, addresses: readonly Uint8Array[]): void {

@@ -1,12 +1,12 @@
 // config/crl: how long revocation lists and OCSP answers are good, and when lists are made.
-import { parseDurationSeconds } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, integer, text } from "#contract/fields/scalars.ts";
-import { definePath, reads, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { firstValues } from "#kit/setting.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { firstValues } from "#sdk/framework/setting.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 
 const settingFields = {

@@ -1,10 +1,10 @@
 // Serves revocation lists as DER, PEM or JSON, without a token.
-import { pemOf } from "#base/pem.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { CONDITIONAL_HEADERS, rawReply, unlessNotModified } from "../certificates/fetch-paths.ts";
 import { catalogueOf } from "../issuers/catalogue.ts";
 import { findIssuer, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";

@@ -1,9 +1,5 @@
 // The OCSP responder (RFC 6960), which needs no token. It signs with the issuers' own keys.
-import { decodeBase64 } from "#base/bytes.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+import { decodeBase64 } from "#lib/base/bytes.ts";
 import {
   type CertificateId,
   type CertificateStatus,
@@ -11,8 +7,12 @@ import {
   ocspFailure,
   readOcspRequest,
   signOcspResponse,
-} from "#crypto/x509/ocsp.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+} from "#lib/crypto/x509/ocsp.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { rawReply } from "../certificates/fetch-paths.ts";
 import { DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";

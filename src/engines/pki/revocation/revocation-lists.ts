@@ -1,10 +1,10 @@
 // Makes the revocation lists of a mount's issuers, and keeps the last ones of this thread. A list of 100,000
 // entries is not made anew for one more: entries that cannot change any more are kept as DER.
-import { concatBytes } from "#base/bytes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { ReadView } from "#contract/view.ts";
-import { crlPointsExtension } from "#crypto/x509/extensions.ts";
-import { signRevocationList, writeRevokedEntry } from "#crypto/x509/sign-revocation-list.ts";
+import { concatBytes } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { crlPointsExtension } from "#lib/crypto/x509/extensions.ts";
+import { signRevocationList, writeRevokedEntry } from "#lib/crypto/x509/sign-revocation-list.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { serialBytes } from "../certificates/stored-certificates.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { catalogueOf, DEFAULT_REFERENCE } from "../issuers/catalogue.ts";

@@ -1,15 +1,15 @@
 // revoke, revoke-with-key, issuer/:issuer_ref/revoke, certs/revoked.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineStoredSecret } from "#contract/effects/leased-secret.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { namesPath } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { pageFrom } from "../certificates/list-paths.ts";
 import {
   findCertificate,

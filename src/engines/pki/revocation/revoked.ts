@@ -1,13 +1,13 @@
 // Which certificates are revoked: by serial number, and by CA in the order of time, for its revocation lists.
 // A revocation writes three small records and reads none that another one writes, so that many of them can go
 // on at once.
-import { encodeHex } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import type { Certificate } from "#crypto/x509/certificate.ts";
-import { keyIdOfCa } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import { serialKey } from "../certificates/stored-certificates.ts";
 
 export interface Revocation {

@@ -1,6 +1,6 @@
 // Translates key usages and purposes from the names in requests to those in certificates.
-import { refuse } from "#base/vault-error.ts";
-import { KEY_USAGES, type KeyUsage } from "#crypto/x509/extensions.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { KEY_USAGES, type KeyUsage } from "#lib/crypto/x509/extensions.ts";
 import type { Role } from "./role.ts";
 
 /** Names are those of Go's crypto/x509, without their beginning and in any case. */

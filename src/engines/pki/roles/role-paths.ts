@@ -1,13 +1,13 @@
 // <mount>/roles and <mount>/roles/:name.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
-import { namesPath } from "#kit/list-names.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { findIssuer } from "../issuers/stored-issuers.ts";
 import { newKeyShape, signatureBits } from "../keys/key-shape.ts";
 import { parseOtherNames } from "../names/special-names.ts";

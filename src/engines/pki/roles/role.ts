@@ -1,14 +1,14 @@
 // A role says which certificates may be had. It is stored as the API shows it.
-import type { JsonValue } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { nameList, textList } from "#contract/fields/collections.ts";
-import { allowing, type Field, type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, integer, jsonOf, seconds, text } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import type { Policy } from "#crypto/x509/extensions.ts";
-import { firstValues } from "#kit/setting.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import type { JsonValue } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Policy } from "#lib/crypto/x509/extensions.ts";
+import { firstValues } from "#sdk/framework/setting.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import { nameList, textList } from "#sdk/logical/fields/collections.ts";
+import { allowing, type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 
 // Certificate policies of a role: object identifiers, or objects with a notice or a statement's address.
 const OID = /^[0-2](?:\.\d{1,39}){1,64}$/;

@@ -1,11 +1,11 @@
 // The options of a tidy, and the settings of those that begin automatically.
-import { describeDurationFault, formatDuration, parseDurationMs } from "#base/duration.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { firstValues } from "#kit/setting.ts";
+import { describeDurationFault, formatDuration, parseDurationMs } from "#lib/base/duration.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { firstValues } from "#sdk/framework/setting.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 export const tidyFields = {
   tidy_cert_store: boolean("Remove expired certificates."),

@@ -1,8 +1,8 @@
 // tidy, tidy-cancel, tidy-status, config/auto-tidy.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { listCertificates } from "../certificates/stored-certificates.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { listRevoked } from "../revocation/revoked.ts";

@@ -1,10 +1,10 @@
 // A tidy goes through what has expired, in parts that are one proposal each. Where it stands is stored, so
 // that the next leader goes on with it.
 
-import type { EngineJob, TaskViews } from "#contract/engine.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { MountViews, ReadView, View } from "#contract/view.ts";
-import { mapInSlices } from "#kit/time-slices.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import type { EngineJob, TaskViews } from "#sdk/logical/engine.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { MountViews, ReadView, View } from "#sdk/logical/view.ts";
 import { accountById, deleteAccount, listAccounts } from "../acme/accounts.ts";
 import { forgetNonces } from "../acme/nonces.ts";
 import { deleteOrder, findOrder, forgetIssued, listOrders } from "../acme/orders.ts";

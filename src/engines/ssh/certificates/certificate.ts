@@ -1,5 +1,5 @@
 // Certificates of OpenSSH: https://github.com/openssh/openssh-portable/blob/master/PROTOCOL.certkeys
-import { concatBytes, encodeBase64, setUint64At } from "#base/bytes.ts";
+import { concatBytes, encodeBase64, setUint64At } from "#lib/base/bytes.ts";
 import { type SshPublicKey, string } from "../keys/public-key.ts";
 
 export type CertificateType = "user" | "host";

@@ -1,10 +1,10 @@
 // Which users or hosts a certificate is for, as far as the role allows.
-import { MatchBudget } from "#base/match-budget.ts";
-import { refuse } from "#base/vault-error.ts";
-import { itemsIn } from "#contract/fields/collections.ts";
-import type { Caller } from "#contract/request.ts";
-import { DomainSet } from "#kit/domain-set.ts";
-import { filledTemplate } from "#kit/identity-template.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { DomainSet } from "#sdk/framework/domain-set.ts";
+import { filledTemplate } from "#sdk/framework/identity-template.ts";
+import { itemsIn } from "#sdk/logical/fields/collections.ts";
+import type { Caller } from "#sdk/logical/request.ts";
 import type { CaRole } from "../roles/role.ts";
 import type { CertificateType } from "./certificate.ts";
 

@@ -1,15 +1,15 @@
 // <mount>/sign/:role signs the client's key, <mount>/issue/:role makes one for it.
-import { encodeBase64, encodeHex } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { itemsIn, nameList } from "#contract/fields/collections.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { AsymmetricKey, generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { sha256 } from "#crypto/sha256.ts";
-import { filledTemplate } from "#kit/identity-template.ts";
+import { encodeBase64, encodeHex } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { filledTemplate } from "#sdk/framework/identity-template.ts";
+import { itemsIn, nameList } from "#sdk/logical/fields/collections.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { keyOf, requireIssuer } from "../issuers/stored-issuers.ts";
 import { formatPrivateKey, newKeyKind, sign } from "../keys/private-key.ts";
 import { parsePublicKey, publicBlob, type SshPublicKey } from "../keys/public-key.ts";

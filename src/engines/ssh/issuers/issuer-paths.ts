@@ -1,13 +1,13 @@
 // <mount>/config/ca, config/issuers, issuers, issuers/import, issuer/:issuer_ref.
-import { sameBytes } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, integer, secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { AsymmetricKey, generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { listFields } from "#kit/list-names.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { newKeyKind, parsePrivateKey } from "../keys/private-key.ts";
 import { parsePublicKey, publicBlob } from "../keys/public-key.ts";
 import type { SshMount } from "../ssh-mount.ts";

@@ -1,10 +1,10 @@
 // The mount's issuers: keys that sign certificates. One of them is the default.
-import { decodeBase64, encodeBase64, encodeHex } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { decodeBase64, encodeBase64, encodeHex } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import { publicBlob, publicLine } from "../keys/public-key.ts";
 
 export interface Issuer {

@@ -1,20 +1,20 @@
 // Private keys as files have them: PEM of PKCS #1, SEC 1 and PKCS #8, and OpenSSH's own form
 // (https://github.com/openssh/openssh-portable/blob/master/PROTOCOL.key).
-import { ByteReader } from "#base/byte-reader.ts";
-import { concatBytes, encodeBase64, sameBytes, utf8 } from "#base/bytes.ts";
-import { pemBlocks } from "#base/pem.ts";
-import type { Random } from "#base/random.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import { AsymmetricKey, type CurveName, type KeyKind } from "#crypto/asymmetric-key.ts";
-import { CURVES, pointOf } from "#crypto/ecdsa/curve-point.ts";
-import { ecOfNumbers } from "#crypto/ecdsa/ec-numbers.ts";
-import { signEcdsa } from "#crypto/ecdsa/ecdsa.ts";
-import { ed25519OfSecret, rawEd25519Secret, signEd25519 } from "#crypto/ed25519.ts";
-import type { HashName } from "#crypto/hash-function.ts";
-import { bigOf } from "#crypto/modular.ts";
-import { rsaOfNumbers } from "#crypto/rsa/rsa-numbers.ts";
-import { signRsa } from "#crypto/rsa/signature.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { concatBytes, encodeBase64, sameBytes, utf8 } from "#lib/base/bytes.ts";
+import { pemBlocks } from "#lib/base/pem.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { AsymmetricKey, type CurveName, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
+import { CURVES, pointOf } from "#lib/crypto/ecdsa/curve-point.ts";
+import { ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
+import { signEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
+import { ed25519OfSecret, rawEd25519Secret, signEd25519 } from "#lib/crypto/ed25519.ts";
+import type { HashName } from "#lib/crypto/hash-function.ts";
+import { bigOf } from "#lib/crypto/modular.ts";
+import { rsaOfNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
+import { signRsa } from "#lib/crypto/rsa/signature.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import { curveNamed, curveSuffix, mpint, publicBlob, readString, readText, string } from "./public-key.ts";
 
 const MAGIC = utf8("openssh-key-v1\0");

@@ -1,15 +1,15 @@
 // Public keys of OpenSSH: the line of an `id_*.pub` file, and the bytes inside it (RFC 4253 §6.6, RFC 5656
 // §3.1, RFC 8709 §4; keys on hardware: https://github.com/openssh/openssh-portable/blob/master/PROTOCOL.u2f).
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
-import { concatBytes, decodeBase64, encodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AsymmetricKey, CurveName } from "#crypto/asymmetric-key.ts";
-import { CURVES, pointOf } from "#crypto/ecdsa/curve-point.ts";
-import { ecNumbersOf, ecOfNumbers } from "#crypto/ecdsa/ec-numbers.ts";
-import { ed25519OfPublic, rawEd25519Public } from "#crypto/ed25519.ts";
-import { bigOf, bytesOf } from "#crypto/modular.ts";
-import { modulusBits, rsaOfPublicNumbers, rsaPublicNumbersOf } from "#crypto/rsa/rsa-numbers.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { concatBytes, decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { AsymmetricKey, CurveName } from "#lib/crypto/asymmetric-key.ts";
+import { CURVES, pointOf } from "#lib/crypto/ecdsa/curve-point.ts";
+import { ecNumbersOf, ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
+import { ed25519OfPublic, rawEd25519Public } from "#lib/crypto/ed25519.ts";
+import { bigOf, bytesOf } from "#lib/crypto/modular.ts";
+import { modulusBits, rsaOfPublicNumbers, rsaPublicNumbersOf } from "#lib/crypto/rsa/rsa-numbers.ts";
 
 export type KeyFamily = "rsa" | "ecdsa" | "ed25519";
 

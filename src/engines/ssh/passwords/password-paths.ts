@@ -1,18 +1,18 @@
 // <mount>/creds/:role, lookup and verify: one-time passwords for hosts.
 import { isIP } from "node:net";
-import { utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { defineStoredSecret } from "#contract/effects/leased-secret.ts";
-import { itemsIn, textList } from "#contract/fields/collections.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { isWithin } from "#kit/bound-cidrs.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { isWithin } from "#sdk/framework/bound-cidrs.ts";
+import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { itemsIn, textList } from "#sdk/logical/fields/collections.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import { type OtpRole, requireRole, storedRoles } from "../roles/role.ts";
 import type { SshMount } from "../ssh-mount.ts";
 

@@ -1,13 +1,13 @@
 // <mount>/roles and <mount>/roles/:role.
-import { refuse } from "#base/vault-error.ts";
-import { itemsIn, object } from "#contract/fields/collections.ts";
-import { type FieldValues, narrowing } from "#contract/fields/field.ts";
-import { boolean, commaText, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { parseCidrs } from "#kit/bound-cidrs.ts";
-import { listFields } from "#kit/list-names.ts";
-import { withSent } from "#kit/setting.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { withSent } from "#sdk/framework/setting.ts";
+import { itemsIn, object } from "#sdk/logical/fields/collections.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { RSA_ALGORITHMS, type RsaAlgorithm } from "../keys/private-key.ts";
 import { forgetZeroAddressRole } from "../passwords/password-paths.ts";
 import type { SshMount } from "../ssh-mount.ts";

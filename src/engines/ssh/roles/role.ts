@@ -1,12 +1,12 @@
 // A role says what may be signed or which one-time passwords may be had. It is stored as the API shows it.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { itemsIn, textMap } from "#contract/fields/collections.ts";
-import type { Field } from "#contract/fields/field.ts";
-import { jsonOf } from "#contract/fields/scalars.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { ReadView } from "#contract/view.ts";
-import { StoredFolder } from "#kit/stored-folder.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import { itemsIn, textMap } from "#sdk/logical/fields/collections.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { DEFAULT_REFERENCE } from "../issuers/stored-issuers.ts";
 import type { RsaAlgorithm } from "../keys/private-key.ts";
 import type { KeyFamily, SshPublicKey } from "../keys/public-key.ts";

@@ -1,9 +1,9 @@
 // Reads members of a backup's JSON. An absent member reads as an empty value, and one of a wrong type is
 // refused. Whole numbers keep all digits.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { EcNumbers } from "#crypto/ecdsa/ec-numbers.ts";
-import type { RsaNumbers, RsaPublicNumbers } from "#crypto/rsa/rsa-numbers.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { EcNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
+import type { RsaNumbers, RsaPublicNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
 
 /** @throws VaultError invalid_request when `bytes` are not a JSON object */
 export function parseBackup(bytes: Uint8Array): BackupNode {

@@ -1,9 +1,9 @@
 // Reads backups of this server, Vault and OpenBao. The content is not trusted: every key is built again from
 // its numbers, and its settings are checked like those of a request.
-import { decodeBase64, EMPTY_BYTES } from "#base/bytes.ts";
-import { parseRfc3339 } from "#base/rfc3339.ts";
-import { refuse } from "#base/vault-error.ts";
-import { chainOfDer } from "#crypto/certificate-chain.ts";
+import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { parseRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { chainOfDer } from "#lib/crypto/certificate-chain.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { keyTypes } from "../key-types/key-types.ts";
 import type { KeyMaterial, KeySettings, KeyVersion } from "../keys/key-settings.ts";

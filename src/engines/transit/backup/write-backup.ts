@@ -1,11 +1,11 @@
 // Writes a key in the format of Vault's backups: base64 of the JSON of its policy and its archive. Vault and
 // this server can restore each other's backups.
-import { encodeBase64, utf8 } from "#base/bytes.ts";
-import { encodeJson } from "#base/json/json-text.ts";
-import { type JsonValue, RawJson } from "#base/json/raw-json.ts";
-import { formatRfc3339, ZERO_TIME } from "#base/rfc3339.ts";
-import type { ReadView } from "#contract/view.ts";
-import { chainToDer } from "#crypto/certificate-chain.ts";
+import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
+import { chainToDer } from "#lib/crypto/certificate-chain.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";
 import { findVersion } from "../keys/stored-keys.ts";
 import type { KeyMoment, TransitKey } from "../keys/transit-key.ts";

@@ -1,7 +1,7 @@
 // Creation, import and export of asymmetric keys, the same for all their types.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { AsymmetricKey, generateKeyBytes, type KeyKind } from "#crypto/asymmetric-key.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey, generateKeyBytes, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
 import type { BackupMaterial } from "../backup/backup-format.ts";
 import type { KeyMaterial, KeyVersion } from "../keys/key-settings.ts";
 import type { MaterialRules } from "./key-type.ts";

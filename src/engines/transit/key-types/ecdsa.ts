@@ -1,7 +1,7 @@
 // ECDSA keys.
-import type { CurveName } from "#crypto/asymmetric-key.ts";
-import { ecNumbersOf, ecOfNumbers } from "#crypto/ecdsa/ec-numbers.ts";
-import { type EcdsaScheme, signEcdsa, verifyEcdsa } from "#crypto/ecdsa/ecdsa.ts";
+import type { CurveName } from "#lib/crypto/asymmetric-key.ts";
+import { ecNumbersOf, ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
+import { type EcdsaScheme, signEcdsa, verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
 import { asymmetricMaterial, keyOf, keyOfMaterial, requirePrivate } from "./asymmetric-material.ts";
 import { type KeyType, requireHash, type SignatureScheme, type Signer } from "./key-type.ts";
 

@@ -1,7 +1,7 @@
 // Ed25519 keys. A derived key has a key pair for each context, its seed derived from the 64 bytes of the key.
-import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
+import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import {
   ED25519_BYTES,
   ed25519OfPublic,
@@ -11,7 +11,7 @@ import {
   rawEd25519Secret,
   signEd25519,
   verifyEd25519,
-} from "#crypto/ed25519.ts";
+} from "#lib/crypto/ed25519.ts";
 import { asymmetricMaterial, keyOf, requirePrivate } from "./asymmetric-material.ts";
 import type { KeyType, KeyUse, SignatureScheme, Signer } from "./key-type.ts";
 import { derive } from "./symmetric-keys.ts";

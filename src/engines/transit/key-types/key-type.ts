@@ -1,10 +1,10 @@
 // The properties of a key type, of which `key-types.ts` has a row each. It supports what its row contains.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Random } from "#base/random.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FindManagedKey, ManagedKeyReference } from "#contract/managed-keys.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import type { HashName } from "#crypto/hash-function.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Random } from "#lib/base/random.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { HashName } from "#lib/crypto/hash-function.ts";
+import type { FindManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { BackupMaterial } from "../backup/backup-format.ts";
 import type { KeyMaterial, KeySettings, KeyVersion } from "../keys/key-settings.ts";
 

@@ -1,14 +1,14 @@
 // Keys that a hardware module keeps: a version has the public half, and names the private one.
-import { refuse } from "#base/vault-error.ts";
-import type { ManagedKey } from "#contract/managed-keys.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { curveOf } from "#crypto/ecdsa/digest-signature.ts";
-import { verifyEcdsa } from "#crypto/ecdsa/ecdsa.ts";
-import { decodeDer, encodeFixed } from "#crypto/ecdsa/rs-signature.ts";
-import { digestOf } from "#crypto/hash-function.ts";
-import { encryptOaep, longestOaepMessage } from "#crypto/rsa/oaep.ts";
-import { verifyRsa } from "#crypto/rsa/signature.ts";
-import { rejectChangedKey } from "#kit/managed-key-fields.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { curveOf } from "#lib/crypto/ecdsa/digest-signature.ts";
+import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
+import { decodeDer, encodeFixed } from "#lib/crypto/ecdsa/rs-signature.ts";
+import { digestOf } from "#lib/crypto/hash-function.ts";
+import { encryptOaep, longestOaepMessage } from "#lib/crypto/rsa/oaep.ts";
+import { verifyRsa } from "#lib/crypto/rsa/signature.ts";
+import { rejectChangedKey } from "#sdk/framework/managed-key-fields.ts";
+import type { ManagedKey } from "#sdk/logical/managed-keys.ts";
 import { keyOf, keyOfMaterial } from "./asymmetric-material.ts";
 import { ecdsaSchemeOf } from "./ecdsa.ts";
 import type { Cipher, KeyType, KeyUse, MaterialRules, SignatureScheme, Signer } from "./key-type.ts";

@@ -1,5 +1,5 @@
 // What a version of a managed key has in the place of a secret: the id under which the private half is found.
-import { utf8, utf8Text } from "#base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { KeyMaterial } from "../keys/key-settings.ts";
 
 /** No PKCS #8 begins so. */

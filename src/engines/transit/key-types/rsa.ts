@@ -1,15 +1,15 @@
 // RSA keys: signatures by PSS and PKCS #1 v1.5, encryption by OAEP with SHA-256 or by PKCS #1 v1.5.
-import { refuse, VaultError } from "#base/vault-error.ts";
-import type { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { decryptOaep, encryptOaep, longestOaepMessage } from "#crypto/rsa/oaep.ts";
-import { decryptPkcs1, encryptPkcs1, longestPkcs1Message } from "#crypto/rsa/pkcs1-encryption.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { decryptOaep, encryptOaep, longestOaepMessage } from "#lib/crypto/rsa/oaep.ts";
+import { decryptPkcs1, encryptPkcs1, longestPkcs1Message } from "#lib/crypto/rsa/pkcs1-encryption.ts";
 import {
   rsaNumbersOf,
   rsaOfNumbers,
   rsaOfPublicNumbers,
   rsaPublicNumbersOf,
-} from "#crypto/rsa/rsa-numbers.ts";
-import { fitsSalt, type RsaScheme, signRsa, verifyRsa } from "#crypto/rsa/signature.ts";
+} from "#lib/crypto/rsa/rsa-numbers.ts";
+import { fitsSalt, type RsaScheme, signRsa, verifyRsa } from "#lib/crypto/rsa/signature.ts";
 import type { BackupMaterial } from "../backup/backup-format.ts";
 import type { KeyMaterial } from "../keys/key-settings.ts";
 import { asymmetricMaterial, keyOf, keyOfMaterial, requirePrivate } from "./asymmetric-material.ts";

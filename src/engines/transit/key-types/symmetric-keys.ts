@@ -1,6 +1,6 @@
 // Symmetric keys for AES-GCM, ChaCha20-Poly1305 and HMAC.
-import { EMPTY_BYTES, encodeBase64 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
+import { EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import {
   type AeadCipher,
   type AeadKey,
@@ -8,8 +8,8 @@ import {
   openAead,
   sealAead,
   sealConvergent,
-} from "#crypto/aead.ts";
-import { hkdfExpand, hkdfExtract } from "#crypto/hkdf.ts";
+} from "#lib/crypto/aead.ts";
+import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
 import type { KeyMaterial, KeyVersion } from "../keys/key-settings.ts";
 import type { Cipher, KeyType, KeyUse, MaterialRules } from "./key-type.ts";
 

@@ -1,7 +1,7 @@
 // A key in answers, with the same members as Vault's.
-import type { JsonObject, JsonValue } from "#base/json/raw-json.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import type { ReadView } from "#contract/view.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { KeyVersion } from "./key-settings.ts";
 import { usableVersions } from "./stored-keys.ts";
 import type { KeyMoment, TransitKey } from "./transit-key.ts";

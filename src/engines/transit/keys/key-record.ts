@@ -2,10 +2,10 @@
 // only this record, from the thread's cache. Layout, big-endian: name(2+n) type(2+n) flags(2)
 // autoRotateSeconds(8) keySize(4) minDecryption(4) minEncryption(4) minAvailable(4) latest(4) archived(4)
 // backedUp(8+4) restored(8+4) versions.
-import { ByteReader } from "#base/byte-reader.ts";
-import type { ByteWriter } from "#base/byte-writer.ts";
-import { utf8Text } from "#base/bytes.ts";
-import { bytesCodec } from "#contract/record.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import type { ByteWriter } from "#lib/base/byte-writer.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
 import { findKeyType } from "../key-types/key-types.ts";
 import type { KeySettings, KeyVersion } from "./key-settings.ts";
 import type { KeyMoment, TransitKey } from "./transit-key.ts";

@@ -1,7 +1,7 @@
 // Rotates keys, by request and automatically.
-import { refuse } from "#base/vault-error.ts";
-import type { ManagedKeyReference } from "#contract/managed-keys.ts";
-import type { View } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
+import type { View } from "#sdk/logical/view.ts";
 import type { TransitMount } from "../transit-mount.ts";
 import { ROTATING_KEYS, readKey, withVersion, writeKey } from "./stored-keys.ts";
 import { newestOf, type TransitKey } from "./transit-key.ts";

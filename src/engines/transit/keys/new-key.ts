@@ -1,7 +1,7 @@
 // Checks the settings of a new key and creates it.
-import { assert } from "#base/assert.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import { assert } from "#lib/base/assert.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { findKeyType, keyTypes } from "../key-types/key-types.ts";
 import { type KeySettings, type KeyVersion, NEW_KEY_SETTINGS } from "./key-settings.ts";

@@ -1,7 +1,7 @@
 // Reads and writes keys in the mount's storage.
-import { ByteReader } from "#base/byte-reader.ts";
-import { bytesCodec, jsonRecord } from "#contract/record.ts";
-import type { ListOptions, ReadView, View } from "#contract/view.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { bytesCodec, jsonRecord } from "#sdk/logical/record.ts";
+import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
 import { keyRecord, readVersions, writeVersions } from "./key-record.ts";
 import type { KeyMaterial, KeyVersion } from "./key-settings.ts";
 import type { TransitKey } from "./transit-key.ts";

@@ -1,5 +1,5 @@
 // A key with its settings and versions. These objects are shared between requests and immutable.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import type { KeySettings, KeyVersion } from "./key-settings.ts";
 

@@ -1,14 +1,14 @@
 // The mount's RSA key for encrypting keys that are imported (BYOK). It is made when it is first needed.
-import { ByteReader } from "#base/byte-reader.ts";
-import { concatBytes, EMPTY_BYTES } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import { bytesCodec } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
-import { unwrapKey, wrapKey } from "#crypto/aes-key-wrap.ts";
-import { AsymmetricKey, generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { decryptOaep, encryptOaep, type OaepHash } from "#crypto/rsa/oaep.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { unwrapKey, wrapKey } from "#lib/crypto/aes-key-wrap.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { decryptOaep, encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 import type { KeyMaterial } from "./key-settings.ts";
 
 const BITS = 4096;

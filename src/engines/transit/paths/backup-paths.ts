@@ -1,10 +1,10 @@
 // <mount>/backup/:name and <mount>/restore: a whole key as one unencrypted text.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { secretBase64 } from "#kit/json/base64-field.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type BackedUpKey, readBackup } from "../backup/read-backup.ts";
 import { writeBackup } from "../backup/write-backup.ts";
 import { checkedNewKey, versionsProblem } from "../keys/new-key.ts";

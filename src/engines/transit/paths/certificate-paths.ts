@@ -1,10 +1,10 @@
 // <mount>/keys/:name/csr and /set-certificate: certificates for keys that cannot be exported.
-import { refuse } from "#base/vault-error.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type ChainFault, normalChain } from "#crypto/certificate-chain.ts";
-import { makeCertificateRequest } from "#crypto/certificate-request.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type ChainFault, normalChain } from "#lib/crypto/certificate-chain.ts";
+import { makeCertificateRequest } from "#lib/crypto/certificate-request.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { isPrivate, keyOf } from "../key-types/asymmetric-material.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";
 import { findVersion, withChanged, writeKey } from "../keys/stored-keys.ts";

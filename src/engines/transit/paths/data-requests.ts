@@ -1,8 +1,8 @@
 // Parameters that several data operations share, for single requests and for items of a batch.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import { base64, secretBase64 } from "#kit/json/base64-field.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { base64, secretBase64 } from "#sdk/framework/json/base64-field.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { EncryptionPadding } from "../key-types/key-type.ts";
 import type { EncryptOptions } from "../use-key.ts";
 import { type VersionedText, versionedText } from "../versioned-text.ts";

@@ -1,9 +1,9 @@
 // <mount>/datakey/:plaintext/:name: a new key for clients that encrypt themselves, encrypted by one of ours.
-import { refuse } from "#base/vault-error.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import type { TransitMount } from "../transit-mount.ts";
 import { ciphertextAnswer, encrypt } from "../use-key.ts";
 import {

@@ -1,10 +1,10 @@
 // <mount>/derive-key/:name: HKDF-SHA256 derives a key from a shared secret (ECDH, NIST SP 800-56A §5.7.1.2).
 // It is stored as an imported key; deriving again under the same name adds a version.
-import { refuse } from "#base/vault-error.ts";
-import { integer, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import { AsymmetricKey, sharedSecret } from "#crypto/asymmetric-key.ts";
-import { hkdfExpand, hkdfExtract } from "#crypto/hkdf.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey, sharedSecret } from "#lib/crypto/asymmetric-key.ts";
+import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { requirePrivate } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { DEFAULT_KEY_TYPE } from "../key-types/key-types.ts";

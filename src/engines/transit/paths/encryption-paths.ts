@@ -1,12 +1,12 @@
 // <mount>/encrypt, decrypt and rewrap/:name. Encryption creates a missing key if the caller may `create`.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { JsonBytes } from "#kit/json/json-bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { batchField } from "../batch.ts";
 import { ItemOperation, partialFailureField } from "../item-operation.ts";
 import { DEFAULT_KEY_TYPE } from "../key-types/key-types.ts";

@@ -1,11 +1,11 @@
 // <mount>/export/:type/:name: returns keys unencrypted if they are exportable. Public keys always are.
-import { encodeBase64 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import { keyOf } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";

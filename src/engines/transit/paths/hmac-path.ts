@@ -1,11 +1,11 @@
 // <mount>/hmac/:name: authentication codes, made with a separate key for HMAC.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type HashName, hmacOf } from "#crypto/hash-function.ts";
-import { secretBase64 } from "#kit/json/base64-field.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type HashName, hmacOf } from "#lib/crypto/hash-function.ts";
+import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { batchField } from "../batch.ts";
 import { ItemOperation } from "../item-operation.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";

@@ -1,10 +1,10 @@
 // <mount>/wrapping_key, keys/:name/import and import_version: imports keys that were made elsewhere.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { isOaepHash, type OaepHash } from "#crypto/rsa/oaep.ts";
-import { base64 } from "#kit/json/base64-field.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { isOaepHash, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
+import { base64 } from "#sdk/framework/json/base64-field.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { keyOfMaterial } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP } from "../key-types/key-types.ts";

@@ -1,14 +1,14 @@
 // <mount>/keys and <mount>/keys/:name: creates, reads, lists and deletes keys.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, ignored, integer, seconds, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { base64 } from "#kit/json/base64-field.ts";
-import { namesPath } from "#kit/list-names.ts";
-import { managedKeyFields, managedKeyIn } from "#kit/managed-key-fields.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { base64 } from "#sdk/framework/json/base64-field.ts";
+import { namesPath } from "#sdk/framework/list-names.ts";
+import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP } from "../key-types/key-types.ts";
 import { describeKey } from "../keys/describe-key.ts";
 import type { KeySettings, KeyVersion } from "../keys/key-settings.ts";

@@ -1,11 +1,11 @@
 // <mount>/config/keys and <mount>/cache-config: settings for all keys of the mount.
-import { refuse } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { boolean, integer } from "#contract/fields/scalars.ts";
-import { definePath, reads, type WriteCall, writes } from "#contract/path.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { ReadView } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
+import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
 import type { TransitMount } from "../transit-mount.ts";
 
 const keysConfigRecord = jsonRecord<{ disableUpsert: boolean }>("transit-keys-config", 1);

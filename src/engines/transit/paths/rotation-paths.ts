@@ -1,10 +1,10 @@
 // <mount>/keys/:name/rotate, /trim, /soft-delete and /soft-delete-restore.
-import { refuse } from "#base/vault-error.ts";
-import { narrowing } from "#contract/fields/field.ts";
-import { integer } from "#contract/fields/scalars.ts";
-import { definePath, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { managedKeyFields, managedKeyIn } from "#kit/managed-key-fields.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
+import { narrowing } from "#sdk/logical/fields/field.ts";
+import { integer } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { rotate } from "../keys/key-rotation.ts";
 import { trimmed, writeKey } from "../keys/stored-keys.ts";
 import { requireUsable, type TransitKey } from "../keys/transit-key.ts";

@@ -1,14 +1,14 @@
 // <mount>/sign/:name and verify/:name.
-import { EMPTY_BYTES } from "#base/bytes.ts";
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
-import { secretBase64 } from "#kit/json/base64-field.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { type BatchItem, batchField } from "../batch.ts";
 import { ItemOperation } from "../item-operation.ts";
 import type { KeyUse, SignatureScheme, Signer } from "../key-types/key-type.ts";

@@ -1,7 +1,7 @@
 // Reads the signature scheme from a request's parameters.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { HASH_NAMES, type HashName, isHashName } from "#crypto/hash-function.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { SignatureScheme } from "../key-types/key-type.ts";
 import type { TransitKey } from "../keys/transit-key.ts";
 

@@ -1,6 +1,7 @@
 // <mount>/hash and <mount>/random: hashes and random bytes, without any key.
-import { definePath, reads } from "#contract/path.ts";
-import { hashTool, randomTool } from "#kit/hash-and-random.ts";
+
+import { hashTool, randomTool } from "#sdk/framework/hash-and-random.ts";
+import { definePath, reads } from "#sdk/logical/path.ts";
 import type { TransitMount } from "../transit-mount.ts";
 
 export const hashPaths = hashTool.suffixes.map((suffix) =>

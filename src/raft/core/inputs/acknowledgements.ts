@@ -1,5 +1,5 @@
 // Acknowledgements from storage: entries and snapshots that are durable, entries that are applied.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { releaseUncommitted } from "../leading/leader-log.ts";
 import { propose } from "../leading/proposals.ts";
 import type { RaftState } from "../state/raft-state.ts";

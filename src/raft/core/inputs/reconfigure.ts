@@ -1,6 +1,6 @@
 // Puts a committed configuration change into effect. Memberships change when entries are applied, not when
 // they are appended, so every node must apply them in order.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { applyChange } from "../confchange/changer.ts";
 import { decodeConfChange } from "../confchange/conf-change-codec.ts";
 import type { Membership } from "../confchange/membership.ts";

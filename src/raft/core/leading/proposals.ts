@@ -1,6 +1,6 @@
 // Accepts or refuses proposals. No proposal is dropped without an answer.
-import { assert } from "#base/assert.ts";
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { assert } from "#lib/base/assert.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { applyChange } from "../confchange/changer.ts";
 import { decodeConfChange } from "../confchange/conf-change-codec.ts";
 import { isJoint } from "../confchange/membership.ts";

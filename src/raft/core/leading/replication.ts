@@ -1,6 +1,6 @@
 // Messages from a leader to its members: appends, snapshots for members that are too far behind, heartbeats.
 // Members are always visited in ascending order of id.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { type Entry, payloadBytes } from "../entry.ts";
 import type { MessageOf } from "../message.ts";
 import { send } from "../state/outbox.ts";

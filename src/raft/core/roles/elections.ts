@@ -1,5 +1,5 @@
 // Elections (Raft paper §5.2, §5.4.1; pre-vote: thesis §9.6): starting one, voting in one, counting one.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { broadcastAppend } from "../leading/replication.ts";
 import type { MessageOf } from "../message.ts";
 import type { VoteResult } from "../quorum.ts";

@@ -1,6 +1,6 @@
 // Changes of role (Raft paper figure 4). Each one resets the state of the role before.
-import { assert } from "#base/assert.ts";
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { assert } from "#lib/base/assert.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { appendAsLeader } from "../leading/leader-log.ts";
 import type { RaftState } from "../state/raft-state.ts";
 

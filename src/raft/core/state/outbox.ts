@@ -1,5 +1,5 @@
 // Queues for outgoing messages: some are sent at once, others wait for the disk.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Message } from "../message.ts";
 import type { RaftState } from "./raft-state.ts";
 

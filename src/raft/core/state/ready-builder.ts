@@ -1,6 +1,6 @@
 // Collects everything that has changed since the last `Ready`, and keeps the messages that its
 // acknowledgement will release.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { type Entry, entriesBytes, payloadBytes } from "../entry.ts";
 import { type HardState, isEmptyHardState, type Snapshot, sameHardState } from "../log-storage.ts";
 import type { Message } from "../message.ts";

@@ -1,6 +1,6 @@
 // The window of appends sent to one follower and not yet acknowledged, bounded in messages and in bytes: a
 // slow follower must not make the leader buffer without limit. A ring, since both ends move all the time.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 
 export class Inflights {
   readonly #maxMessages: number;

@@ -1,5 +1,5 @@
 // A leader's knowledge of one member's log, and how it sends to it.
-import { assert, unreachable } from "#base/assert.ts";
+import { assert, unreachable } from "#lib/base/assert.ts";
 import type { Inflights } from "./inflights.ts";
 
 /**

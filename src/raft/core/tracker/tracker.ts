@@ -1,6 +1,6 @@
 // A node's view of the membership and, on a leader, of each member's log. Answers the three questions that
 // need a quorum: which index is committed, which candidate won, and whether a majority still answers.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { brokenInvariant, type ChangeOutcome } from "../confchange/changer.ts";
 import {
   allMembers,

@@ -1,7 +1,7 @@
 // Decodes protobuf messages of a peer into the core's. Bytes that are no message of this program are refused
 // here; implausible values, such as numbers that are no safe integers, are refused by the core
 // (`message-check.ts`).
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { coffer } from "#proto/raft.js";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry, ProposedEntry } from "#raft/core/entry.ts";

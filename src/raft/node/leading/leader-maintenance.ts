@@ -1,6 +1,6 @@
 // A leader's periodic work beside replication: the election timeout for all, members that wait for snapshots,
 // its own health.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { allVoters } from "#raft/core/confchange/membership.ts";
 import type { RawNode } from "#raft/core/raw-node.ts";
 import type { Status } from "#raft/core/status.ts";

@@ -1,6 +1,6 @@
 // The core's work for the log, in order: each piece is written, and the messages that wait for it are
 // released when it and all before it are durable. Several pieces may be under way at once.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { HardState, Snapshot } from "#raft/core/log-storage.ts";
 import type { AppendWork } from "#raft/core/storage-work.ts";
 import type { LogMark, LogPort, LogWork } from "../ports.ts";

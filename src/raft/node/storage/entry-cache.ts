@@ -4,7 +4,7 @@
 //
 // Entries that no member needs are dropped soon: an entry that dies young costs V8 nothing, while one that
 // was promoted to the old generation must wait for a collection of the whole heap.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { countWithin, type Entry, entryBytes } from "#raft/core/entry.ts";
 
 /** This much stays in every case: a new leader starts with entries that its followers may lack. */

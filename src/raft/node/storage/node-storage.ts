@@ -1,6 +1,6 @@
 // Carries out the core's storage work: on the log with its newest entries in memory, on the state machine,
 // and on snapshots between the two.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import { type Entry, entryBytes } from "#raft/core/entry.ts";
 import type { LogStorage, Snapshot } from "#raft/core/log-storage.ts";

@@ -1,5 +1,5 @@
 // A node's clock: converts time to ticks for the core, and decides when the next tick is due.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { RawNode } from "#raft/core/raw-node.ts";
 import type { PeerBatch } from "../ports.ts";

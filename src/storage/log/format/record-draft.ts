@@ -1,5 +1,5 @@
 // A record being built: items after space for the header, in one buffer that is hashed and written as it is.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { HardState } from "#raft/core/log-storage.ts";
 import type { SnapshotMark } from "../log-write.ts";

@@ -3,9 +3,9 @@
 // drafted, and one of the header, which includes the body's hash and the hash of the record before. So a
 // replaced, moved, repeated or missing record breaks the chain, and the log thread hashes a few bytes a
 // record, whatever its size. (Over a body of 80 KiB SHA-256 takes 47 µs, CRC32C in JavaScript 75.)
-import { sameBytes } from "#base/bytes.ts";
-import { crc32c } from "#base/crc32c.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
+import { crc32c } from "#lib/base/crc32c.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { HASH_BYTES, PAGE_BYTES, RECORD_ALIGNMENT, RECORDS_OFFSET, roundUp } from "./layout.ts";
 import { readU64, writeU64 } from "./u64.ts";
 

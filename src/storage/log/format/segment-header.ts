@@ -1,5 +1,5 @@
 // Page 0 of a segment: identifies the file, and the record of the chain that it continues from.
-import { crc32c } from "#base/crc32c.ts";
+import { crc32c } from "#lib/base/crc32c.ts";
 import { LogDamageError, LogFormatError } from "../log-errors.ts";
 import { HASH_BYTES, MAX_SEGMENT_BYTES, PAGE_BYTES } from "./layout.ts";
 import { readU64, writeU64 } from "./u64.ts";

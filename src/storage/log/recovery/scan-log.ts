@@ -1,5 +1,5 @@
 // Reads all segments of a log in order, checks the chain through them, and builds the log's state from it.
-import { sameBytes } from "#base/bytes.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import type { Disk } from "../../disk/disk.ts";
 import type { Acknowledgement } from "../format/ack-slot.ts";
 import { positionOf, segmentName } from "../format/layout.ts";

@@ -1,5 +1,5 @@
 // A segment in memory: its bytes, its header, the newer of its acknowledgements.
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Disk } from "../../disk/disk.ts";
 import { ACK_BYTES, type Acknowledgement, decodeAcknowledgement } from "../format/ack-slot.ts";
 import { ACK_SLOT_OFFSETS, MAX_SEGMENT_BYTES, segmentName } from "../format/layout.ts";

@@ -1,7 +1,7 @@
 // The consensus thread's end of the log thread: collects the writes of a turn, sends them as one, and reports
 // when they are durable. Reads entries back itself, from the segment files, by the positions in each answer.
 import type { MessagePort } from "node:worker_threads";
-import { assert, unreachable } from "#base/assert.ts";
+import { assert, unreachable } from "#lib/base/assert.ts";
 import type { Disk } from "../../disk/disk.ts";
 import { BufferPool, draftWrites } from "../draft-writes.ts";
 import { DEFAULT_LOG_LIMITS, type LogLimits } from "../log-limits.ts";

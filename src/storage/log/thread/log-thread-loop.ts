@@ -2,7 +2,7 @@
 // blocks in each step, so nothing else may run on its thread. It never waits for more writes: measured under
 // load, that makes groups no larger.
 import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Disk } from "../../disk/disk.ts";
 import { DEFAULT_LOG_LIMITS, type LogLimits } from "../log-limits.ts";
 import { type OpenLogOptions, SegmentedLog } from "../segmented-log.ts";

@@ -1,5 +1,5 @@
 // Measures how long a disk's syncs take.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { Disk, DiskFile, OpenMode } from "../../disk/disk.ts";
 
 export class TimedDisk implements Disk {

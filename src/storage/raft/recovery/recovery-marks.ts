@@ -1,7 +1,7 @@
 // Data that a node keeps beside a checkpoint or snapshot: the membership there, if it stopped cleanly, and
 // how far it knew the members' logs to be.
-import { ByteReader } from "#base/byte-reader.ts";
-import { ByteWriter } from "#base/byte-writer.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { LogMark, LogPort, LogWork } from "#raft/node/ports.ts";

@@ -1,7 +1,7 @@
 // Makes one node the only voter of a log whose voters are lost: it commits all that it has. No other node
 // will ever confirm that, so the caller begins a new lineage first. Pure.
-import { assert } from "#base/assert.ts";
-import { EMPTY_BYTES } from "#base/bytes.ts";
+import { assert } from "#lib/base/assert.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { applyChange } from "#raft/core/confchange/changer.ts";
 import type { ConfChange, ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { decodeConfChange, encodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";

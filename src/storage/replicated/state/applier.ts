@@ -1,6 +1,6 @@
 // Applies committed entries in batches, off the path that commits them: while one batch is written, arriving
 // entries form the next. Readers see a batch before any caller is answered.
-import { assert } from "#base/assert.ts";
+import { assert } from "#lib/base/assert.ts";
 import { decodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import { type Entry, entryBytes } from "#raft/core/entry.ts";
 import { decodePayload, type EntryPayload } from "../../entry-payload.ts";

@@ -1,5 +1,5 @@
 // Logging in with TLS client certificates: configuration and roles. The listeners of a comparison speak no TLS.
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { drop, get, list, post, type Step } from "../step.ts";
 
 const { certificatePem } = await makeSelfSignedCertificate({ names: ["client.example.com"], addresses: [] });

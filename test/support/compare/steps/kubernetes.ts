@@ -1,5 +1,5 @@
 // Logging in with service accounts, first without a cluster that could be asked about their tokens.
-import { makeSelfSignedCertificate } from "#crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { drop, get, list, post, type Step } from "../step.ts";
 
 const { certificatePem } = await makeSelfSignedCertificate({ names: ["kubernetes"], addresses: [] });

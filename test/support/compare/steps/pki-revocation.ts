@@ -1,6 +1,6 @@
 // pki: revocation, its lists, OCSP, and tidying.
-import { readCertificate } from "#crypto/x509/certificate.ts";
-import { questionAbout } from "#crypto/x509/ocsp-proof.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { questionAbout } from "#lib/crypto/x509/ocsp-proof.ts";
 import { foreignRoot, plainRequest } from "../signing-requests.ts";
 import { drop, get, list, post, type Step } from "../step.ts";
 

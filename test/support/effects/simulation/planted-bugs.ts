@@ -203,7 +203,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     story: "after an hour without its server every lease is given up",
     patches: [
       {
-        file: "src/core/outside-work.ts",
+        file: "src/core/model/outside-work.ts",
         find: "if (error instanceof VaultError || error instanceof OutsideError) throw error;",
         replace: "if (error instanceof VaultError) throw error;",
       },

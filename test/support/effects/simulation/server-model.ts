@@ -1,7 +1,7 @@
 // A model of a server with accounts in virtual time. A statement may be slow or get lost; one whose answer never comes may be executed
 // late, or twice. Up to a minute later, since machines pause.
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { TestClock } from "#test/core-harness/test-clock.ts";
 import type { AccountsPort } from "../account-server.ts";
 

@@ -1,10 +1,11 @@
 // One run: clients and faults for some minutes, then peace. In the end server and store must agree.
-import { utf8Text } from "#base/bytes.ts";
-import type { Credential } from "#contract/effects/credentials.ts";
+
 import type { LeaseEntry } from "#core/leases/lease-entry.ts";
-import { mountKey } from "#core/mount-entry.ts";
-import { tokenKey } from "#core/token-entry.ts";
-import { Transaction } from "#core/transaction.ts";
+import { mountKey } from "#core/state/mount-entry.ts";
+import { tokenKey } from "#core/state/token-entry.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import { type Broken, Clients, ROBOTS, STRANGER } from "./clients.ts";
 import type { Plan } from "./plan.ts";
 import { World } from "./world.ts";

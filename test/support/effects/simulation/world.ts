@@ -1,12 +1,12 @@
 // Nodes that lead one after the other over one state, clients, and a server with accounts, in virtual time. The core is the real one.
 import { setImmediate } from "node:timers/promises";
-import type { MountContext } from "#contract/mount-context.ts";
-import type { AnyPath } from "#contract/path.ts";
 import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts";
 import { type LeaseEntry, leaseKey, leaseRecord } from "#core/leases/lease-entry.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { mountPaths } from "#core/mounts/mount-paths.ts";
 import { MountUpgrade } from "#core/mounts/mount-upgrade.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { MemoryStore } from "#test/core-harness/memory-store.ts";
 import type { RecordingLogger } from "#test/core-harness/recording-logger.ts";

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sha256 } from "#crypto/sha256.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 
 export const BUSYBOX_IMAGE = "busybox:latest";
 

@@ -1,7 +1,11 @@
 // The DNS of a cluster: names of Services and of their pods, as the API knew them at most a second ago. IPv4 alone.
 import { createSocket, type Socket } from "node:dgram";
 import { Agent } from "node:https";
-import { callKubernetes, type KubernetesEndpoint, KubernetesError } from "#kubernetes/call-kubernetes.ts";
+import {
+  callKubernetes,
+  type KubernetesEndpoint,
+  KubernetesError,
+} from "#integrations/kubernetes/call-kubernetes.ts";
 
 const NAME = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)\.svc\.cluster\.local$/;
 const [OK, FAILED, NO_SUCH_NAME] = [0, 2, 3];

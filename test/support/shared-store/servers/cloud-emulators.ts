@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
-import { FakeVault } from "../../fake-vault.ts";
+import { FakeVault } from "../../fakes/fake-vault.ts";
 import { freePort } from "../../server/free-port.ts";
 import { PrintingProcess } from "../../server/printing-process.ts";
 import { until } from "../../until.ts";

@@ -1,5 +1,5 @@
 // A machine's clocks: the monotonic one may run a little fast or slow, the wall clock may be wrong and may jump.
-import type { Clock } from "#base/clock.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
 
 export class NodeClock implements Clock {

@@ -54,7 +54,7 @@ export class SimulatedMachine {
   isStateDamaged = false;
   /** Its data are an older copy: the others know that it had more. */
   isOutdated = false;
-  /** As in the node's record (membership/node-file.ts). */
+  /** As in the node's record (cluster/membership/node-file.ts). */
   leadsFrom = 0;
   /** Another one when the machine goes over to another lineage of its cluster, while it is down. */
   world: World;

@@ -74,7 +74,7 @@ export class SimulatedStatePort implements StatePort {
     };
   }
 
-  /** Its content needs a store's pages: test/storage/snapshot/restored-state.test.ts has that. */
+  /** Its content needs a store's pages: test/unit/storage/snapshot/restored-state.test.ts has that. */
   restore(): never {
     throw new TypeError("no plan of a simulation restores an archive");
   }

@@ -1,6 +1,6 @@
 // What operators and autopilot do at a primary that is cut off from its DR secondaries and keeps running.
-import { DEFAULT_AUTOPILOT } from "#membership/autopilot/autopilot-config.ts";
-import { autopilotStep, healthOf } from "#membership/autopilot/autopilot-plan.ts";
+import { DEFAULT_AUTOPILOT } from "#cluster/membership/autopilot/autopilot-config.ts";
+import { autopilotStep, healthOf } from "#cluster/membership/autopilot/autopilot-plan.ts";
 import type { ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Write } from "#storage/kv-store.ts";

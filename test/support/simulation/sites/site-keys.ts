@@ -5,7 +5,7 @@ import {
   isAuthentic,
   signed,
   withFailoverKey,
-} from "#membership/lineage/failover-signature.ts";
+} from "#cluster/membership/lineage/failover-signature.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";

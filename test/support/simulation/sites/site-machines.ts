@@ -1,8 +1,8 @@
-// How the machines of a simulated cluster go from one lineage to another, as the server does it: membership/lineage/take-over.ts at the
+// How the machines of a simulated cluster go from one lineage to another, as the server does it: cluster/membership/lineage/take-over.ts at the
 // site that takes over, apps/server/consensus/lineage-changes.ts at all others.
-import { descendsFrom, includes, leadsFrom, relationOf } from "#membership/lineage/lineage.ts";
-import { latest, type NodeState, successorOf } from "#membership/lineage/plan-take-over.ts";
-import { standingOf } from "#membership/lineage/standing.ts";
+import { descendsFrom, includes, leadsFrom, relationOf } from "#cluster/membership/lineage/lineage.ts";
+import { latest, type NodeState, successorOf } from "#cluster/membership/lineage/plan-take-over.ts";
+import { standingOf } from "#cluster/membership/lineage/standing.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import { proposalName } from "#storage/consensus.ts";

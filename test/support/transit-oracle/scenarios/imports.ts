@@ -1,8 +1,8 @@
 // Keys from elsewhere and to elsewhere; certificates; key agreement.
-import { wrapKey } from "#crypto/aes-key-wrap.ts";
-import { AsymmetricKey, generateKeyBytes } from "#crypto/asymmetric-key.ts";
-import { encryptOaep, type OaepHash } from "#crypto/rsa/oaep.ts";
-import { randomBytes } from "#crypto/secure-random.ts";
+import { wrapKey } from "#lib/crypto/aes-key-wrap.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
+import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Asker } from "../asker.ts";
 import { b64, input } from "../words.ts";
 

@@ -1,7 +1,7 @@
 // `agent generate-config`: a first configuration for a program that reads secrets from its environment.
 import { writeFile } from "node:fs/promises";
-import { type FlagSet, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { isJsonObject, textsOf } from "#client/json-text.ts";
+import { type FlagSet, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

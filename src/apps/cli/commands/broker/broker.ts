@@ -1,8 +1,8 @@
 // `broker`: programs use secrets that they never see. `broker add` keeps a credential and describes the API
 // that takes it. The engine and the mount for credentials are enabled when they are missing.
-import { textFlag } from "#base/flags/flag.ts";
-import { shellWord } from "#base/shell-word.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import { textFlag } from "#lib/base/flags/flag.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { askHidden, readOneValue } from "../../input/ask.ts";

@@ -1,7 +1,7 @@
 // A token for one run of a program, or for its proxy: kept alive while it runs, revoked at its end.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { Secret } from "#base/secret.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 

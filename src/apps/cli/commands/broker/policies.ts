@@ -1,7 +1,7 @@
 // The policies of everybody who takes part: programs, their proxies, and people who start programs. A token
 // gets only policies that its maker has, or root.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { textOf, textsOf } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 

@@ -5,9 +5,9 @@ import { Origins } from "#apps/broker/origin/origins.ts";
 import type { Environment } from "#apps/broker/program/program-environment.ts";
 import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser } from "#apps/broker/program/same-user.ts";
-import type { Logger } from "#base/logger.ts";
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
 
 export interface ProgramProxyOptions {

@@ -11,10 +11,10 @@ import {
   secretsLeftIn,
   type UsableService,
 } from "#apps/broker/program/program-environment.ts";
-import { namesFlag, switchFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { type Logger, SILENT_LOGGER } from "#base/logger.ts";
-import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#client/json-text.ts";
-import { systemAuthorities } from "#client/tls-settings.ts";
+import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
+import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
+import { systemAuthorities } from "#lib/client/tls-settings.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

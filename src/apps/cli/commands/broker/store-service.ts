@@ -1,9 +1,9 @@
 // Writes a service with a credential that the user typed in. These are two writes, and neither a failure nor
 // a request between them may send a credential to the hosts of another one.
 
-import type { FlagSet } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import { type JsonObject, textOf, textsOf } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { printWarnings } from "../../output/print.ts";

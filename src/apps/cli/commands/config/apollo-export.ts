@@ -2,7 +2,7 @@
 // items as JSON, and next to the folders a file for each namespace of an application.
 import { readdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { readProperties } from "#base/properties.ts";
+import { readProperties } from "#lib/base/properties.ts";
 import { CliError } from "../../cli-error.ts";
 
 export interface ExportedNamespace {

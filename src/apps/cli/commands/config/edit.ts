@@ -1,8 +1,8 @@
 // `config get`, `set` and `diff`: single settings.
 
-import { integerFlag, switchFlag, textsFlag } from "#base/flags/flag.ts";
-import { commandLine } from "#base/shell-word.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import { integerFlag, switchFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { readDataArguments } from "../../input/data-arguments.ts";

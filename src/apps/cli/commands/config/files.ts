@@ -1,10 +1,10 @@
 // `config import` and `export`: settings in files.
 
 import { stat } from "node:fs/promises";
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { commandLine } from "#base/shell-word.ts";
-import { isJsonObject } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import { isJsonObject } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,5 +1,5 @@
 // `config release` and `rollback`: change the settings that programs receive.
-import { integerFlag, namesFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
+import { integerFlag, namesFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { defineCommand } from "../../command.ts";
 import { printEnvelope } from "../../output/print.ts";
 import { mountFlag, placeOf } from "./place.ts";

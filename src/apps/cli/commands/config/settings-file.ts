@@ -1,10 +1,10 @@
 // Settings in files: properties, `.env`, JSON and YAML. Nested values get names with dots, as in Spring.
-import { dotenvValue } from "#base/dotenv.ts";
-import { readProperties, writeProperties } from "#base/properties.ts";
-import { scanEnv } from "#secret-files/env-file.ts";
-import { isRecord } from "#secret-files/json-parts.ts";
-import { UnreadableFile } from "#secret-files/secret-file.ts";
-import { parseYaml } from "#secret-files/yaml-file.ts";
+import { dotenvValue } from "#lib/base/dotenv.ts";
+import { readProperties, writeProperties } from "#lib/base/properties.ts";
+import { scanEnv } from "#lib/secret-files/env-file.ts";
+import { isRecord } from "#lib/secret-files/json-parts.ts";
+import { UnreadableFile } from "#lib/secret-files/secret-file.ts";
+import { parseYaml } from "#lib/secret-files/yaml-file.ts";
 import { CliError } from "../../cli-error.ts";
 
 export const FILE_FORMATS = ["properties", "env", "json", "yaml"] as const;

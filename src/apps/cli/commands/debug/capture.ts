@@ -1,9 +1,9 @@
 // Polls the state of a server and records each response with its time.
 import { setTimeout as delay } from "node:timers/promises";
-import { MAX_TIMER_MS } from "#base/duration.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
-import type { Query } from "#client/server-address.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { MAX_TIMER_MS } from "#lib/base/duration.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import type { Query } from "#lib/client/server-address.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 
 interface Target {
   /** Its file in the archive. */

@@ -1,12 +1,12 @@
 // `events subscribe`: what changes on the server, one line of JSON an event.
 import { setTimeout as delay } from "node:timers/promises";
-import { parseDurationSeconds } from "#base/duration.ts";
-import { durationFlag, namesFlag, textFlag } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, type JsonObject, objectOf, stringifyJson } from "#client/json-text.ts";
-import type { Query } from "#client/server-address.ts";
-import { TransportError } from "#client/transport.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { durationFlag, namesFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type JsonObject, objectOf, stringifyJson } from "#lib/client/json-text.ts";
+import type { Query } from "#lib/client/server-address.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { OutputFormat } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

@@ -1,7 +1,7 @@
 // The items of an export. They are processed one at a time, so memory does not grow with the data.
-import type { Envelope } from "#client/envelope.ts";
-import { type Json, type JsonObject, stringifyJson, textsOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { type Json, type JsonObject, stringifyJson, textsOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { sortedMembers } from "../../output/json.ts";
 
 /** A request to the other server. */

@@ -1,6 +1,6 @@
 // Everything that can be written to another server through its API: policies, and mounts with their content.
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
 import {
   contentText,

@@ -1,7 +1,7 @@
 // Secrets of kv version 2 with all versions that are left, in order. The API writes no version numbers:
 // destroyed versions take the places of those that were dropped or deleted.
-import { isJsonObject, type JsonObject, objectOf, parseJson } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { isJsonObject, type JsonObject, objectOf, parseJson } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import {
   contentText,
   dataOf,

@@ -2,10 +2,10 @@
 import { createReadStream } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { concatBytes, decodeBase64, EMPTY_BYTES } from "#base/bytes.ts";
-import { withLostSlash } from "#vault-storage/lost-slash.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
-import { encodeEntry } from "#vault-storage/write-entry.ts";
+import { concatBytes, decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
+import { encodeEntry } from "#vault-import/reader/write-entry.ts";
 import { CliError } from "../../cli-error.ts";
 import { fileFault } from "../../input/text.ts";
 import type { OldConfig } from "./old-config.ts";

@@ -2,11 +2,11 @@
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { Readable } from "node:stream";
-import { encodeHex, setUint32At, utf8 } from "#base/bytes.ts";
-import { type FlagSet, switchFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { decodeText } from "#base/text-file.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
+import { encodeHex, setUint32At, utf8 } from "#lib/base/bytes.ts";
+import { type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { decodeText } from "#lib/base/text-file.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,10 +1,11 @@
 // Reads the storage and the seals from the configuration of the old server.
-import type { HclObject, HclValue } from "#base/hcl/ast.ts";
-import { HclError } from "#base/hcl/ast.ts";
-import { HclReader } from "#base/hcl/hcl-block.ts";
+
 import { parseSources, readConfigSources } from "#config/files/config-sources.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
-import { formatProblem, ProblemList } from "#config/reading/config-problem.ts";
+import type { HclObject, HclValue } from "#lib/base/hcl/ast.ts";
+import { HclError } from "#lib/base/hcl/ast.ts";
+import { HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { formatProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
 import { CliError } from "../../cli-error.ts";
 import type { StorageSettings } from "./storages/storage-settings.ts";
 

@@ -1,5 +1,5 @@
 // Unseal keys in a file: one a line, or the output of `operator init` in any format, or of sys/init.
-import { pastedKey } from "#base/pasted-key.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
 import { CliError } from "../../cli-error.ts";
 
 const FIELDS = ["unseal_keys_b64", "keys_base64", "unseal_keys_hex", "keys"];

@@ -2,8 +2,8 @@
 // killed server has its last writes in the log alone, and takes them over at its start. So does this.
 import { access, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { Message } from "#vault-storage/message.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { Message } from "#sdk/vault-format/message.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { BoltFile } from "./bolt-file.ts";
 
 export const RAFT_DATABASE = "vault.db";

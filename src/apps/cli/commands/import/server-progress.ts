@@ -1,6 +1,6 @@
 // Polls the server for the progress of an import and estimates the remaining time.
-import { objectOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { objectOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 
 const ASK_AFTER_MS = 1000;
 /** Before that, an estimate would jump. */

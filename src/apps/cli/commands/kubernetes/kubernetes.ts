@@ -1,7 +1,7 @@
 // Access for the pods of a Kubernetes cluster.
 
-import { durationFlag, type FlagSet, switchFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { commandLine } from "#base/shell-word.ts";
+import { durationFlag, type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

@@ -1,6 +1,6 @@
 // Determines which secrets a pod gets, how, and why not. Works on the given objects and sends no requests.
-import { parseBoolean } from "#base/boolean-text.ts";
-import { isJsonObject, type Json, type JsonObject } from "#client/json-text.ts";
+import { parseBoolean } from "#lib/base/boolean-text.ts";
+import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 
 /** One source of secrets for a pod. */
 export interface PodSecrets {

@@ -2,9 +2,9 @@
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { textFlag } from "#base/flags/flag.ts";
-import { shellWord } from "#base/shell-word.ts";
-import { isJsonObject, type JsonObject, parseJson } from "#client/json-text.ts";
+import { textFlag } from "#lib/base/flags/flag.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { isJsonObject, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printTable, printValue } from "../../output/print.ts";

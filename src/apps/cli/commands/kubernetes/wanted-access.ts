@@ -1,5 +1,5 @@
 // A service account's access to secrets: a policy, and a role that assigns it. Only computes the changes.
-import type { Json, JsonObject } from "#client/json-text.ts";
+import type { Json, JsonObject } from "#lib/client/json-text.ts";
 
 export interface WantedAccess {
   /** Name of the policy and the role, usually that of the service account. */

@@ -1,11 +1,11 @@
 // `kv import`: the secrets of a file of another program, shown before they are written.
 import { stat } from "node:fs/promises";
 import { basename } from "node:path";
-import { type FlagSet, maybeFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { shellWord } from "#base/shell-word.ts";
-import { ApiError, reasonInOneLine } from "#client/answer.ts";
-import type { JsonObject } from "#client/json-text.ts";
-import { checkFileSize, readSecretFile } from "#secret-files/read-secret-file.ts";
+import { type FlagSet, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
+import { checkFileSize, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 import {
   AmbiguousFile,
   type Fault,
@@ -14,7 +14,7 @@ import {
   type SecretFile,
   TEXT_FORMATS,
   UnreadableFile,
-} from "#secret-files/secret-file.ts";
+} from "#lib/secret-files/secret-file.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

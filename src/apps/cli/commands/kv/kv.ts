@@ -1,9 +1,9 @@
 // `kv`: secrets of a key-value engine. Commands for versions and metadata are in files of their own.
-import { type FlagSet, integerFlag, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { isJsonObject, type Json, type JsonObject, numberOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { type FlagSet, integerFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { isJsonObject, type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand, lazyCommand, lazyGroup } from "../../command.ts";

@@ -7,8 +7,8 @@ import {
   maybeFlag,
   pairsFlag,
   textsFlag,
-} from "#base/flags/flag.ts";
-import { definedMembers, isJsonObject, type Json, type JsonObject } from "#client/json-text.ts";
+} from "#lib/base/flags/flag.ts";
+import { definedMembers, isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

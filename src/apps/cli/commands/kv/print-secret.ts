@@ -1,7 +1,7 @@
 // Prints the answers of the kv commands: sections for path, metadata and data, each with a heading.
-import type { FlagSet } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { dataRows } from "../../output/envelope-fields.ts";
 import { printEnvelope, printTable, printWarnings } from "../../output/print.ts";

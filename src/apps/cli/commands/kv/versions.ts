@@ -1,8 +1,8 @@
 // Commands for the versions of a secret: delete, undelete, destroy, rollback.
-import { integerFlag, textsFlag } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { isJsonObject, numberOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { integerFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { isJsonObject, numberOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
 import { type Command, defineCommand } from "../../command.ts";
 import { printResult } from "../../output/print.ts";

@@ -1,8 +1,8 @@
 // Logs in with an auth method: asks for missing data, sends the login, and passes a second factor.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { Secret } from "#base/secret.ts";
-import { type Envelope, readEnvelope } from "#client/envelope.ts";
-import { type JsonObject, textOf, textsOf } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { type Envelope, readEnvelope } from "#lib/client/envelope.ts";
+import { type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { setting } from "../../environment.ts";

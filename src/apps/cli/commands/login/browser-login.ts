@@ -1,8 +1,8 @@
 // `login -method=oidc`: the user logs in at the provider with a browser. The provider sends the browser back
 // to a listener of this command or to the server, or the user enters a code on another device.
-import type { FlagSet } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { type JsonObject, textOf } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { type JsonObject, textOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { cleanPath } from "../../input/paths.ts";
@@ -51,7 +51,7 @@ export async function logInByBrowser(
 
 async function begin(call: Call<FlagSet>, settings: BrowserSettings): Promise<Begun> {
   const mount = cleanPath(settings.mount);
-  const { randomBase62 } = await import("#crypto/random-text.ts");
+  const { randomBase62 } = await import("#lib/crypto/random-text.ts");
   const clientNonce = randomBase62(20);
   const redirectUri = redirectUriOf(settings);
   const body = { role: settings.role, redirect_uri: redirectUri, client_nonce: clientNonce };
@@ -100,7 +100,7 @@ async function poll(
 ): Promise<Envelope> {
   const client = await call.clientWithoutToken();
   const { setTimeout: pause } = await import("node:timers/promises");
-  const { ApiError } = await import("#client/answer.ts");
+  const { ApiError } = await import("#lib/client/answer.ts");
   const untilMs = performance.now() + POLLING_MS;
   let pauseMs = seconds * 1000;
   while (performance.now() < untilMs) {

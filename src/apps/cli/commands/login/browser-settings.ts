@@ -1,7 +1,7 @@
 // The settings of `login -method=oidc`, with the names of Vault's client.
-import { parseBoolean } from "#base/boolean-text.ts";
-import { withoutSlashes } from "#base/slashes.ts";
-import { type JsonObject, textOf } from "#client/json-text.ts";
+import { parseBoolean } from "#lib/base/boolean-text.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { type JsonObject, textOf } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 
 export type CallbackMode = "client" | "direct" | "device";

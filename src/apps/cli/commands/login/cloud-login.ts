@@ -1,10 +1,10 @@
 // A login with cloud credentials: the server receives a request signed with them, never the credentials.
 import { setTimeout as delay } from "node:timers/promises";
-import type { JsonObject } from "#client/json-text.ts";
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import { type CloudCredentials, proveByCloud } from "#clouds/login-proof.ts";
 import { aliCloudCredentialsOf, awsCredentialsOf } from "#config/cloud-credentials.ts";
-import { MountOutside } from "#outside/mount-outside.ts";
+import { type CloudCredentials, proveByCloud } from "#integrations/clouds/login-proof.ts";
+import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { CliError } from "../../cli-error.ts";
 
 /** Arguments with credentials, by the names in Vault's client. */

@@ -1,6 +1,6 @@
 // The methods that `login` supports: those of the catalog, and those that only other servers have.
-import { descriptionOf } from "#catalog/catalog.ts";
-import type { LoginDescription, LoginField } from "#contract/description.ts";
+import { descriptionOf } from "#config/builtins/catalog.ts";
+import type { LoginDescription, LoginField } from "#sdk/logical/description.ts";
 
 export interface LoginMethod extends LoginDescription {
   readonly type: string;

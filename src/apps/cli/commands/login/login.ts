@@ -1,7 +1,7 @@
 // `login`: gets a token and stores it for subsequent commands.
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import type { JsonObject } from "#client/json-text.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,10 +1,10 @@
 // `login -method=okta`: if Okta shows several numbers on the phone, the command prints the correct one.
 import { setTimeout as pause } from "node:timers/promises";
-import type { FlagSet } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import type { JsonObject } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { Call } from "../../call.ts";
 
 const ASK_MS = 1000;

@@ -1,6 +1,6 @@
 // `operator raft autopilot`: the members' health as autopilot sees it, and its settings.
-import { durationFlag, integerFlag, maybeFlag } from "#base/flags/flag.ts";
-import { definedMembers, isJsonObject, type Json, type JsonObject, objectOf } from "#client/json-text.ts";
+import { durationFlag, integerFlag, maybeFlag } from "#lib/base/flags/flag.ts";
+import { definedMembers, isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { printData, printRows, printValue, printWarnings } from "../../output/print.ts";

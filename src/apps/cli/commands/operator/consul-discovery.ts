@@ -1,10 +1,10 @@
 // `operator init -consul-auto`: finds the servers that are registered in Consul, as Vault's client does.
 
 import { readFile } from "node:fs/promises";
-import type { FlagSet } from "#base/flags/flag.ts";
-import { doubleQuotedWord } from "#base/shell-word.ts";
-import { isJsonObject, type Json, type JsonObject } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { doubleQuotedWord } from "#lib/base/shell-word.ts";
+import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { consulAddress } from "../import/storages/consul-storage.ts";

@@ -1,7 +1,7 @@
 // `operator diagnose`: finds out why a server does not start.
-import type { Check, CheckStatus } from "#base/check.ts";
-import { switchFlag, textsFlag } from "#base/flags/flag.ts";
-import type { JsonObject } from "#client/json-text.ts";
+import type { Check, CheckStatus } from "#lib/base/check.ts";
+import { switchFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printValue } from "../../output/print.ts";
@@ -29,7 +29,7 @@ export const diagnose = defineCommand({
   isLocal: true,
   async run(call) {
     // Only this command needs the server's code.
-    const { diagnose: look, SKIPPABLE } = await import("#apps/diagnose/diagnose.ts");
+    const { diagnose: look, SKIPPABLE } = await import("#apps/maintenance/diagnose/diagnose.ts");
     const skip = new Set(call.flags.skip.flatMap((text) => text.split(",")).map((text) => text.trim()));
     const unknown = [...skip].find((word) => !(SKIPPABLE as readonly string[]).includes(word));
     if (unknown !== undefined)

@@ -2,8 +2,8 @@
 import { readdir, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type FlagSet, textFlag, textsFlag } from "#base/flags/flag.ts";
-import { decodeText } from "#base/text-file.ts";
+import { type FlagSet, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { decodeText } from "#lib/base/text-file.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -37,8 +37,8 @@ export const drill = defineCommand({
   isLocal: true,
   async run(call) {
     // Only this command needs the server's code.
-    const { configuredSeals, sealOfKeys } = await import("#apps/drill/configured-seals.ts");
-    const { drill: tryOut } = await import("#apps/drill/drill.ts");
+    const { configuredSeals, sealOfKeys } = await import("#apps/maintenance/drill/configured-seals.ts");
+    const { drill: tryOut } = await import("#apps/maintenance/drill/drill.ts");
     const { seal, snapshotFolder } = await Promise.try(
       configuredSeals,
       call.flags.config,
@@ -117,7 +117,7 @@ async function newestIn(call: Call<FlagSet>, folder: string | undefined): Promis
 
 /** The newest file may be of an empty replacement cluster, and the wanted one of its predecessor. */
 async function requireOneCluster(folder: string, newestFirst: readonly string[]): Promise<void> {
-  const { originOf } = await import("#apps/drill/snapshot-origin.ts");
+  const { originOf } = await import("#apps/maintenance/drill/snapshot-origin.ts");
   const origins = new Map<string, string | undefined>();
   for (const path of newestFirst) origins.set(path, await originOf(path));
   const newest = newestOfEach(newestFirst, (path) => origins.get(path));

@@ -1,6 +1,6 @@
 // The key that encrypts the data: `operator key-status` and `operator rotate`.
-import type { FlagSet } from "#base/flags/flag.ts";
-import type { JsonObject } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { defineCommand } from "../../command.ts";
 import { printField, printValue } from "../../output/print.ts";

@@ -1,7 +1,7 @@
 // `operator generate-root`: generates a root token with a quorum of unseal or recovery keys.
-import { decodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { type JsonObject, numberOf } from "#client/json-text.ts";
+import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -111,7 +111,7 @@ async function cancelAttempt(call: GenerateRootCall): Promise<undefined> {
 }
 
 async function generateOtp(call: GenerateRootCall): Promise<undefined> {
-  const { randomBase62 } = await import("#crypto/random-text.ts");
+  const { randomBase62 } = await import("#lib/crypto/random-text.ts");
   // The server returns the length of its root tokens.
   const length = Number((await status(call)).otp_length ?? 0);
   if (!(length > 0 && length < 1024))

@@ -1,8 +1,8 @@
 // `operator init`: generates the keys of a new cluster and prints them once.
-import { type FlagSet, type FlagValues, integerFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, type JsonObject, textOf, textsOf } from "#client/json-text.ts";
-import { TransportError } from "#client/transport.ts";
+import { type FlagSet, type FlagValues, integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
+import { TransportError } from "#lib/client/transport.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,8 +1,8 @@
 // `operator raft snapshot inspect`: what a snapshot file holds, with the members and columns of Vault's
 // client. Only the names of records are readable; their values stay encrypted.
 import { createReadStream } from "node:fs";
-import { integerFlag, maybeFlag, textFlag } from "#base/flags/flag.ts";
-import type { Json, JsonObject } from "#client/json-text.ts";
+import { integerFlag, maybeFlag, textFlag } from "#lib/base/flags/flag.ts";
+import type { Json, JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printData, printValue } from "../../output/print.ts";

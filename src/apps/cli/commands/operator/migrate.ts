@@ -1,5 +1,5 @@
 // `operator migrate`: moves the data of a stopped cluster to another storage.
-import { integerFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
+import { integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 
@@ -25,7 +25,7 @@ export const migrate = defineCommand({
     const { config } = call.flags;
     if (config === undefined) throw new CliError("Must specify exactly one config path using -config", 1);
     // Only this command needs the server's code.
-    const { migrateStorage, readMigration } = await import("#apps/migration/migrate.ts");
+    const { migrateStorage, readMigration } = await import("#apps/maintenance/migration/migrate.ts");
     const storages = settingsOf(() => readMigration(config, call.terminal.environment));
     const progress = (step: string): void => call.terminal.out(`${step}\n`);
     await migrateStorage({ ...storages, progress }).catch((error: Error) => {

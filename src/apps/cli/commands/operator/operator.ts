@@ -1,8 +1,8 @@
 // `operator`: commands for running servers. Here are seal, unseal, step-down and members; larger subjects
 // have files of their own.
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { pastedKey } from "#base/pasted-key.ts";
-import { isJsonObject, type JsonObject, objectsIn } from "#client/json-text.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
+import { isJsonObject, type JsonObject, objectsIn } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand, lazyCommand, lazyGroup } from "../../command.ts";

@@ -1,7 +1,7 @@
 // Reads public PGP keys from files and returns them in the API's format: the binary form in base64.
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import { readPem } from "#base/pem.ts";
-import { decodeText } from "#base/text-file.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import { readPem } from "#lib/base/pem.ts";
+import { decodeText } from "#lib/base/text-file.ts";
 import { CliError } from "../../cli-error.ts";
 import { readFileOr } from "../../input/text.ts";
 

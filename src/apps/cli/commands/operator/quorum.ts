@@ -1,10 +1,10 @@
 // Requests of operations that need a quorum of key holders: rekey and generate-root. They have two sets of
 // API paths: Vault's, with bare answers, and those of newer servers, which need a token and answer with
 // envelopes. A server may have closed the first set.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { pastedKey } from "#base/pasted-key.ts";
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/ask.ts";

@@ -1,6 +1,6 @@
 // `operator raft`: the members of the cluster. Autopilot, snapshots and stopped nodes have their own files.
-import { integerFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type Json, objectsIn } from "#client/json-text.ts";
+import { integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type Json, objectsIn } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { type Command, type CommandGroup, defineCommand, lazyCommand, lazyGroup } from "../../command.ts";
 import { readTextFile } from "../../input/text.ts";

@@ -1,6 +1,6 @@
 // `operator rekey`, also rotate-keys: new unseal or recovery keys with a quorum of the old ones.
-import { type FlagSet, integerFlag, switchFlag, textFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type Json, type JsonObject } from "#client/json-text.ts";
+import { type FlagSet, integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type Command, defineCommand } from "../../command.ts";

@@ -1,7 +1,7 @@
 // `operator rotation`: what is old, and the command that renews it.
-import { integerFlag } from "#base/flags/flag.ts";
-import { commandLine } from "#base/shell-word.ts";
-import { type JsonObject, objectsIn } from "#client/json-text.ts";
+import { integerFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import { type JsonObject, objectsIn } from "#lib/client/json-text.ts";
 import { defineCommand } from "../../command.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";

@@ -1,6 +1,13 @@
 // `operator site failover` and `missing-writes`: DR failover, and the writes that it lost.
-import { type FlagSet, namesFlag, switchFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type Json, type JsonObject, objectOf, objectsIn, textsOf } from "#client/json-text.ts";
+import { type FlagSet, namesFlag, switchFlag } from "#lib/base/flags/flag.ts";
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  objectOf,
+  objectsIn,
+  textsOf,
+} from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

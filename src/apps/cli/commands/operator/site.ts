@@ -1,7 +1,7 @@
 // `operator site`: the primary and the DR secondaries of a cluster.
 import { setTimeout as delay } from "node:timers/promises";
-import { switchFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import { switchFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { plainText } from "../../output/text.ts";

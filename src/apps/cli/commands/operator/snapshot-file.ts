@@ -1,7 +1,7 @@
 // Snapshot files on this machine.
 import type { Stats } from "node:fs";
 import { stat } from "node:fs/promises";
-import { isJsonObject, type JsonObject, parseJson } from "#client/json-text.ts";
+import { isJsonObject, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import { type ArchiveVisitor, readArchive } from "#storage/snapshot/read-archive.ts";
 import { CliError, type FailureCode } from "../../cli-error.ts";
 import { fileFault } from "../../input/text.ts";

@@ -2,7 +2,7 @@
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import type { ArchiveVisitor } from "#storage/snapshot/read-archive.ts";
 import { CONTENT_NAME, recordSize } from "#storage/snapshot/state-content.ts";
-import { EntryReader } from "#vault-storage/snapshot-entries.ts";
+import { EntryReader } from "#vault-import/reader/snapshot-entries.ts";
 
 const ROWS_TO_READ = 100;
 

@@ -4,9 +4,9 @@ import { type FileHandle, open, realpath, rename, rm, stat } from "node:fs/promi
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { type FlagSet, switchFlag } from "#base/flags/flag.ts";
-import { type JsonObject, parseJson } from "#client/json-text.ts";
-import type { ApiAnswer } from "#client/vault-client.ts";
+import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
+import { type JsonObject, parseJson } from "#lib/client/json-text.ts";
+import type { ApiAnswer } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

@@ -1,8 +1,8 @@
 // Commands that work on the files of a stopped node: `operator raft log` and `operator raft recover`.
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { StoppedNode } from "#apps/recovery/stopped-node.ts";
-import type { FlagSet } from "#base/flags/flag.ts";
+import type { StoppedNode } from "#apps/maintenance/recovery/stopped-node.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { describeLog, LOG_REFUSED } from "#storage/log/describe-log.ts";
 import type { Call } from "../../call.ts";
@@ -104,7 +104,7 @@ async function openAll(call: Call<FlagSet>, nodes: AsyncDisposableStack): Promis
 }
 
 async function openNode({ terminal }: Call<FlagSet>, directory: string): Promise<StoppedNode> {
-  const { StoppedNode } = await import("#apps/recovery/stopped-node.ts");
+  const { StoppedNode } = await import("#apps/maintenance/recovery/stopped-node.ts");
   using _progress = new Progress(terminal, () => `Reading ${directory}`);
   requireOwner(directory);
   return await StoppedNode.open(directory);

@@ -1,8 +1,8 @@
 // `operator upgrade-check`: compares this program with the members of a running cluster.
-import { groupOf } from "#base/check.ts";
-import { FEATURE_LEVEL } from "#base/feature-levels.ts";
-import { COFFER_BUILD } from "#base/version.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
+import { groupOf } from "#lib/base/check.ts";
+import { FEATURE_LEVEL } from "#lib/base/feature-levels.ts";
+import { COFFER_BUILD } from "#lib/base/version.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printValue } from "../../output/print.ts";

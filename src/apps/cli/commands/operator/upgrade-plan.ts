@@ -1,6 +1,6 @@
 // Whether a program may join a cluster or take the place of its members, and in which order.
-import type { Check } from "#base/check.ts";
-import { FEATURES } from "#base/feature-levels.ts";
+import type { Check } from "#lib/base/check.ts";
+import { FEATURES } from "#lib/base/feature-levels.ts";
 
 export interface ProgramVersion {
   /** With the commit, as in `0.1.0+30824c2d1f0a`. */

@@ -1,8 +1,8 @@
 // `operator verify`: a running cluster checks its data and itself.
 import { setTimeout as delay } from "node:timers/promises";
-import type { Check, CheckStatus } from "#base/check.ts";
-import { type FlagSet, switchFlag } from "#base/flags/flag.ts";
-import { isJsonObject, type JsonObject, objectOf } from "#client/json-text.ts";
+import type { Check, CheckStatus } from "#lib/base/check.ts";
+import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,6 +1,6 @@
 // The -timeout of commands that poll the cluster until its work completes.
-import { parseDurationMs } from "#base/duration.ts";
-import { durationFlag } from "#base/flags/flag.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import { durationFlag } from "#lib/base/flags/flag.ts";
 
 const DEFAULT = "10m";
 

@@ -1,8 +1,8 @@
 // Reads issuers by their paths, and compares two of them.
-import type { FlagSet } from "#base/flags/flag.ts";
-import { isJsonObject, textsOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 

@@ -1,6 +1,6 @@
 // pki health-check: finds problems in a pki mount.
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
-import type { Json, JsonObject } from "#client/json-text.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import type { Json, JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,9 +1,9 @@
 // The checks of `pki health-check`. Paths that the token cannot read are reported as findings.
-import { ApiError } from "#client/answer.ts";
-import { isJsonObject, type Json, type JsonObject, textOf, textsOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
-import { type Certificate, readCertificate } from "#crypto/x509/certificate.ts";
-import { readRevocationList } from "#crypto/x509/read-revocation-list.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type Json, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { readRevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
 import { type Finding, finding } from "./health-finding.ts";
 import type { Limits } from "./health-limits.ts";
 import {

@@ -1,7 +1,7 @@
 // Thresholds of the health checks. Names and defaults are those of Vault's client, and a file can change
 // them: {"tidy_last_run": {"last_run_critical": "14d"}}.
-import { parseDurationSeconds } from "#base/duration.ts";
-import { isJsonObject, type Json } from "#client/json-text.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { isJsonObject, type Json } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 
 const DEFAULTS = {

@@ -1,17 +1,17 @@
 // pki issue, pki reissue: an intermediate CA in one step, from the key to the finished issuer.
 
-import { textFlag } from "#base/flags/flag.ts";
-import { commandLine } from "#base/shell-word.ts";
-import type { Envelope } from "#client/envelope.ts";
-import { type JsonObject, objectOf, textsOf } from "#client/json-text.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { type Certificate, EXTENSIONS } from "#crypto/x509/certificate.ts";
-import { readSubjectNames } from "#crypto/x509/general-names.ts";
-import { addressText } from "#crypto/x509/ip-address.ts";
-import { type ATTRIBUTES, readName, valuesOf } from "#crypto/x509/name.ts";
-import { constraintParameters } from "#crypto/x509/name-constraints.ts";
-import { shapeOf } from "#crypto/x509/signer.ts";
-import { sequence } from "#crypto/x509/write-der.ts";
+import { textFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { type JsonObject, objectOf, textsOf } from "#lib/client/json-text.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { type Certificate, EXTENSIONS } from "#lib/crypto/x509/certificate.ts";
+import { readSubjectNames } from "#lib/crypto/x509/general-names.ts";
+import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { type ATTRIBUTES, readName, valuesOf } from "#lib/crypto/x509/name.ts";
+import { constraintParameters } from "#lib/crypto/x509/name-constraints.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { sequence } from "#lib/crypto/x509/write-der.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

@@ -1,5 +1,5 @@
 // `pki`: certificate authorities. Here is which certificate has issued which others.
-import { type FlagSet, switchFlag, textFlag } from "#base/flags/flag.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import type { Call } from "../../call.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { cleanPath } from "../../input/paths.ts";

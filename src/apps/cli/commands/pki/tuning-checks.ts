@@ -1,7 +1,7 @@
 // Health checks of a mount's tuning: headers, and values that audit devices do not hash.
-import { commandLine, shellWord } from "#base/shell-word.ts";
-import { type JsonObject, textsOf } from "#client/json-text.ts";
-import type { VaultClient } from "#client/vault-client.ts";
+import { commandLine, shellWord } from "#lib/base/shell-word.ts";
+import { type JsonObject, textsOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { type Finding, finding } from "./health-finding.ts";
 
 export interface MountTuning {

@@ -1,8 +1,8 @@
 // Finds mistakes in a policy without a server. This checks only the syntax, since clients load no server
 // code. Templates, TTLs and values are checked by the server when the policy is written.
-import { HclError, type HclObject, type HclPosition } from "#base/hcl/ast.ts";
-import { toList, toText, unfit } from "#base/hcl/convert-hcl.ts";
-import { type HclBlock, HclReader } from "#base/hcl/hcl-block.ts";
+import { HclError, type HclObject, type HclPosition } from "#lib/base/hcl/ast.ts";
+import { toList, toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
+import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 
 const CAPABILITIES = [
   ...["create", "read", "update", "patch", "delete", "list", "scan"],

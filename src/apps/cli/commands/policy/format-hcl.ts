@@ -1,9 +1,9 @@
 // Formats HCL: two spaces a level, one item a line, the = of neighbouring lines in one column. Comments,
 // values and the order of items are kept.
-import { HclError } from "#base/hcl/ast.ts";
-import { parseHcl } from "#base/hcl/parse-hcl.ts";
-import { withLineFeeds } from "#base/text-file.ts";
-import { parseJson, stringifyJson } from "#client/json-text.ts";
+import { HclError } from "#lib/base/hcl/ast.ts";
+import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import { withLineFeeds } from "#lib/base/text-file.ts";
+import { parseJson, stringifyJson } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
 import { checkPolicy } from "./check-policy.ts";
 

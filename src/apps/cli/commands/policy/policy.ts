@@ -1,7 +1,7 @@
 // Policies: list, read, write and delete them on a server, and format a policy file.
 import { realpath, rename, rm, stat, writeFile } from "node:fs/promises";
-import type { FlagSet } from "#base/flags/flag.ts";
-import { decodeText, placeOfFault, withLineFeeds } from "#base/text-file.ts";
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

@@ -1,6 +1,6 @@
 // Generates the files of a new cluster's nodes: configuration, service and installation script.
 import { isIP } from "node:net";
-import { formatHostPort } from "#base/host-port.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
 
 export interface ClusterAnswers {
   /** Host names or IP addresses under which nodes and clients reach the machines. */

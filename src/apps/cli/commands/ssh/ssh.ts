@@ -1,9 +1,9 @@
 // vault ssh: logs in to a host with a new certificate or one-time password.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { switchFlag, textFlag } from "#base/flags/flag.ts";
-import type { Envelope } from "#client/envelope.ts";
-import type { Json, JsonObject } from "#client/json-text.ts";
+import { switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import type { Json, JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

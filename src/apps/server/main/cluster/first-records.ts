@@ -1,6 +1,6 @@
 // Creates the first records of a new cluster, for sys/init and -dev.
-import type { Logger } from "#base/logger.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
+
+import type { OwnMembership } from "#cluster/membership/own-membership.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { writeFirstMounts } from "#core/mounts/namespaces/first-mounts.ts";
@@ -11,8 +11,9 @@ import { type Initialization, initialize, type Seed } from "#core/sealing/initia
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { alreadyInitialized } from "#core/sealing/seal-paths.ts";
 import { seedTokens } from "#core/tokens/token-issuer.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
-import type { OwnMembership } from "#membership/own-membership.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Seal } from "#seals/seal.ts";
 
 const seedMounts: Seed = (transaction) => writeFirstMounts(transaction, ROOT_NAMESPACE);

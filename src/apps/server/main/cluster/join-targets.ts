@@ -1,15 +1,15 @@
 // Where a node looks for its cluster: the addresses in retry_join, and the pods that auto_join finds.
 import { readFileSync } from "node:fs";
-import { utf8Text } from "#base/bytes.ts";
-import { formatHostPort } from "#base/host-port.ts";
-import { cleanPem } from "#base/pem.ts";
-import { Secret } from "#base/secret.ts";
-import { refuse } from "#base/vault-error.ts";
+import type { AutoJoin, JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import type { PemSource, RetryJoinOptions } from "#config/storage/retry-join.ts";
 import { type PodSearch, parseAutoJoin } from "#config/storage/retry-join.ts";
 import type { StorageOptions } from "#config/storage.ts";
-import { callKubernetes, kubernetesEndpoint } from "#kubernetes/call-kubernetes.ts";
-import type { AutoJoin, JoinTarget } from "#membership/joining/join-target.ts";
+import { callKubernetes, kubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 
 /** @throws Error when a file cannot be read */
 export function retryTargets({ cluster }: StorageOptions, ownApiAddr: string): JoinTarget[] {

@@ -1,13 +1,13 @@
 // Connects the main thread to the consensus thread for the cluster, and reads the replicated state.
 import type { MessagePort } from "node:worker_threads";
-import type { Logger } from "#base/logger.ts";
-import type { ConsensusMethods } from "#membership/consensus-methods.ts";
-import type { OwnIdentity } from "#membership/own-identity.ts";
-import { OwnMembership } from "#membership/own-membership.ts";
+import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
+import type { OwnIdentity } from "#cluster/membership/own-identity.ts";
+import { OwnMembership } from "#cluster/membership/own-membership.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
-import { stateDirectory } from "../../disk/state-directory.ts";
 import type { NodeMethods } from "../../links/cluster-messages.ts";
 import { Rpc } from "../../links/rpc.ts";
 import { systemClock } from "../../system-clock.ts";

@@ -1,12 +1,13 @@
 // Connects joining to the main thread: this node joins a cluster, finds members that it has lost, and creates
 // the secrets with which other nodes join.
-import type { Logger } from "#base/logger.ts";
+
+import { ClusterJoiner } from "#cluster/membership/joining/cluster-joiner.ts";
+import type { AutoJoin, JoinTarget } from "#cluster/membership/joining/join-target.ts";
+import { MemberSearch } from "#cluster/membership/joining/member-search.ts";
 import { JoinSecrets, type SealedJoinSecret } from "#core/sealing/join-secrets.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
-import { ClusterJoiner } from "#membership/joining/cluster-joiner.ts";
-import type { AutoJoin, JoinTarget } from "#membership/joining/join-target.ts";
-import { MemberSearch } from "#membership/joining/member-search.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { Seal } from "#seals/seal.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";

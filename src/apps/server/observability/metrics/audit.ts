@@ -1,6 +1,6 @@
 // Metrics of audit, under Vault's names. The failures show a 0 from the start, for alerts.
 import type { AuditMeter } from "#core/audit/audit-device.ts";
-import type { Meter } from "#metrics/meter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
 
 type EntryKind = Parameters<AuditMeter["entries"]>[0];
 

@@ -1,10 +1,11 @@
 // Gauges of the next expiration in each pki mount, read from this node's own copy of the state.
-import type { Logger } from "#base/logger.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { MOUNTS_GUARD, type MountEntry, pathFromRoot, storedMounts } from "#core/mount-entry.ts";
+
+import { MOUNTS_GUARD, type MountEntry, pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";
 import { type NextExpirations, nextExpirations } from "#engines/pki/next-expirations.ts";
-import type { GaugeName } from "#metrics/catalogue.ts";
-import { type GaugeReading, gauge, type Labels } from "#metrics/reading.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { GaugeName } from "#lib/metrics/catalogue.ts";
+import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
 import { type LocalMountDependencies, localMountData } from "../../request/local-mount-data.ts";
 
 export interface CertificateFiguresOptions extends LocalMountDependencies {

@@ -1,7 +1,7 @@
 // Metrics of writes, as a request thread sees them: their outcomes, and the time until they are applied here.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { Meter } from "#metrics/meter.ts";
-import { gauge } from "#metrics/reading.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { gauge } from "#lib/metrics/reading.ts";
 import type { Consensus, Outcome, Proposal } from "#storage/consensus.ts";
 
 const MS_PER_SECOND = 1000;

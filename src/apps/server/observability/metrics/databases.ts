@@ -1,11 +1,12 @@
 // Measures what engines do on other servers: duration and failures. Databases have Vault's names.
-import type { Act } from "#contract/effects/act.ts";
-import type { Connection } from "#contract/effects/intent.ts";
-import type { ActConditions, ActRunner } from "#core/outside-work.ts";
-import type { OpenMount } from "#core/route.ts";
-import type { Counter } from "#metrics/counter.ts";
-import type { Meter } from "#metrics/meter.ts";
-import type { Timer } from "#metrics/timer.ts";
+
+import type { ActConditions, ActRunner } from "#core/model/outside-work.ts";
+import type { OpenMount } from "#core/model/route.ts";
+import type { Counter } from "#lib/metrics/counter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import type { Timer } from "#lib/metrics/timer.ts";
+import type { Act } from "#sdk/logical/effects/act.ts";
+import type { Connection } from "#sdk/logical/effects/intent.ts";
 
 type Purpose = NonNullable<ActConditions["purpose"]>;
 

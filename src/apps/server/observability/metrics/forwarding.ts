@@ -1,5 +1,5 @@
 // Metrics of requests between nodes.
-import type { Meter } from "#metrics/meter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
 
 /** Requests that this node forwards to the leader, and the answers to its pings, under Vault's names. */
 export class ForwardMeter {

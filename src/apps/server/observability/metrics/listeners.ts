@@ -1,6 +1,6 @@
 // Metrics of a listener.
-import type { Counter } from "#metrics/counter.ts";
-import type { Meter } from "#metrics/meter.ts";
+import type { Counter } from "#lib/metrics/counter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
 
 const HEALTH = "/v1/sys/health";
 

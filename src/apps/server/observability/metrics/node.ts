@@ -1,5 +1,5 @@
 // Gauges of the node as a whole, sealed or not, from memory that all threads share.
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import type { NodeStatus, Role } from "#storage/shared/node-status.ts";
 
 export interface NodeGaugesOptions {

@@ -1,9 +1,9 @@
 // Metrics of password hashes.
-import type { Secret } from "#base/secret.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { PasswordHasher } from "#contract/mount-context.ts";
-import type { Meter } from "#metrics/meter.ts";
-import { gauge } from "#metrics/reading.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { gauge } from "#lib/metrics/reading.ts";
+import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
 
 /** Measures password hashing with its queue, and counts the refusals. */
 export class MeteredPasswords implements PasswordHasher {

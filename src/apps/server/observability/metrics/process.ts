@@ -1,7 +1,7 @@
 // Metrics of the process under the names that every Prometheus client library uses.
 import { readdirSync, readFileSync } from "node:fs";
-import type { Meter } from "#metrics/meter.ts";
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 
 const MICROSECONDS_PER_SECOND = 1e6;
 const KIB = 1024;

@@ -1,5 +1,5 @@
 // Gauges of Raft, read at each scrape. Only a leader knows about other members.
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import type { ProposalService } from "#storage/replicated/proposal-service.ts";
 import type { LogStatus } from "../../consensus/log-source.ts";
 

@@ -1,8 +1,8 @@
 // Metrics of Raft and its stores, measured on the consensus thread: the node reports events as they happen.
-import type { Clock } from "#base/clock.ts";
-import type { Counter } from "#metrics/counter.ts";
-import type { Meter } from "#metrics/meter.ts";
-import { gauge } from "#metrics/reading.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Counter } from "#lib/metrics/counter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { gauge } from "#lib/metrics/reading.ts";
 import type { NodeAlarm, NodeRole, PeerBatch } from "#raft/node/ports.ts";
 import type { GroupTiming } from "#storage/log/thread/log-thread-message.ts";
 import type { NodeMeter } from "#storage/replicated/replicated-node-options.ts";

@@ -1,19 +1,20 @@
 // Measures each request in the pipeline: by kind, by mount, by path, and in progress. As it runs for every
 // request, the series of a mount are looked up once, and an answer within one turn allocates nothing.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { isReadOperation, type Operation } from "#contract/operation.ts";
-import type { Answer } from "#core/answer.ts";
-import type { OpenMount, Route } from "#core/route.ts";
-import type { MeteredRequest, RequestMeter } from "#core/services.ts";
-import { accessOf } from "#core/tokenless-access.ts";
-import { statusOf } from "#envelope/write-answer.ts";
-import type { TimerName } from "#metrics/catalogue.ts";
-import type { Counter } from "#metrics/counter.ts";
-import type { Histogram } from "#metrics/histogram.ts";
-import type { Meter } from "#metrics/meter.ts";
-import { gauge } from "#metrics/reading.ts";
-import type { Timer } from "#metrics/timer.ts";
+
+import type { Answer } from "#core/model/answer.ts";
+import type { OpenMount, Route } from "#core/model/route.ts";
+import type { MeteredRequest, RequestMeter } from "#core/model/services.ts";
+import { accessOf } from "#core/model/tokenless-access.ts";
+import { statusOf } from "#http-api/write-answer.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { TimerName } from "#lib/metrics/catalogue.ts";
+import type { Counter } from "#lib/metrics/counter.ts";
+import type { Histogram } from "#lib/metrics/histogram.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { gauge } from "#lib/metrics/reading.ts";
+import type { Timer } from "#lib/metrics/timer.ts";
+import { isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { InFlight } from "../in-flight.ts";
 import { LeaseMeters, TokenMeters } from "./tokens.ts";
 
@@ -247,7 +248,7 @@ interface End {
   tookMs: number;
 }
 
-/** As envelope/write-answer.ts will decide: a read without a reply is a 404. */
+/** As http-api/write-answer.ts will decide: a read without a reply is a 404. */
 function classOf({ reply, operation, auth }: Answer): StatusClass {
   if (reply?.status !== undefined) return Math.floor(reply.status / 100) as StatusClass;
   return isReadOperation(operation) && !reply && !auth ? 4 : 2;

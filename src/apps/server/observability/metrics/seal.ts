@@ -1,10 +1,11 @@
 // Metrics of seals, sealing and unsealing under Vault's names. An outage of a remote seal shows here first.
-import type { Clock } from "#base/clock.ts";
-import type { Secret } from "#base/secret.ts";
+
 import { type KeyUse, SealManager, type SealManagerOptions } from "#core/sealing/seal-manager.ts";
-import type { Counter } from "#metrics/counter.ts";
-import type { Meter } from "#metrics/meter.ts";
-import type { Timer } from "#metrics/timer.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import type { Counter } from "#lib/metrics/counter.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import type { Timer } from "#lib/metrics/timer.ts";
 import type { Seal, SealHealth, SealPurpose, UnwrapOutcome, WrapOutcome } from "#seals/seal.ts";
 
 /** Created at the start, so that a node with Shamir's seal reports them as 0. */

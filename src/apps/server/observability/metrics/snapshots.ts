@@ -1,8 +1,9 @@
 // Metrics of scheduled snapshots, under Vault's names. The node that takes them has them.
-import type { Meter } from "#metrics/meter.ts";
-import { gauge } from "#metrics/reading.ts";
-import type { NamedSchedule } from "../../request/snapshots/schedule/schedule-record.ts";
-import type { ScheduleMeter } from "../../request/snapshots/schedule/snapshot-schedules.ts";
+
+import type { NamedSchedule } from "#backup/schedule/schedule-record.ts";
+import type { ScheduleMeter } from "#backup/schedule/snapshot-schedules.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { gauge } from "#lib/metrics/reading.ts";
 
 export function snapshotMeter(meter: Meter): ScheduleMeter {
   const labelsOf = (name: string) => ({ snapshot_config_name: name });

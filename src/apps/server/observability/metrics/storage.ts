@@ -1,14 +1,14 @@
 // Metrics of what is stored: reads, a thread's cache, encryptions, and the sizes of files.
 import { statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { KeyMemory } from "#barrier/key-memory.ts";
-import type { StateCache } from "#core/state-cache.ts";
-import type { Meter } from "#metrics/meter.ts";
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
+import { KeyMemory } from "#core/barrier/key-memory.ts";
+import type { StateCache } from "#core/state/state-cache.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { sizeOfFiles } from "#storage/disk/free-bytes.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { ChildRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "#storage/kv-store.ts";
 import { DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints.ts";
-import { stateDirectory } from "../../disk/state-directory.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import type { ThreadMeter } from "../threads/thread-meter.ts";
 

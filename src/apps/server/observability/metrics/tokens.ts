@@ -1,15 +1,16 @@
 // Metrics of tokens and leases: how long they take to look up, how many are issued, and how many end.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { AuthGrant } from "#contract/grants.ts";
-import type { Answer } from "#core/answer.ts";
-import { eventNamespace } from "#core/event-note.ts";
+
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
-import type { Principal } from "#core/principal.ts";
-import type { Route } from "#core/route.ts";
-import type { IssuedLogin, LoginOrigin, Presented, TokenService } from "#core/services.ts";
+import type { Answer } from "#core/model/answer.ts";
+import type { Principal } from "#core/model/principal.ts";
+import type { Route } from "#core/model/route.ts";
+import type { IssuedLogin, LoginOrigin, Presented, TokenService } from "#core/model/services.ts";
+import { eventNamespace } from "#core/state/event-note.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import { ttlBucket } from "#core/telemetry/ttl-bucket.ts";
-import type { Transaction } from "#core/transaction.ts";
-import type { Meter } from "#metrics/meter.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Meter } from "#lib/metrics/meter.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { ThreadMeter } from "../threads/thread-meter.ts";
 
 /** Measures the time to identify a token. */

@@ -1,8 +1,8 @@
 // Gauges of what is stored, under Vault's names.
 import type { MountFigure } from "#core/telemetry/stored-figures.ts";
 import type { Counts, UsageFigures } from "#core/telemetry/usage-count.ts";
-import type { GaugeName } from "#metrics/catalogue.ts";
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
+import type { GaugeName } from "#lib/metrics/catalogue.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 
 export function mountGauges(figures: readonly MountFigure[]): GaugeReading[] {
   return figures.flatMap(({ kind, isLocal, entries, bytes }): GaugeReading[] => {

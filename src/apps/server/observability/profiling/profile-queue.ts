@@ -1,6 +1,6 @@
 // A thread makes one profile of its time and one of its memory at once. Vault's `debug` command asks for all
 // of them at the same moment, so the others wait.
-import { VaultError } from "#base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { ProfileRequest } from "./take-profile.ts";
 
 const MAX_WAITING = 8;

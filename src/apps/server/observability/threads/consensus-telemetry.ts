@@ -1,8 +1,8 @@
 // The consensus thread's metrics: its meter, gauges of Raft, and log lines about leadership.
 import type { MessagePort } from "node:worker_threads";
-import type { Clock } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
-import type { Reading } from "#metrics/reading.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { Reading } from "#lib/metrics/reading.ts";
 import type { NodeRole } from "#raft/node/ports.ts";
 import type { OrderedLog } from "#storage/ordered-log.ts";
 import type { RaftReplicatedNodeOptions } from "#storage/raft/raft-replicated-node.ts";

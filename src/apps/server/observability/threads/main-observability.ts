@@ -1,8 +1,8 @@
 // The main thread's metrics: it reads the meters of all threads and adds figures of the node as a whole.
-import type { Clock } from "#base/clock.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
-import { gauge, type Reading } from "#metrics/reading.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { gauge, type Reading } from "#lib/metrics/reading.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import { nodeGauges } from "../metrics/node.ts";

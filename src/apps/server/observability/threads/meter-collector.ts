@@ -1,6 +1,6 @@
 // Reads the meters of all threads at a scrape. If a thread does not answer in time, its last figures are
 // used: Prometheus would take a missing counter for a restart.
-import type { Reading } from "#metrics/reading.ts";
+import type { Reading } from "#lib/metrics/reading.ts";
 
 /** The readings of one scrape. */
 export interface CollectedReadings {

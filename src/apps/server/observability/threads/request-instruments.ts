@@ -1,11 +1,12 @@
 // The instruments of a request thread, created first, so that what they measure can be built with them.
-import type { Clock } from "#base/clock.ts";
-import type { Logger } from "#base/logger.ts";
+
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
-import type { ActRunner } from "#core/outside-work.ts";
-import type { TokenService } from "#core/services.ts";
+import type { ActRunner } from "#core/model/outside-work.ts";
+import type { TokenService } from "#core/model/services.ts";
+import type { ThreadDependencies } from "#core/pipeline/core-resources.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
-import type { ThreadDependencies } from "../../request/thread-resources.ts";
 import { InFlight } from "../in-flight.ts";
 import { AuditMeters } from "../metrics/audit.ts";
 import { MeteredConsensus } from "../metrics/commits.ts";

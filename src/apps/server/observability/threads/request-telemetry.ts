@@ -1,22 +1,23 @@
 // Telemetry of a request thread: the API paths about the node, this thread's part of a scrape, and the usage
 // counts that the leader's first thread makes.
-import type { JsonObject } from "#base/json/raw-json.ts";
+
 import type { OpenAccess } from "#config/listener/open-access.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { DeclaredPaths } from "#core/declared-paths.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { activityPaths } from "#core/telemetry/activity-paths.ts";
 import { ClientActivity } from "#core/telemetry/client-activity.ts";
 import { counterPaths } from "#core/telemetry/counter-paths.ts";
 import { nodeTelemetryPaths } from "#core/telemetry/node-telemetry-paths.ts";
 import { JobFigures, MountFigures } from "#core/telemetry/stored-figures.ts";
 import { versionHistoryPath } from "#core/telemetry/version-history.ts";
-import { gauge, type Reading } from "#metrics/reading.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { gauge, type Reading } from "#lib/metrics/reading.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import { LogLevels } from "../../logging/log-levels.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import { ListenerAccess } from "../../request/listener-access.ts";
-import type { ThreadResources } from "../../request/thread-resources.ts";
 import { LogMonitors } from "../log-monitors.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
 import { meterCache } from "../metrics/storage.ts";

@@ -2,13 +2,13 @@
 // event loop. The intervals of all threads end at the same moments.
 import { PerformanceObserver, performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import type { Clock } from "#base/clock.ts";
-import { LOG_LEVELS, type Logger } from "#base/logger.ts";
-import type { TimerName } from "#metrics/catalogue.ts";
-import { Meter } from "#metrics/meter.ts";
-import { type GaugeReading, gauge } from "#metrics/reading.ts";
-import { INTERVAL_SECONDS } from "#metrics/rendering/vault-json.ts";
-import type { Timer } from "#metrics/timer.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import { LOG_LEVELS, type Logger } from "#lib/base/logger.ts";
+import type { TimerName } from "#lib/metrics/catalogue.ts";
+import { Meter } from "#lib/metrics/meter.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
+import { INTERVAL_SECONDS } from "#lib/metrics/rendering/vault-json.ts";
+import type { Timer } from "#lib/metrics/timer.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import { LogSink } from "../../logging/log-sink.ts";
 

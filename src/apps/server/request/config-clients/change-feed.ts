@@ -1,7 +1,8 @@
 // Reports changes of this node's data to parts of the server that notify clients immediately. (Event
 // subscribers use core/events, which collects changes for longer, so that many subscribers cost little.)
-import type { Pause } from "#base/clock.ts";
-import { decodeEvents, type EventNote } from "#core/event-note.ts";
+
+import { decodeEvents, type EventNote } from "#core/state/event-note.ts";
+import type { Pause } from "#lib/base/clock.ts";
 import type { EventRingReader, RingPlace } from "#storage/shared/event-ring.ts";
 
 /** Changes that come shortly after each other are read together. */

@@ -1,16 +1,17 @@
 // Completes responses to Apollo clients that the leader has started: to those that wait for changes, and to
 // those that request the list of nodes.
-import { utf8 } from "#base/bytes.ts";
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import type { VaultError } from "#base/vault-error.ts";
+
 import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
-import type { Request } from "#contract/request.ts";
-import { systemAnswer } from "#core/answer.ts";
+import { systemAnswer } from "#core/model/answer.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import { DEFERRED, readDeferred } from "#engines/config/apollo/deferred-answer.ts";
-import type { Outcome } from "#envelope/write-answer.ts";
+import type { Outcome } from "#http-api/write-answer.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 import { WaitingClients } from "./waiting-clients.ts";
 
 const POLL = "/apollo/notifications/v2";

@@ -1,7 +1,7 @@
 // Some Apollo clients support no address with a path. For them `config/` is also served at the root.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import type { AnswerExchange, Exchange, HttpAnswer } from "#http/exchange.ts";
-import { canonicalPath, rawPathOf } from "#http/request-target.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { AnswerExchange, Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import { canonicalPath, rawPathOf } from "#lib/http/request-target.ts";
 
 const FOLDERS = ["configs", "configfiles", "notifications", "services"];
 

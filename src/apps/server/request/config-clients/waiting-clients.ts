@@ -1,10 +1,11 @@
 // Clients that wait for changes of their settings. Clients with the same request share everything except
 // their connection, so a change is looked up once for all of them.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Clock, Pause } from "#base/clock.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { dataPathFromRoot, type EventNote } from "#core/event-note.ts";
+
+import { dataPathFromRoot, type EventNote } from "#core/state/event-note.ts";
 import { type Change, notificationsOf, type Poll } from "#engines/config/apollo/deferred-answer.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { EventRingReader } from "#storage/shared/event-ring.ts";
 import { ChangeFeed } from "./change-feed.ts";
 

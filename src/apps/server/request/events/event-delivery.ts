@@ -2,27 +2,27 @@
 // WebSocket, or as response to a long poll. Permissions are checked against this node's own state, which is
 // as recent.
 
-import { utf8, utf8Text } from "#base/bytes.ts";
-import { RawJson } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
 import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
-import { isAwaited } from "#contract/awaited-request.ts";
-import type { Request } from "#contract/request.ts";
-import { type Acl, requireAllowed } from "#core/acl.ts";
-import { systemAnswer } from "#core/answer.ts";
+import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
+import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { type Cursor, readCursor, tooOld } from "#core/events/cursor.ts";
 import { EventFeed, type Subscribed } from "#core/events/event-feed.ts";
 import type { EventMessage } from "#core/events/event-message.ts";
 import { type Admission, readAdmission } from "#core/events/subscribe-path.ts";
 import { Subscription } from "#core/events/subscription.ts";
+import { type Acl, requireAllowed } from "#core/model/acl.ts";
+import { systemAnswer } from "#core/model/answer.ts";
+import type { TokenService } from "#core/model/services.ts";
 import { inItsNamespace } from "#core/mounts/namespaces/locate.ts";
-import type { TokenService } from "#core/services.ts";
-import type { Outcome } from "#envelope/write-answer.ts";
-import type { MessageSocket } from "#http/websocket.ts";
-import type { ClusterMembers } from "#membership/cluster-view.ts";
-import type { MemberVerifier } from "#membership/member-verifier.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { Outcome } from "#http-api/write-answer.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { MessageSocket } from "#lib/http/websocket.ts";
+import { isAwaited } from "#sdk/logical/awaited-request.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 import { isHiddenToday } from "./outdated-events.ts";
 import { SocketSubscriber } from "./socket-subscriber.ts";
 

@@ -1,14 +1,15 @@
 // A cursor can reach events whose path means something else today, or that a namespace lock now covers.
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import type { Acl } from "#core/acl.ts";
-import { type EventNote, namespacePath } from "#core/event-note.ts";
+
 import type { EventMessage } from "#core/events/event-message.ts";
-import { mountKey, mountRecord } from "#core/mount-entry.ts";
+import type { Acl } from "#core/model/acl.ts";
 import { findLock } from "#core/mounts/namespaces/locate.ts";
 import { mountAccessorKey, mountAccessorRecord } from "#core/mounts/write-mount.ts";
-import { namespaceKey, namespaceRecord } from "#core/namespace-record.ts";
-import { Transaction } from "#core/transaction.ts";
-import type { ThreadResources } from "../thread-resources.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { type EventNote, namespacePath } from "#core/state/event-note.ts";
+import { mountKey, mountRecord } from "#core/state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 
 /**
  * Whether it belongs to a locked namespace, to a deleted one whose name was reused, or to a mount that has

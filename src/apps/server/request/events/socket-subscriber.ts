@@ -1,12 +1,13 @@
 // A subscriber at the other end of a WebSocket.
-import { PERMISSION_DENIED } from "#base/permission-denied.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { Acl } from "#core/acl.ts";
+
 import type { Cursor } from "#core/events/cursor.ts";
 import type { EventFeed, Subscribed, Subscriber } from "#core/events/event-feed.ts";
 import type { EventBatch } from "#core/events/event-page.ts";
 import type { Subscription } from "#core/events/subscription.ts";
-import { type MessageSocket, textFrames } from "#http/websocket.ts";
+import type { Acl } from "#core/model/acl.ts";
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { type MessageSocket, textFrames } from "#lib/http/websocket.ts";
 
 export interface SocketSubscriberOptions {
   readonly socket: MessageSocket;

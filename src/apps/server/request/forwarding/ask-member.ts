@@ -1,11 +1,12 @@
 // Asks another node something about itself, whether it leads or not, over the connections on which both ends
 // have proved that they hold the root key. serve-for-member.ts answers.
-import { utf8Text } from "#base/bytes.ts";
-import type { Clock } from "#base/clock.ts";
-import { ROOT_NAMESPACE } from "#base/namespace.ts";
-import { VaultError } from "#base/vault-error.ts";
+
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
-import { randomUuid } from "#crypto/random-text.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 
 interface MemberQuestion {

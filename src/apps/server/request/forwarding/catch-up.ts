@@ -1,5 +1,5 @@
 // For settings that a node applies before a request reaches the gate for standby reads, such as CORS.
-import type { ThreadResources } from "../thread-resources.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 
 /** A standby that cannot reach the leader uses what it has: the request itself is checked later. */
 const WAIT_MS = 1000;

@@ -1,8 +1,9 @@
 // How old this node's state may be: since when no leader has confirmed that it is the latest. A site whose
 // link is cut goes on answering reads for as long as `stale_reads` allows.
-import type { MaybePromise } from "#base/maybe-promise.ts";
+
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 
 export interface ConfirmedStateOptions {
   /** The configured limit; 0: outdated answers are never given. */

@@ -1,11 +1,12 @@
 // A snapshot that a client requests from a standby. Vault redirects the client to the leader, and Go's client
 // cannot follow (hashicorp/vault#15258). Here the leader authorizes the request with a ticket, and this node
 // sends its own data, which saves the leader the work.
-import { utf8Text } from "#base/bytes.ts";
+
 import type { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
-import type { Request } from "#contract/request.ts";
-import { type Answer, systemAnswer } from "#core/answer.ts";
-import { archiveReply, SNAPSHOT, type SnapshotPort } from "#membership/paths/snapshot-paths.ts";
+import { archiveReply, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import { type Answer, systemAnswer } from "#core/model/answer.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 export function isSnapshotRequest({ path, operation, wrapTtlSeconds }: Request): boolean {
   // A wrapped answer would not tell the ticket: the leader refuses that.

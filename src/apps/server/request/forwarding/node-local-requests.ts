@@ -1,10 +1,10 @@
 // Requests about this node itself, such as sys/loggers, are never forwarded. The node still checks their
 // tokens, so it must first confirm that it has applied every acknowledged revocation.
-import { andThen, type MaybePromise } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Request } from "#contract/request.ts";
-import { concernsSnapshot } from "#contract/snapshot-requests.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { Consensus } from "#storage/consensus.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 

@@ -1,17 +1,18 @@
 // Sends the requests of this thread's clients to the leader, if that is another node.
-import { VaultError } from "#base/vault-error.ts";
+
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
 import { forwardingProof } from "#cluster/forwarding/handshake.ts";
 import { ForwardError, type RelayedAnswer } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
-import type { Request } from "#contract/request.ts";
-import type { MemberVerifier } from "#membership/member-verifier.ts";
-import { parseHostPort } from "#membership/network/addresses.ts";
-import { dialPinned } from "#membership/network/pinned-dial.ts";
+import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
+import { parseHostPort } from "#cluster/membership/network/addresses.ts";
+import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import type { ForwardMeter } from "../../observability/metrics/forwarding.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 
 export interface RequestForwardingOptions {
   readonly data: Pick<RequestThreadData, "record" | "listeners">;

@@ -1,19 +1,20 @@
 // Serves what other members forward, while this node leads. Responses are encoded as for clients.
-import { utf8 } from "#base/bytes.ts";
-import { andThen, type MaybePromise, orElse } from "#base/maybe-promise.ts";
-import { VaultError } from "#base/vault-error.ts";
+
 import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { ForwardedAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
-import type { Request } from "#contract/request.ts";
-import { writeAnswer, writeError } from "#envelope/write-answer.ts";
-import { faultText } from "#http/app.ts";
-import type { HttpAnswer } from "#http/exchange.ts";
-import type { SiteStep } from "#membership/lineage/take-over.ts";
+import type { SiteStep } from "#cluster/membership/lineage/take-over.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { writeAnswer, writeError } from "#http-api/write-answer.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { faultText } from "#lib/http/app.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { ActivityQuestion, ActivitySearch } from "../activity-search.ts";
 import type { LargeBodies } from "../large-bodies.ts";
 import type { RequestLife } from "../request-life.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 import type { SiteSteps } from "./site-steps.ts";
 

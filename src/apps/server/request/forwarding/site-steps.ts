@@ -3,13 +3,13 @@
 // root key.
 import { setTimeout as delay } from "node:timers/promises";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
-import type { MemberView } from "#membership/cluster-view.ts";
-import type { NodeState } from "#membership/lineage/plan-take-over.ts";
-import type { SiteStep } from "#membership/lineage/take-over.ts";
+import type { MemberView } from "#cluster/membership/cluster-view.ts";
+import type { NodeState } from "#cluster/membership/lineage/plan-take-over.ts";
+import type { SiteStep } from "#cluster/membership/lineage/take-over.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 import { askMember } from "./ask-member.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 

@@ -1,10 +1,11 @@
 // Reads that a standby serves itself. It gets the commit index from the leader, once for all waiting reads,
 // and waits until its state has reached it (Raft thesis, section 6.4). In case of doubt the leader serves the
 // read.
-import type { MaybePromise } from "#base/maybe-promise.ts";
-import { type ErrorCode, VaultError } from "#base/vault-error.ts";
-import type { Request } from "#contract/request.ts";
-import type { Answer } from "#core/answer.ts";
+
+import type { Answer } from "#core/model/answer.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 export interface StandbyReadsOptions {
   /** This node is unsealed, follows a verified leader, and can write audit entries. */

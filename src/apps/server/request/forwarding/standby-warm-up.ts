@@ -1,7 +1,7 @@
 // A standby also runs some of the requests that it forwards, and discards the result. So its caches are
 // filled and its code is compiled when it becomes the leader.
-import type { Clock } from "#base/clock.ts";
-import type { Request } from "#contract/request.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { sizeOf } from "../large-bodies.ts";
 
 export interface StandbyWarmUpOptions {

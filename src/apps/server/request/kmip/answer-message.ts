@@ -1,14 +1,15 @@
 // Hands a KMIP message to the core as a request of this node: a message that only reads is answered here,
 // any other goes to the leader.
-import { decodeBase64, encodeBase64 } from "#base/bytes.ts";
-import type { Connection } from "#base/connection.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { readCertificate } from "#crypto/x509/certificate.ts";
+
 import { decimalSerial } from "#engines/kmip/scopes/credentials.ts";
-import { type KmipRequest, readRequest, writeRefusal } from "#kmip/message/messages.ts";
-import { KmipRefusal } from "#kmip/message/refusal.ts";
-import { onlyReads, operationName } from "#kmip/message/vocabulary.ts";
+import { type KmipRequest, readRequest, writeRefusal } from "#integrations/kmip/message/messages.ts";
+import { KmipRefusal } from "#integrations/kmip/message/refusal.ts";
+import { onlyReads, operationName } from "#integrations/kmip/message/vocabulary.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import type { Connection } from "#lib/base/connection.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { AskAsNode } from "../requests-of-node.ts";
 
 export interface AnswerOptions {

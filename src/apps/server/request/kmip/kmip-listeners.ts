@@ -1,17 +1,18 @@
 // The KMIP listeners of this node, as the mounts of the engine `kmip` ask for them. A sealed node has none:
 // its clients go on to the next server.
-import { trustAnchors } from "#base/trust-anchors.ts";
-import { parseHostPort } from "#config/address/host-port.ts";
+
 import type { PortRange } from "#config/kmip-ports.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
-import { pathFromRoot, storedAt } from "#core/mount-entry.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import { Transaction } from "#core/transaction.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import type { WantedListener } from "#engines/kmip/listeners/wanted-listeners.ts";
-import { KmipListener } from "#kmip/server/kmip-listener.ts";
+import { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
+import { parseHostPort } from "#lib/address/host-port.ts";
+import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { AskAsNode } from "../requests-of-node.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 import { answerMessage } from "./answer-message.ts";
 import { assignPorts, listenersOf, type MountListener, mayListen } from "./mount-listeners.ts";
 

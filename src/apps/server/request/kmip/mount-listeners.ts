@@ -1,13 +1,13 @@
 // The listeners that the KMIP mounts of all namespaces ask for, and which of them gets a contested port.
 
-import { refuse } from "#base/vault-error.ts";
-import { parseHostPort } from "#config/address/host-port.ts";
 import type { PortRange } from "#config/kmip-ports.ts";
-import type { MountEntry } from "#core/mount-entry.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import { Transaction } from "#core/transaction.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import { sharePort } from "#engines/kmip/listeners/shared-ports.ts";
 import { type WantedListener, wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
+import { parseHostPort } from "#lib/address/host-port.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { type LocalMountDependencies, localMountData } from "../local-mount-data.ts";
 
 export interface MountListener {
@@ -59,7 +59,13 @@ export async function otherListeners(
 }
 
 /** For a mount that is recovered with its listeners. @throws VaultError */
-export function requireUnusedPorts(listeners: readonly MountListener[], taken: readonly string[]): void {
+export async function requireFreePorts(
+  live: LiveMounts,
+  snapshot: LocalMountDependencies,
+  entry: MountEntry,
+): Promise<void> {
+  const listeners = await listenersOf(snapshot, [entry]);
+  const taken = await otherListeners(live, entry);
   const clash = listeners.find(({ wanted }) => taken.some((other) => sharePort(wanted.address, other)));
   if (clash)
     refuse(`the mount listens on ${clash.wanted.address}, but another KMIP listener now uses this port`);

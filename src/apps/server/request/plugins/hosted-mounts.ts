@@ -1,8 +1,9 @@
 // Gives the plugin host access to the mounts.
-import { type MountEntry, pathFromRoot, storedAt } from "#core/mount-entry.ts";
-import type { RegisteredPlugin } from "#core/plugin-registration.ts";
+
 import { oldestVersion } from "#core/sealing/seal-records.ts";
-import { Transaction } from "#core/transaction.ts";
+import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
+import type { RegisteredPlugin } from "#core/state/plugin-registration.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import type { HostedMount, PluginHostOptions } from "#plugins/host/plugin-host.ts";
 import type { MountId } from "#plugins/mount/plugin-port.ts";
 import { type HostedMountsInput, hostedServices } from "./hosted-services.ts";

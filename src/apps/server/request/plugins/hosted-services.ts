@@ -1,20 +1,20 @@
 // Services of the server for the plugins of its mounts.
-import { RawJson } from "#base/json/raw-json.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { View } from "#contract/view.ts";
-import { eventNamespace } from "#core/event-note.ts";
+
 import { entityKey, entityRecord } from "#core/identity/entity.ts";
 import { groupKey, groupRecord, groupsAbove } from "#core/identity/group.ts";
-import { type MountEntry, mountKey, storedAt } from "#core/mount-entry.ts";
-import { viewsOfMount } from "#core/mount-view.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
-import type { StateCache } from "#core/state-cache.ts";
-import { Transaction } from "#core/transaction.ts";
+import { eventNamespace } from "#core/state/event-note.ts";
+import { type MountEntry, mountKey, storedAt } from "#core/state/mount-entry.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import type { StateCache } from "#core/state/state-cache.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import type { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { secureRandom } from "#crypto/secure-random.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { PluginHostOptions } from "#plugins/host/plugin-host.ts";
 import {
   type MountServices,
@@ -25,9 +25,10 @@ import {
   type WrappingRequest,
 } from "#plugins/mount/mount-services.ts";
 import { type MountId, PLUGIN_DATA, PLUGIN_ROTATIONS } from "#plugins/mount/plugin-port.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { View } from "#sdk/logical/view.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { CoreParts } from "../core-parts.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 
 export interface HostedMountsInput {
   readonly thread: ThreadResources;

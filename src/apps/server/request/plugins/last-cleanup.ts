@@ -1,9 +1,10 @@
 // The last work of a plugin for a mount that is being disabled.
-import { PAUSE_ENDED } from "#base/clock.ts";
-import { type MountEntry, pathFromRoot, storedAt } from "#core/mount-entry.ts";
+
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
+import { PAUSE_ENDED } from "#lib/base/clock.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
 import { requireRolledBack, rollbackRequest } from "#plugins/mount/rollback.ts";
-import type { ThreadResources } from "../thread-resources.ts";
 
 /** Other jobs wait meanwhile. */
 const TIMEOUT_MS = 10_000;

@@ -1,15 +1,15 @@
 // Connects all request threads to the plugin host on the first one. Only that thread loads its code.
 import type { MessagePort } from "node:worker_threads";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { Logger } from "#base/logger.ts";
 import type { PluginOptions } from "#config/plugins.ts";
-import type { DatabaseCall } from "#contract/database-programs.ts";
-import { type Refusal, RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError, type OutsideFailure } from "#contract/outside.ts";
-import { LeaderTask } from "#core/leader-task.ts";
-import type { PluginFacts, PluginPrograms, RegisteredPlugin } from "#core/plugin-registration.ts";
+import { LeaderTask } from "#core/state/leader-task.ts";
+import type { PluginFacts, PluginPrograms, RegisteredPlugin } from "#core/state/plugin-registration.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { PluginHost } from "#plugins/host/plugin-host.ts";
 import type { PluginAnswer, PluginCall, PluginPort } from "#plugins/mount/plugin-port.ts";
+import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
+import { type Refusal, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError, type OutsideFailure } from "#sdk/logical/outside.ts";
 import { Rpc } from "../../links/rpc.ts";
 import type { BackgroundTask } from "../leader-task-runner.ts";
 import { changedPlugins, hostedMounts } from "./hosted-mounts.ts";

@@ -1,6 +1,6 @@
 // The other nodes that the web page may contact. So an operator can unseal all nodes from one page, and the
 // page keeps working when its own node stops.
-import { utf8 } from "#base/bytes.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 
 export interface PageNodesOptions {
   /** Origins at which this node itself looks for others, as its configuration names them. */

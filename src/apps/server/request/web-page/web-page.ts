@@ -4,20 +4,20 @@ import { readdir, readFile } from "node:fs/promises";
 import type { IncomingHttpHeaders } from "node:http";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { utf8 } from "#base/bytes.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { redirectTo } from "#envelope/vault-api.ts";
-import type { CrossOriginRules } from "#http/cross-origin.ts";
-import type { AnswerExchange, Exchange, HttpAnswer } from "#http/exchange.ts";
-import { rawPathOf } from "#http/request-target.ts";
+import { redirectTo } from "#http-api/vault-api.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
+import type { AnswerExchange, Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import { rawPathOf } from "#lib/http/request-target.ts";
 import { PageNodes, type PageNodesOptions } from "./page-nodes.ts";
 
 export const PAGE_PATH = "/ui/";
 const START = "index.html";
 /** Made anew for each request. */
 const NODES = "nodes.json";
-/** Beside the threads and their parts in the built program (scripts/bundle.ts). */
+/** Beside the threads and their parts in the built program (scripts/build/bundle.ts). */
 const BUILT = new URL("../../ui/built/", import.meta.url);
 const POLICY_HEADER = "Content-Security-Policy";
 const POLICY = [

@@ -1,7 +1,7 @@
 // The namespaces directly below the current one.
 
 import { useState } from "preact/hooks";
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textsOf } from "../../api/json.ts";
 import { askForList } from "../../api/read.ts";

@@ -1,7 +1,7 @@
 // Arranges the fields of a form that matter after the choices made so far: first what everybody fills in,
 // then what has good defaults. Descriptions say of which choice a field is: "MySQL, MongoDB: PEM of a client
 // certificate", "otp: port of sshd", "With auto_rebuild: …".
-import type { Description, FormDescription } from "#contract/description.ts";
+import type { Description, FormDescription } from "#sdk/logical/description.ts";
 import { textOf } from "../../api/json.ts";
 import { databaseKind } from "./database-kinds.ts";
 import type { Typed } from "./field-values.ts";

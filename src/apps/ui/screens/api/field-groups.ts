@@ -1,5 +1,5 @@
 // The groups of a form with their titles, and what its fields contain at first.
-import type { Description, FormDescription } from "#contract/description.ts";
+import type { Description, FormDescription } from "#sdk/logical/description.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { t } from "../../texts/texts.ts";
 import { arrangedFields, type FieldGroup, formFor } from "./arranged-fields.ts";

@@ -19,7 +19,7 @@ interface ChartProps {
   format(value: number): string;
 }
 
-/** Built from the package of this name (scripts/build-page.ts). */
+/** Built from the package of this name (scripts/build/build-page.ts). */
 const CHARTS = "/ui/uplot.js";
 const HEIGHT = 190;
 /** Distances between the grid lines, with at most one decimal place. */

@@ -1,5 +1,5 @@
 // Actions on the whole cluster, with a description of their effects.
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask } from "../../api/client.ts";
 import { currentAddress, shownAddress } from "../../api/nodes.ts";
 import { Button } from "../../parts/button.tsx";

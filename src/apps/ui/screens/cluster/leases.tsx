@@ -1,7 +1,7 @@
 // Leases: listing and revoking them.
 
 import { useMemo } from "preact/hooks";
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { type Answer, ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { askForList, hasStatus } from "../../api/read.ts";

@@ -1,5 +1,5 @@
 // The members of the cluster with their state and load.
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask } from "../../api/client.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";

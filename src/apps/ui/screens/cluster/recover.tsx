@@ -2,7 +2,7 @@
 // without its values.
 
 import { useState } from "preact/hooks";
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask } from "../../api/client.ts";
 import { objectOf, textOf, textsOf } from "../../api/json.ts";
 import { askForList } from "../../api/read.ts";

@@ -1,7 +1,7 @@
 // The main site is lost, and this one can take over. Nobody can log in without a leader, so this is on the
 // login screen too, and takes a prepared token or the keys of their holders.
 import { useState } from "preact/hooks";
-import { pastedKey } from "#base/pasted-key.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
 import { type Answer, ask } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { currentAddress } from "../../api/nodes.ts";

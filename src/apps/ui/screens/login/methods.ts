@@ -1,7 +1,7 @@
 // The supported auth methods with their fields and requests. Listed mounts are shown first. Some logins
 // require a second factor.
-import { isPlainDenial } from "#base/permission-denied.ts";
-import type { LoginDescription } from "#contract/description.ts";
+import { isPlainDenial } from "#lib/base/permission-denied.ts";
+import type { LoginDescription } from "#sdk/logical/description.ts";
 import { ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";

@@ -1,6 +1,6 @@
 // The first screen of an engine or auth method, which shows its most important lists.
 import type { FunctionComponent } from "preact";
-import type { Description, ListDescription } from "#contract/description.ts";
+import type { Description, ListDescription } from "#sdk/logical/description.ts";
 import { type JsonObject, textOf } from "../../api/json.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";

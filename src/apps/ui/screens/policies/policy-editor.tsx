@@ -1,7 +1,7 @@
 // Reads, edits and deletes a policy. One that somebody else has changed in the meantime is not replaced.
 
 import { useState } from "preact/hooks";
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask, isConflict } from "../../api/client.ts";
 import { type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";

@@ -1,6 +1,6 @@
 // Converts a secret to rows of a form and back. Values that are not strings are shown as JSON, with all
 // digits.
-import { linesLeftOut, parseEnv } from "#secret-files/env-file.ts";
+import { linesLeftOut, parseEnv } from "#lib/secret-files/env-file.ts";
 import { isObject, type JsonObject, parseJson } from "../../api/json.ts";
 import { fill, t } from "../../texts/texts.ts";
 

@@ -1,8 +1,8 @@
 // Reads a chosen file of secrets. What reads the formats is a script of its own, loaded with the first file.
-import type { AmbiguousFile, ReadOptions, SecretFile } from "#secret-files/secret-file.ts";
+import type { AmbiguousFile, ReadOptions, SecretFile } from "#lib/secret-files/secret-file.ts";
 import { fill, t } from "../../texts/texts.ts";
 
-/** Built from `secret-files/read-secret-file.ts` (scripts/build-page.ts). */
+/** Built from `lib/secret-files/read-secret-file.ts` (scripts/build/build-page.ts). */
 const READER = "/ui/read-secret-file.js";
 
 /** By fault: what to do about it. */
@@ -38,7 +38,7 @@ export class AmbiguousFileError extends Error {
 export async function readFile(file: File, options: ReadOptions): Promise<SecretFile> {
   const { checkFileSize, readSecretFile, UnreadableFile } = (await import(
     READER
-  )) as typeof import("#secret-files/read-secret-file.ts");
+  )) as typeof import("#lib/secret-files/read-secret-file.ts");
   try {
     checkFileSize(file.size);
     return await readSecretFile({

@@ -6,7 +6,7 @@ import type {
   LeftOut,
   ReadOptions,
   SecretFile,
-} from "#secret-files/secret-file.ts";
+} from "#lib/secret-files/secret-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { FileButton } from "../../parts/file-button.tsx";

@@ -1,5 +1,5 @@
 // Reads and writes secrets of kv version 1 and 2, and of the cubbyhole, which has the paths of version 1.
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask, isConflict } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";

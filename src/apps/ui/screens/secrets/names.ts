@@ -1,5 +1,5 @@
 // Lists the names in a folder page by page, and all names below a folder.
-import { shellWord } from "#base/shell-word.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { ask } from "../../api/client.ts";
 import { type JsonObject, textsOf } from "../../api/json.ts";
 import { askForList, hasStatus, unless } from "../../api/read.ts";

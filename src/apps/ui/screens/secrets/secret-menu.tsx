@@ -1,5 +1,5 @@
 // Less frequent actions on a secret.
-import { formatEnv } from "#secret-files/env-file.ts";
+import { formatEnv } from "#lib/secret-files/env-file.ts";
 import type { JsonObject } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";

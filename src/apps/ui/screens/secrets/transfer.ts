@@ -1,6 +1,6 @@
 // Copies and moves secrets and folders. Existing secrets are not overwritten, and nothing is deleted before
 // everything is copied.
-import type { FoundSecret } from "#secret-files/secret-file.ts";
+import type { FoundSecret } from "#lib/secret-files/secret-file.ts";
 import { forEachAtOnce } from "../../api/at-once.ts";
 import { ask } from "../../api/client.ts";
 import type { JsonObject } from "../../api/json.ts";

@@ -1,6 +1,6 @@
 // The unseal screen: sends each key to all nodes that this browser can reach.
 import { useState } from "preact/hooks";
-import { pastedKey } from "#base/pasted-key.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
 import { shownAddress } from "../../api/nodes.ts";
 import { Button } from "../../parts/button.tsx";
 import { Field, Form } from "../../parts/field.tsx";

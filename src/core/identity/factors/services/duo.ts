@@ -1,10 +1,10 @@
 // Duo's Auth API (duo.com/docs/authapi): a push notification to the phone, or a passcode.
-import { encodeBase64, encodeHex, utf8 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { hmacOf } from "#crypto/hash-function.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import { encodeBase64, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { hmacOf } from "#lib/crypto/hash-function.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { jsonOf, type ServiceCalls } from "./service-calls.ts";
 import { type DuoMethod, FactorRefusal, type VerificationInput } from "./service-method.ts";
 

@@ -1,8 +1,8 @@
 // Asks external MFA services, once for each login.
-import { permissionDenied } from "#base/permission-denied.ts";
-import { VaultError } from "#base/vault-error.ts";
-import { OutsideError } from "#contract/outside.ts";
-import type { Request } from "#contract/request.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { askDuo } from "./duo.ts";
 import { askOkta } from "./okta.ts";
 import { askPingid } from "./pingid.ts";

@@ -1,8 +1,8 @@
 // Okta's Factors API: a push notification to the app Okta Verify.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { oktaAddress } from "#kit/okta-address.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { oktaAddress } from "#sdk/framework/okta-address.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { jsonOf, type ServiceCalls } from "./service-calls.ts";
 import { FactorRefusal, type OktaMethod, type VerificationInput } from "./service-method.ts";
 

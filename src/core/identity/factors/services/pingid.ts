@@ -1,11 +1,11 @@
 // PingID's Authentication API: JSON Web Tokens that both sides sign with the customer's key.
-import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { isJwsAuthenticated } from "#crypto/jws.ts";
-import { hmacSha256 } from "#crypto/sha256.ts";
-import { plainReason } from "#kit/plain-reason.ts";
+import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { isJwsAuthenticated } from "#lib/crypto/jws.ts";
+import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { plainReason } from "#sdk/framework/plain-reason.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { ServiceCalls } from "./service-calls.ts";
 import { FactorRefusal, type PingidMethod, type VerificationInput } from "./service-method.ts";
 

@@ -1,8 +1,8 @@
 // Calls of external MFA services. An answer may take more than a minute, since a person confirms the login.
-import { utf8, utf8Text } from "#base/bytes.ts";
-import type { Pause } from "#base/clock.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { OutsideError, type OutsideExchange } from "#contract/outside.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Pause } from "#lib/base/clock.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { OutsideError, type OutsideExchange } from "#sdk/logical/outside.ts";
 
 export interface ServiceCallsOptions {
   readonly outside: OutsideExchange;

@@ -1,19 +1,19 @@
 // identity/mfa/method/duo, /okta and /pingid: MFA methods of other services.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { FieldValues } from "#contract/fields/field.ts";
-import { boolean, secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { namesWithInfo } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { oktaAddress, oktaHost } from "#kit/okta-address.ts";
-import { kept } from "#kit/stored-secret.ts";
-import { isSafeAddress } from "#kit/web-address.ts";
-import { shownNamespace } from "../../../namespace-record.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../system-path.ts";
-import { parseTemplateExpression } from "../../../template-expression.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { oktaAddress, oktaHost } from "#sdk/framework/okta-address.ts";
+import { kept } from "#sdk/framework/stored-secret.ts";
+import { isSafeAddress } from "#sdk/framework/web-address.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { namesWithInfo } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
+import { parseTemplateExpression } from "../../../model/template-expression.ts";
+import { shownNamespace } from "../../../state/namespace-record.ts";
 import {
   type FactorSettings,
   findMethod,

@@ -1,8 +1,8 @@
 // The access token with which an application reads a person's claims. Only the userinfo endpoint accepts it,
 // so it gives no access to the rest of the API.
-import type { Barrier } from "#barrier/barrier.ts";
-import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#base/bytes.ts";
-import type { Request } from "#contract/request.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { Request } from "#sdk/logical/request.ts";
 
 /** The prefix of batch tokens, which secret scanners recognize. */
 const PREFIX = "hvb.";

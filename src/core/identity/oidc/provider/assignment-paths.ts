@@ -1,9 +1,9 @@
 // identity/oidc/assignment: people who may log in to an application.
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
 import { listPath } from "./list-path.ts";
 import { ALLOW_ALL, assignments, clients, distinct, requireUnreferenced } from "./provider-records.ts";
 

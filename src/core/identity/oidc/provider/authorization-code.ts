@@ -1,11 +1,11 @@
 // An authorization code (RFC 6749 §4.1.2): an application exchanges it for the tokens of a person who has
 // just logged in. Only its digest is stored.
-import { utf8 } from "#base/bytes.ts";
-import { jsonRecord } from "#contract/record.ts";
-import type { View } from "#contract/view.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { sha256Text } from "#crypto/sha256.ts";
-import { removeOver } from "#kit/remove-over.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
+import { removeOver } from "#sdk/framework/remove-over.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { View } from "#sdk/logical/view.ts";
 import type { Challenge } from "./code-challenge.ts";
 
 export interface Authorization {

@@ -1,10 +1,11 @@
 // identity/oidc/provider/<name>/authorize: a person logs in to an application. The web UI calls it, and
 // passes the code on to the application (OpenID Connect Core 1.0 §3.1.2).
-import { integer, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { isAllowedRedirect } from "#kit/redirect-uris.ts";
-import { type SystemWriteCall, systemPath, systemWrites } from "../../../system-path.ts";
+
+import { isAllowedRedirect } from "#sdk/framework/redirect-uris.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemWriteCall, systemPath, systemWrites } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { issueCode } from "./authorization-code.ts";
 import { isAssigned, personOf } from "./claims.ts";

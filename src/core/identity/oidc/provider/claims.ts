@@ -1,6 +1,6 @@
 // The claims about a person that an application may read, and whether the person may log in to it.
-import type { ReadView } from "#contract/view.ts";
-import type { SystemReadCall } from "../../../system-path.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import type { SystemReadCall } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { type Claims, type ClaimsSubject, claimsBudget, nobody, renderClaims } from "../claims-template.ts";
 import { ALLOW_ALL, assignments, type Client, scopes } from "./provider-records.ts";

@@ -1,13 +1,13 @@
 // identity/oidc/client: the applications to which people log in.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { nameList, textList } from "#contract/fields/collections.ts";
-import { allowing } from "#contract/fields/field.ts";
-import { seconds, text } from "#contract/fields/scalars.ts";
-import type { KeyWork } from "#contract/mount-context.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { randomBase62 } from "#crypto/random-text.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { nameList, textList } from "#sdk/logical/fields/collections.ts";
+import { allowing } from "#sdk/logical/fields/field.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
 import { DEFAULT_KEY, readSettings, writeKey } from "../signing-key.ts";
 import { listPath } from "./list-path.ts";
 import { assignments, type Client, clients, deleteClient, distinct, saveClient } from "./provider-records.ts";

@@ -1,7 +1,7 @@
 // PKCE (RFC 7636): proves that the program that redeems a code is the one that requested it.
-import { encodeBase64Url, utf8 } from "#base/bytes.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { sha256 } from "#crypto/sha256.ts";
+import { encodeBase64Url, utf8 } from "#lib/base/bytes.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 
 const METHODS = ["plain", "S256"] as const;
 type Method = (typeof METHODS)[number];

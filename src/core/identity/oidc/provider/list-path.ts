@@ -1,7 +1,7 @@
 // The lists of the OIDC provider's records.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { systemPath, systemReads } from "../../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { systemPath, systemReads } from "../../../model/system-path.ts";
 import type { NamedRecords } from "./provider-records.ts";
 
 /** @param describe for `key_info`; absent: names only */

@@ -1,6 +1,6 @@
 // Refusals as OAuth 2.0 and OpenID Connect define them. They are replies, not exceptions, so the writes of
 // the request are still committed: a code that was tried cannot be used again.
-import type { Reply } from "#contract/reply.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 
 type ProtocolErrorCode =
   /** RFC 6749 §4.1.2.1 and §5.2. */

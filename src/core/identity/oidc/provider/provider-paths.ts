@@ -1,14 +1,14 @@
 // identity/oidc/provider: OIDC providers, and what clients read about them without a token.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { refuse } from "#base/vault-error.ts";
-import { nameList } from "#contract/fields/collections.ts";
-import { allowing } from "#contract/fields/field.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import type { Request } from "#contract/request.ts";
-import type { ReadView } from "#contract/view.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { nameList } from "#sdk/logical/fields/collections.ts";
+import { allowing } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
 import { isIssuer, mayKeep } from "../issuer.ts";
 import { ALGORITHM_NAMES } from "../jwt.ts";
 import { jwkSet, readKey, secondsUntilRotation } from "../signing-key.ts";

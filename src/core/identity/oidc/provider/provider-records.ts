@@ -1,8 +1,8 @@
 // Stored records of the OIDC provider: applications (clients), who may log in to them (assignments), and the
 // claims that they may read (scopes).
-import { refuse } from "#base/vault-error.ts";
-import { jsonRecord, type RecordKind } from "#contract/record.ts";
-import type { ReadView, View } from "#contract/view.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
+import type { ReadView, View } from "#sdk/logical/view.ts";
 
 /** An application to which people log in. */
 export interface Client {

@@ -1,12 +1,12 @@
 // identity/oidc/provider/<name>/token: an application exchanges a code for the tokens of a person who has
 // logged in (OpenID Connect Core 1.0 §3.1.3).
-import { decodeBase64 } from "#base/bytes.ts";
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { secretText, text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { equalSecrets } from "#crypto/equal.ts";
-import { type SystemWriteCall, systemPath, systemWrites } from "../../../system-path.ts";
+import { decodeBase64 } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemWriteCall, systemPath, systemWrites } from "../../../model/system-path.ts";
 import type { ClaimsSubject } from "../claims-template.ts";
 import { halfHash, signJwt } from "../jwt.ts";
 import { readKey, type SigningKey, signerOf } from "../signing-key.ts";

@@ -1,8 +1,8 @@
 // identity/oidc/scope: claims about people that an application may ask for.
-import { refuse } from "#base/vault-error.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../system-path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
 import { readTemplate } from "../claims-template.ts";
 import { listPath } from "./list-path.ts";
 import { providers, requireUnreferenced, scopes } from "./provider-records.ts";

@@ -1,9 +1,9 @@
 // identity/oidc/provider/<name>/userinfo: claims of whoever has logged in (OpenID Connect Core 1.0 §5.3).
-import type { JsonObject } from "#base/json/raw-json.ts";
-import { text } from "#contract/fields/scalars.ts";
-import type { AnyPath } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
-import { type SystemReadCall, systemPath, systemReads } from "../../../system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { type SystemReadCall, systemPath, systemReads } from "../../../model/system-path.ts";
 import type { OidcOptions } from "../token-paths.ts";
 import { decodeAccessToken } from "./access-token.ts";
 import { claimsOf, isAssigned, personOf } from "./claims.ts";

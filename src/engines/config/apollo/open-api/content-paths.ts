@@ -1,11 +1,11 @@
 // Items and releases by Apollo's open API.
-import { utf8 } from "#base/bytes.ts";
-import { permissionDenied } from "#base/permission-denied.ts";
-import { formatRfc3339 } from "#base/rfc3339.ts";
-import { refuse, VaultError } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#contract/path.ts";
-import type { Reply } from "#contract/reply.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
 import { changeDraft, type Draft, readDraft } from "../../drafts/draft.ts";
 import { type Item, valuesOf } from "../../drafts/item.ts";
 import { type ConfigMount, type Place, placeFields, requirePlace } from "../../place.ts";

@@ -1,7 +1,7 @@
 // Clusters and namespaces by Apollo's open API.
-import { refuse } from "#base/vault-error.ts";
-import { boolean, text } from "#contract/fields/scalars.ts";
-import { definePath, type ReadCall, reads, writes } from "#contract/path.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { requireApplication } from "../../applications/application.ts";
 import { readDraft } from "../../drafts/draft.ts";
 import { listClusters, listDefinitions, noteCluster } from "../../namespaces/definition.ts";

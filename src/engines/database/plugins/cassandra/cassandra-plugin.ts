@@ -1,7 +1,7 @@
 // Apache Cassandra. The driver is loaded with the first connection, since few clusters need it.
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError, type SocketTls } from "#contract/outside.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError, type SocketTls } from "#sdk/logical/outside.ts";
 import { readPemBundle } from "../pem-bundle.ts";
 import {
   connectionFailure,

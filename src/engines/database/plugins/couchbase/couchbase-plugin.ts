@@ -1,10 +1,10 @@
 // Couchbase: its own users, by the cluster's REST API (docs.couchbase.com/server/current/rest-api/rbac.html).
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { holdsCertificates } from "#crypto/certificate-check.ts";
-import { type ApiServer, isFound, unlessAbsent } from "#kit/server-api.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
+import { type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   type ConnectionDetails,
   type CredentialUpdate,

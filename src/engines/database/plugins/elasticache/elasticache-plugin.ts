@@ -1,12 +1,13 @@
 // Redis of Amazon ElastiCache: passwords of existing users. New ones take AWS minutes, so none are made.
-import { refuse } from "#base/vault-error.ts";
-import { type AwsApi, elasticacheApi, numbered, queryAws } from "#clouds/aws/aws-query.ts";
-import { type StaticKeys, staticAwsAccount } from "#clouds/aws/static-account.ts";
-import { explained } from "#clouds/refused-call.ts";
-import { ServiceRefusal } from "#clouds/service-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+
+import { type AwsApi, elasticacheApi, numbered, queryAws } from "#integrations/clouds/aws/aws-query.ts";
+import { type StaticKeys, staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
+import { explained } from "#integrations/clouds/refused-call.ts";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   type CredentialUpdate,
   type DatabasePlugin,

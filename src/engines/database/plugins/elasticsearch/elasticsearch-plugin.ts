@@ -1,9 +1,9 @@
 // Elasticsearch: users of its native realm (elastic.co/docs/api/doc/elasticsearch/group/endpoint-security).
-import { withoutLastSlashes } from "#base/slashes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { type ApiServer, afterFirstStep, isFound, unlessAbsent } from "#kit/server-api.ts";
-import { isWebAddress } from "#kit/web-address.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { type ApiServer, afterFirstStep, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
+import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import {
   type CredentialUpdate,
   type DatabasePlugin,

@@ -1,7 +1,7 @@
 // InfluxDB 1.x, whose users are made by InfluxQL (docs.influxdata.com/influxdb/v1/administration).
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import type { ApiServer } from "#kit/server-api.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { ApiServer } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { readPemBundle } from "../pem-bundle.ts";
 import { type DatabasePlugin, type Line, type NewAccount, textIn, withoutSecrets } from "../plugin.ts";
 import { oneByOne, StatementSession } from "../statement-session.ts";

@@ -1,9 +1,9 @@
 // MongoDB. The driver is loaded with the first connection, since few clusters need it.
-import { cleanPem } from "#base/pem.ts";
-import { trustOnly } from "#base/trust-anchors.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { trustOnly } from "#lib/base/trust-anchors.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   type ConnectionDetails,
   connectionFailure,

@@ -1,8 +1,8 @@
 // Accounts of MongoDB. Statements are JSON: the roles of a new account, and the database that it belongs to.
-import { decodeBase64, utf8Text } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   type CredentialUpdate,
   type NewAccount,

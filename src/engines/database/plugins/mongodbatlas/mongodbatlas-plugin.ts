@@ -1,12 +1,12 @@
 // MongoDB Atlas: database users of a project, by its Administration API
 // (https://www.mongodb.com/docs/atlas/reference/api-resources-spec/v2/#tag/Database-Users).
-import { encodeHex, utf8 } from "#base/bytes.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import type { OutsideExchange, OutsideExchangeAnswer } from "#contract/outside.ts";
-import { md5Of } from "#crypto/hash-function.ts";
-import { randomUuid } from "#crypto/random-text.ts";
-import { ApiRefusal, type ApiServer, isFound, unlessAbsent } from "#kit/server-api.ts";
+import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { md5Of } from "#lib/crypto/hash-function.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { ApiRefusal, type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import type { OutsideExchange, OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
 import {
   type CredentialUpdate,
   type DatabasePlugin,

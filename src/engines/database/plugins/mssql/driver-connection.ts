@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import type { Duplex } from "node:stream";
 import type { Connection } from "tedious";
-import { trustOnly } from "#base/trust-anchors.ts";
-import type { SocketPlace } from "#contract/outside.ts";
+import { trustOnly } from "#lib/base/trust-anchors.ts";
+import type { SocketPlace } from "#sdk/logical/outside.ts";
 import type { ServerAddress } from "./server-address.ts";
 
 export interface Login {

@@ -1,6 +1,6 @@
 // Microsoft's SQL Server, and Azure SQL. The driver is loaded with the first connection.
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { fillEach, fillStatement, type StatementValues } from "../../statements/fill-statement.ts";
 import {
   connectionFailure,

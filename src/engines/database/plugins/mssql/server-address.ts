@@ -1,6 +1,6 @@
 // `connection_url` of an SQL Server, as Vault's driver takes it (github.com/microsoft/go-mssqldb): an
 // address, or `server=…;user id=…`.
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { type ConnectionDetails, decodedPart, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 
 export interface ServerAddress extends LoginTemplate {

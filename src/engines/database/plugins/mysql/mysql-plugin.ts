@@ -1,11 +1,11 @@
 // MySQL and MariaDB. The driver is loaded with the first connection, since few clusters need it.
 import type { AuthPlugin } from "mysql2";
 import type { Connection, QueryError } from "mysql2/promise";
-import { MYSQL_OPTIONS, namedForMysql } from "#base/mysql-driver.ts";
-import { cleanPem } from "#base/pem.ts";
-import { trustAnchors } from "#base/trust-anchors.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   type ConnectionDetails,
   connectionFailure,
@@ -157,7 +157,7 @@ const NONCE_BYTES = 32;
 function loginMethods(password: string): Record<string, AuthPlugin> {
   return {
     client_ed25519: () => async (nonce) => {
-      const { signWithPassword } = await import("#crypto/ed25519-password.ts");
+      const { signWithPassword } = await import("#lib/crypto/ed25519-password.ts");
       return Buffer.from(signWithPassword(password, nonce.subarray(0, NONCE_BYTES)));
     },
   };

@@ -1,7 +1,7 @@
 // Accounts of MySQL and MariaDB. These servers commit each statement about an account separately.
 import type { Connection, QueryError, RowDataPacket } from "mysql2/promise";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
 

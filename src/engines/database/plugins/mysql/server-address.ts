@@ -1,7 +1,7 @@
 // connection_url of MySQL, in the form of Go's driver (github.com/go-sql-driver/mysql#dsn-data-source-name):
 // `{{username}}:{{password}}@tcp(127.0.0.1:3306)/database`
-import { refuse } from "#base/vault-error.ts";
-import type { SocketPlace } from "#contract/outside.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { SocketPlace } from "#sdk/logical/outside.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 
 export interface ServerAddress extends LoginTemplate {

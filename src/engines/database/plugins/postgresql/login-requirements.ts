@@ -1,7 +1,7 @@
 // What a connection_url requires of the login (https://www.postgresql.org/docs/current/libpq-connect.html):
 // if a server does not meet these requirements, no password is sent.
 import type { EventEmitter } from "node:events";
-import { refuse } from "#base/vault-error.ts";
+import { refuse } from "#lib/base/vault-error.ts";
 import { LoginRefused } from "../plugin.ts";
 
 /** Login methods that servers request. `none`: no password, as with `trust` or a certificate. */

@@ -1,11 +1,11 @@
 // PostgreSQL, and databases with its protocol.
 import type { Duplex } from "node:stream";
 import type { Client, DatabaseError } from "pg";
-import { cleanPem } from "#base/pem.ts";
-import { trustOnly } from "#base/trust-anchors.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { trustOnly } from "#lib/base/trust-anchors.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   connectionFailure,
   type DatabasePlugin,

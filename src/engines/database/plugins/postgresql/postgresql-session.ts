@@ -1,8 +1,8 @@
 // Accounts of PostgreSQL.
 import type { Client, DatabaseError } from "pg";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { scramVerifier } from "#crypto/scram-verifier.ts";
+import { scramVerifier } from "#lib/crypto/scram-verifier.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import { fillEach, type StatementValues } from "../../statements/fill-statement.ts";
 import {
   type CredentialUpdate,

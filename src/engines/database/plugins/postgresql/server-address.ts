@@ -1,8 +1,8 @@
 // connection_url of PostgreSQL: a URL, or `host=… user=…` as libpq reads it
 // (https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-CONNSTRING).
-import { addressWords } from "#base/postgresql-address.ts";
-import { refuse } from "#base/vault-error.ts";
-import type { SocketPlace } from "#contract/outside.ts";
+import { addressWords } from "#lib/base/postgresql-address.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { SocketPlace } from "#sdk/logical/outside.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 import { type LoginRequirements, loginRequirements } from "./login-requirements.ts";
 

@@ -1,7 +1,7 @@
 // Settings that only the registered plugin of a database supports.
-import { refuse } from "#base/vault-error.ts";
-import { jsonOf } from "#contract/fields/scalars.ts";
-import type { Parameter } from "#contract/request.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { ConnectionDetails } from "../plugin.ts";
 
 const SECRET =

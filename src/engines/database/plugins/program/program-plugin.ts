@@ -1,8 +1,8 @@
 // A database whose driver is a registered plugin, with settings of its own. It names new accounts.
-import type { JsonObject } from "#base/json/raw-json.ts";
-import type { DatabaseCall } from "#contract/database-programs.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import {
   type ConnectionDetails,
   type CredentialValues,

@@ -1,9 +1,9 @@
 // Redis 6 and later, and Valkey: accounts are entries of the server's access control list.
 import type { Duplex } from "node:stream";
 import type { Redis } from "ioredis";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError, type SocketPlace, type SocketTls } from "#contract/outside.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError, type SocketPlace, type SocketTls } from "#sdk/logical/outside.ts";
 import {
   type ConnectionDetails,
   connectionFailure,

@@ -1,7 +1,7 @@
 // Accounts of Redis and Valkey (https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/).
 import type { Redis } from "ioredis";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { afterFirstStep } from "#kit/server-api.ts";
+import { afterFirstStep } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import {
   type CredentialUpdate,
   type NewAccount,

@@ -1,8 +1,8 @@
 // Amazon Redshift: PostgreSQL's protocol, and accounts of its own kind.
 import type { Client, DatabaseError } from "pg";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
 import { type DatabasePlugin, withoutSecrets } from "../plugin.ts";
 import { type PostgresqlSettings, postgresqlPlugin } from "../postgresql/postgresql-plugin.ts";

@@ -1,13 +1,13 @@
 // Snowflake, by its SQL API (https://docs.snowflake.com/en/developer-guide/sql-api/). The API does not accept
 // passwords, so Coffer logs in with a key.
-import { encodeBase64 } from "#base/bytes.ts";
-import { cleanPem } from "#base/pem.ts";
-import { refuse } from "#base/vault-error.ts";
-import { RefusedAct } from "#contract/effects/act.ts";
-import { OutsideError } from "#contract/outside.ts";
-import { AsymmetricKey } from "#crypto/asymmetric-key.ts";
-import { digestOf } from "#crypto/hash-function.ts";
-import type { ApiServer } from "#kit/server-api.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { digestOf } from "#lib/crypto/hash-function.ts";
+import type { ApiServer } from "#sdk/framework/server-api.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
 import {
   type CredentialValues,

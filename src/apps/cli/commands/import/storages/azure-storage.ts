@@ -1,12 +1,18 @@
 // `storage "azure"`: a blob for each entry (https://learn.microsoft.com/rest/api/storageservices/list-blobs).
-import { decodeBase64, EMPTY_BYTES, utf8Text } from "#base/bytes.ts";
-import { encodedPath } from "#base/slashes.ts";
-import { azureTokenSource } from "#clouds/azure/azure-token.ts";
-import { type AzureProof, azureProofs, blobHeaders, blobRefusal } from "#clouds/azure/blob-service.ts";
-import type { ServiceCall } from "#clouds/service-call.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import { AZURE_STORAGE, readAzure } from "#stores/objects/azure-settings.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+
+import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
+import {
+  type AzureProof,
+  azureProofs,
+  blobHeaders,
+  blobRefusal,
+} from "#integrations/clouds/azure/blob-service.ts";
+import type { ServiceCall } from "#integrations/clouds/service-call.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
+import { AZURE_STORAGE, readAzure } from "#physical/objects/azure-settings.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
 import { readSettings, type StorageAccess } from "./storage-settings.ts";

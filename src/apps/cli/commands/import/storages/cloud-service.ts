@@ -1,10 +1,10 @@
 // A storage of a cloud, read with the credentials that the old server has, or those of the operator.
 import { setTimeout as delay } from "node:timers/promises";
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import { CloudAccount, type CredentialSource } from "#clouds/cloud-account.ts";
-import { type CloudContext, isAbsent, type ServiceCall } from "#clouds/service-call.ts";
-import { whileThrottled } from "#clouds/while-throttled.ts";
-import { MountOutside } from "#outside/mount-outside.ts";
+import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
+import { type CloudContext, isAbsent, type ServiceCall } from "#integrations/clouds/service-call.ts";
+import { whileThrottled } from "#integrations/clouds/while-throttled.ts";
+import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
 const TIMEOUT_MS = 60_000;

@@ -1,8 +1,8 @@
 // `storage "consul"`: keys below a folder of Consul's (https://developer.hashicorp.com/consul/api-docs/kv).
-import { parseBoolean } from "#base/boolean-text.ts";
-import { encodedPath } from "#base/slashes.ts";
-import { isJsonObject, objectOf } from "#client/json-text.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { parseBoolean } from "#lib/base/boolean-text.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
+import { isJsonObject, objectOf } from "#lib/client/json-text.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { JsonServer, refusal } from "./json-server.ts";
 import { type StorageAccess, stillRuns } from "./storage-settings.ts";
 

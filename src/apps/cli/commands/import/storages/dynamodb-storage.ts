@@ -1,11 +1,17 @@
 // `storage "dynamodb"`: an item for each entry, with its folder as `Path` and its name as `Key`
 // (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_Scan.html).
-import { utf8, utf8Text } from "#base/bytes.ts";
-import { awsCredentialSource } from "#clouds/aws/aws-credentials.ts";
-import { type AwsCredentials, awsRefusal, endpointOf, signedRequest } from "#clouds/aws/aws-request.ts";
-import { DYNAMODB_STORAGE, readDynamodb } from "#stores/dynamodb/dynamodb-settings.ts";
-import { withLostSlash } from "#vault-storage/lost-slash.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+
+import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
+import {
+  type AwsCredentials,
+  awsRefusal,
+  endpointOf,
+  signedRequest,
+} from "#integrations/clouds/aws/aws-request.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { DYNAMODB_STORAGE, readDynamodb } from "#physical/dynamodb/dynamodb-settings.ts";
+import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import { readSettings, type StorageAccess, stillRuns } from "./storage-settings.ts";
 

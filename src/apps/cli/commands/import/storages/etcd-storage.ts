@@ -1,10 +1,10 @@
 // `storage "etcd"`, read through the JSON gateway that etcd 3.4 and later have at the same address
 // (https://etcd.io/docs/v3.5/dev-guide/api_grpc_gateway/).
-import { concatBytes, EMPTY_BYTES, encodeBase64, utf8, utf8Text } from "#base/bytes.ts";
-import { withoutSlashes } from "#base/slashes.ts";
-import { isJsonObject, type JsonObject } from "#client/json-text.ts";
-import { withLostSlash } from "#vault-storage/lost-slash.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { concatBytes, EMPTY_BYTES, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { type JsonAnswer, JsonServer, refusal } from "./json-server.ts";
 import { PAGE_ENTRIES, type StorageAccess } from "./storage-settings.ts";
 

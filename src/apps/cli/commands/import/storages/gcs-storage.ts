@@ -1,9 +1,10 @@
 // `storage "gcs"`: an object for each entry (https://docs.cloud.google.com/storage/docs/json_api/v1/objects).
-import { utf8Text } from "#base/bytes.ts";
-import { bearerCall } from "#clouds/bearer-token.ts";
-import { gcpTokenSource } from "#clouds/gcp/gcp-token.ts";
-import { GCS_STORAGE, readGcs } from "#stores/objects/gcs-settings.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+
+import { bearerCall } from "#integrations/clouds/bearer-token.ts";
+import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { GCS_STORAGE, readGcs } from "#physical/objects/gcs-settings.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
 import { readSettings, type StorageAccess, stillRuns } from "./storage-settings.ts";

@@ -1,12 +1,12 @@
 // A storage that answers with JSON over HTTP.
-import { parseBoolean } from "#base/boolean-text.ts";
-import { utf8 } from "#base/bytes.ts";
-import { readBody, readJson } from "#client/answer.ts";
-import { isJsonObject, type Json, type JsonObject } from "#client/json-text.ts";
-import { NodeTransport } from "#client/node-transport.ts";
-import { proxyOfEnvironment } from "#client/proxy-settings.ts";
-import { parseServerAddress, type ServerAddress } from "#client/server-address.ts";
-import { requestLineOf, TransportError } from "#client/transport.ts";
+import { parseBoolean } from "#lib/base/boolean-text.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { readBody, readJson } from "#lib/client/answer.ts";
+import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
+import { NodeTransport } from "#lib/client/node-transport.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
+import { requestLineOf, TransportError } from "#lib/client/transport.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
 export interface JsonAnswer {

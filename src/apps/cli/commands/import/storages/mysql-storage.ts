@@ -1,10 +1,10 @@
 // `storage "mysql"`: https://developer.hashicorp.com/vault/docs/configuration/storage/mysql
 import { connect } from "node:net";
 import type { Connection, RowDataPacket } from "mysql2/promise";
-import { utf8Text } from "#base/bytes.ts";
-import { MYSQL_OPTIONS, namedForMysql } from "#base/mysql-driver.ts";
-import { trustAnchors } from "#base/trust-anchors.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
+import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { fileIn, PAGE_ENTRIES, type StorageAccess, type StorageSettings } from "./storage-settings.ts";
 
 interface Row extends RowDataPacket {

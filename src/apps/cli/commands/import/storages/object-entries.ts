@@ -1,6 +1,6 @@
 // Storages that have an object for each entry, as the buckets of clouds.
-import { withLostSlash } from "#vault-storage/lost-slash.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 
 export interface ObjectReader {
   /** The names of all objects below the prefix, page by page. */

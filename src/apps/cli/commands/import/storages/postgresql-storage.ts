@@ -1,10 +1,10 @@
 // `storage "postgresql"` of Vault and OpenBao: a table whose rows have a folder, a name in it and a value
 // (https://developer.hashicorp.com/vault/docs/configuration/storage/postgresql).
 import type { Client, ClientConfig } from "pg";
-import { cleanPem } from "#base/pem.ts";
-import { addressWords } from "#base/postgresql-address.ts";
-import { trustOnly } from "#base/trust-anchors.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { addressWords } from "#lib/base/postgresql-address.ts";
+import { trustOnly } from "#lib/base/trust-anchors.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { fileIn, PAGE_ENTRIES, type StorageAccess } from "./storage-settings.ts";
 
 interface Row {

@@ -1,12 +1,12 @@
 // `storage "s3"`: an object each (https://docs.aws.amazon.com/AmazonS3/latest/API/API_ListObjectsV2.html).
 import { posix } from "node:path";
-import { utf8Text } from "#base/bytes.ts";
-import { encodedPath, withoutLastSlashes } from "#base/slashes.ts";
-import { awsCredentialSource } from "#clouds/aws/aws-credentials.ts";
-import { type AwsCredentials, awsRefusal, signedRequest } from "#clouds/aws/aws-request.ts";
-import { xmlText } from "#clouds/xml-text.ts";
-import { readS3, S3_STORAGE, type S3StoreOptions } from "#stores/objects/s3-settings.ts";
-import type { VaultEntry } from "#vault-storage/snapshot-entries.ts";
+import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
+import { type AwsCredentials, awsRefusal, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
+import { readS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
+import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
 import { readSettings, type StorageAccess } from "./storage-settings.ts";

@@ -1,8 +1,8 @@
 // The block `storage` of a Vault's configuration.
 import { readFile } from "node:fs/promises";
-import type { StanzaShape } from "#config/reading/key-table.ts";
-import { readValues } from "#config/reading/read-values.ts";
-import type { Stanza } from "#config/reading/stanza.ts";
+import type { StanzaShape } from "#lib/config-reader/key-table.ts";
+import { readValues } from "#lib/config-reader/read-values.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 /** Arguments by name, as written. */
 export type StorageSettings = ReadonlyMap<string, string>;

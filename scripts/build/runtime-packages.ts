@@ -1,0 +1,85 @@
+// The packages that the program needs beside its own files, for images and releases: those that package-lock.json names. They are taken
+// from the installed ones, so that what was tested is what goes out. Only Node for another platform comes from the registry.
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+
+export type Architecture = "x64" | "arm64";
+
+interface LockedPackage {
+  readonly version: string;
+  readonly integrity?: string;
+  readonly dev?: boolean;
+  readonly os?: string | readonly string[];
+  readonly cpu?: string | readonly string[];
+}
+
+export interface RuntimePackage {
+  /** Where npm puts it, such as `node_modules/level`. */
+  readonly path: string;
+  readonly name: string;
+  readonly version: string;
+  readonly integrity: string | undefined;
+}
+
+const ROOT = join(import.meta.dirname, "../..");
+const MODULES = "node_modules/";
+
+/** Those that Linux on this architecture needs. */
+export function runtimePackages(architecture: Architecture): RuntimePackage[] {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8")) as {
+    packages: Readonly<Record<string, LockedPackage>>;
+  };
+  return Object.entries(packages)
+    .filter(([path, { dev, os, cpu }]) => path !== "" && !dev && fits(os, "linux") && fits(cpu, architecture))
+    .map(([path, { version, integrity }]) => ({
+      path,
+      name: path.slice(path.lastIndexOf(MODULES) + MODULES.length),
+      version,
+      integrity,
+    }));
+}
+
+function fits(allowed: string | readonly string[] | undefined, wanted: string): boolean {
+  return allowed === undefined || [allowed].flat().includes(wanted);
+}
+
+/** Puts them below `folder`, as npm would. @throws Error when one is neither installed nor in the registry */
+export function copyRuntimePackages(folder: string, architecture: Architecture): void {
+  // Sources of binaries, what only builds of other programs read, and binaries of other platforms.
+  const leftOut = new RegExp(
+    `/(deps|src/.*\\.(cc|h)|prebuilds/(?!linux-${architecture}(/|$)).*|include|share)(/|$)`,
+  );
+  for (const wanted of runtimePackages(architecture)) {
+    if (existsSync(join(ROOT, wanted.path)))
+      copyTree(join(ROOT, wanted.path), join(folder, wanted.path), leftOut);
+    else fetchPackage(wanted, (fetched) => copyTree(fetched, join(folder, wanted.path), leftOut));
+  }
+}
+
+/** @param leftOut is compared with paths below `from` */
+export function copyTree(from: string, to: string, leftOut?: RegExp): void {
+  const source = realpathSync(from);
+  mkdirSync(dirname(to), { recursive: true });
+  cpSync(source, to, {
+    recursive: true,
+    verbatimSymlinks: true,
+    filter: (path) => !leftOut?.test(path.slice(source.length)),
+  });
+}
+
+function fetchPackage({ name, version, integrity }: RuntimePackage, use: (folder: string) => void): void {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-fetched-"));
+  try {
+    const words = ["pack", `${name}@${version}`, "--json", "--silent", "--prefer-offline"];
+    const printed = execFileSync("npm", words, { cwd: folder, encoding: "utf8" });
+    const [packed] = JSON.parse(printed) as { filename: string; integrity: string }[];
+    if (packed === undefined || packed.integrity !== integrity)
+      throw new Error(`${name}@${version} is not what package-lock.json says: ${packed?.integrity}`);
+    execFileSync("tar", ["-xzf", packed.filename, "--no-same-owner"], { cwd: folder });
+    use(join(folder, "package"));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,48 @@
+// Selects the program behind an npm script by its first argument, as in `npm run sim -- sites`.
+const NODE_TEST = ["--disable-proto=delete", "--test", "--test-timeout=180000"];
+
+/** Node's arguments, by npm script and first argument. "" is the default. */
+const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
+  test: {
+    "": ["scripts/test/test.ts"],
+    "--containers": ["scripts/test/test-containers.ts"],
+    "--packages": ["scripts/test/test-packages.ts"],
+    "--kubernetes": ["scripts/test/kubernetes-node.ts"],
+    "--fresh-clone": ["scripts/test/fresh-clone.ts"],
+    "--dead-members": [...NODE_TEST, "test/integration/cluster/dead-members.ts"],
+    "--openbao": [...NODE_TEST, "test/integration/server/openbao-peer.ts"],
+  },
+  chaos: {
+    "": ["scripts/test/chaos.ts"],
+    sites: ["scripts/test/chaos-sites.ts"],
+    "kill-loop": ["scripts/test/kill-loop.ts"],
+    "seal-storm": ["scripts/test/seal-storm.ts"],
+    "catch-up": ["scripts/test/catch-up.ts"],
+  },
+  sim: {
+    "": ["scripts/test/sim.ts"],
+    effects: ["scripts/test/sim-effects.ts"],
+    sites: ["scripts/test/sim-sites.ts"],
+    stores: ["scripts/test/sim-stores.ts"],
+    mutants: ["scripts/test/sim-mutants.ts"],
+    "crash-matrix": ["scripts/test/crash-matrix.ts"],
+  },
+  compare: {
+    "": ["scripts/test/compare.ts"],
+    policies: ["scripts/test/policy-oracle.ts"],
+    transit: ["scripts/test/transit-oracle.ts"],
+  },
+};
+
+const [script = "", ...words] = process.argv.slice(2);
+const programs = PROGRAMS[script] ?? {};
+const name = words[0] && Object.hasOwn(programs, words[0]) ? words[0] : "";
+const program = programs[name];
+if (!program || !process.execve) throw new Error(`cannot run the npm script "${script}"`);
+// Replacing this process lets signals and the exit code pass unchanged.
+process.execve(process.execPath, [
+  process.execPath,
+  "--no-warnings",
+  ...program,
+  ...words.slice(name ? 1 : 0),
+]);

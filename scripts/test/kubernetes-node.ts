@@ -1,0 +1,85 @@
+// `npm run kubernetes-node`: docs/kubernetes/overview.md in a whole Kubernetes of one machine, command by command as people paste them; then a
+// secret changes, logins break, and a client writes while the leader's pod is deleted and the chart upgraded. For root.
+//
+//   -- --pods=200   also starts so many pods at once
+//   -- --stay       starts the cluster with Coffer's image alone, until it is interrupted, and says how commands reach it
+//   CLUSTER         folder of such a cluster, in place of a new one
+//   IMAGE           archive as `docker save` writes it; without it the image is built
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { COFFER_VERSION } from "#lib/base/version.ts";
+import { ContainerEngine } from "#test/containers/container-engine.ts";
+import { buildImage } from "#test/containers/test-image.ts";
+import { ClusterShell } from "#test/kubernetes/node/cluster-shell.ts";
+import { startManyPods } from "#test/kubernetes/node/many-pods.ts";
+import { PageInCluster } from "#test/kubernetes/node/page-in-cluster.ts";
+import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-cluster.ts";
+
+const IMAGE = `coffer:${COFFER_VERSION}`;
+const startedMs = performance.now();
+
+function say(line: string): void {
+  process.stdout.write(`${Math.round((performance.now() - startedMs) / 1000)} s: ${line}\n`);
+}
+
+async function bringImage(shell: ClusterShell, folder: string): Promise<void> {
+  if (process.env.IMAGE !== undefined) return shell.importImage(process.env.IMAGE);
+  await using engine = await ContainerEngine.find();
+  if (!engine) throw new Error("there is no container engine to build the image: apt-get install docker.io");
+  buildImage(IMAGE, engine.environment);
+  const archive = join(folder, "image.tar");
+  execFileSync("docker", ["save", "--output", archive, IMAGE], { env: engine.environment });
+  await shell.importImage(archive);
+}
+
+async function tryAll(shell: ClusterShell, folder: string, pods: number): Promise<void> {
+  const page = new PageInCluster(shell, folder);
+  await page.paste();
+  say("the page's commands work as they are pasted, in a restricted namespace");
+  say(`a change was in the pod's file after ${await page.changeSecret()} ms at most`);
+  await page.breakLogins();
+  say("each broken login has its reason in `kubernetes status`, and ends when it is mended");
+  await page.writeWhileTheLeaderDies();
+  say("no acknowledged write was lost when the leader's pod was deleted");
+  await page.writeWhileUpgraded();
+  say("none was lost while the chart was upgraded and rolled back");
+  if (pods > 0) say(`${pods} pods had their secret after ${await startManyPods(shell, pods)} s`);
+}
+
+async function inNewCluster(folder: string, work: (shell: ClusterShell) => Promise<void>): Promise<void> {
+  const missing = missingForCluster();
+  if (missing !== undefined) throw new Error(missing);
+  await using cluster = await WholeCluster.start();
+  say("the cluster is ready");
+  await bringImage(cluster.shell, folder);
+  await work(cluster.shell);
+}
+
+const { values } = parseArgs({ options: { stay: { type: "boolean" }, pods: { type: "string" } } });
+const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
+let isInterrupted = false;
+const interrupted = new Promise<void>((resolve) => {
+  for (const signal of ["SIGINT", "SIGTERM"])
+    process.once(signal, () => {
+      isInterrupted = true;
+      resolve();
+    });
+});
+const work = async (shell: ClusterShell): Promise<void> => {
+  if (values.stay) say(`kubectl, helm and ctr work behind ${shell.entrance}, until you press Ctrl+C`);
+  await Promise.race([
+    interrupted,
+    ...(values.stay ? [] : [tryAll(shell, folder, Number(values.pods ?? 0))]),
+  ]);
+};
+try {
+  if (process.env.CLUSTER === undefined) await inNewCluster(folder, work);
+  else await work(new ClusterShell(process.env.CLUSTER));
+} finally {
+  rmSync(folder, { recursive: true });
+}
+// What still waits for pods would wait in vain.
+if (isInterrupted) process.exit(130);

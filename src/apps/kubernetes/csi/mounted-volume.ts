@@ -1,0 +1,209 @@
+// Keeps the files of one mounted volume up to date while its pod runs: when a secret changes, and when an
+// account or certificate is due. The driver alone would ask again after minutes, or, without rotation, never.
+import { stat } from "node:fs/promises";
+import { Backoff } from "#apps/agent/process/backoff.ts";
+import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { reasonInOneLine } from "#lib/client/answer.ts";
+import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
+import type { MountRequest } from "./mount-request.ts";
+import type { PodLogin, PodLogins } from "./pod-logins.ts";
+import { readFiles, type VolumeFile } from "./volume-files.ts";
+import { replaceFiles, shownFolder } from "./volume-writer.ts";
+
+export type FileVersion = Pick<VolumeFile, "path" | "version">;
+
+export interface MountedVolumeOptions {
+  readonly logins: PodLogins;
+  readonly versionKey: HmacSha256Key;
+  readonly logger: Logger;
+  /** The login or its accounts may have changed. */
+  readonly onLooked: () => void;
+  readonly onEnded: () => void;
+}
+
+/** Where the server has no events, or the role no right there. Also how soon the end of a pod is noticed. */
+const LOOK_MS = 60_000;
+/** The driver writes the first files after it has the answer. */
+const FIRST_WAIT_MS = 500;
+/** The driver may write older files after this process has written, if it had read them before. */
+const CROSSED_MS = 2000;
+
+export class MountedVolume implements Disposable {
+  readonly #options: MountedVolumeOptions;
+  /** As the driver sees it, and this process too where the folder of pods is mounted. */
+  readonly #path: string;
+  readonly #watch: ChangeWatch;
+  #request: MountRequest;
+  #versions: readonly FileVersion[];
+  /** Of the files that the driver got last. */
+  #sent: readonly FileVersion[];
+  /** What this process wrote last. */
+  #written: { readonly folder: string; readonly versions: readonly FileVersion[] } | undefined;
+  readonly #backoff = new Backoff(FIRST_WAIT_MS, LOOK_MS);
+  /** When to look whether the driver has written older files. */
+  #checkAtMs = Number.POSITIVE_INFINITY;
+  #isRunning = false;
+  #isAsked = false;
+  #hasEnded = false;
+  #timer: NodeJS.Timeout | undefined;
+  #followed: unknown;
+
+  constructor(
+    path: string,
+    request: MountRequest,
+    files: readonly FileVersion[],
+    options: MountedVolumeOptions,
+  ) {
+    const { logger } = options;
+    this.#path = path;
+    this.#request = request;
+    this.#versions = versionsOf(files);
+    this.#sent = this.#versions;
+    this.#options = options;
+    this.#watch = new ChangeWatch({
+      logger,
+      onChanged: (concerns) => {
+        const paths = this.#request.files.map(({ question }) => question.path);
+        if (paths.some((one) => concerns({ kind: "read", path: one, query: "" }))) this.look();
+      },
+      onDenied: () => {
+        this.#login.kept.forget();
+        this.look();
+      },
+    });
+    void this.#follow();
+  }
+
+  get request(): MountRequest {
+    return this.#request;
+  }
+
+  /** Of the files that are there. */
+  get versions(): readonly FileVersion[] {
+    return this.#versions;
+  }
+
+  /** The driver has asked again, and writes these files. */
+  use(request: MountRequest, files: readonly FileVersion[]): void {
+    this.#request = request;
+    this.#versions = versionsOf(files);
+    this.#sent = this.#versions;
+    void this.#follow();
+  }
+
+  look(): void {
+    this.#isAsked = true;
+    if (!this.#isRunning && !this.#hasEnded) void this.#run();
+  }
+
+  [Symbol.dispose](): void {
+    this.#hasEnded = true;
+    clearTimeout(this.#timer);
+    this.#watch[Symbol.dispose]();
+  }
+
+  get #login(): PodLogin {
+    return this.#options.logins.of(this.#request);
+  }
+
+  /** Events end with the token. */
+  async #follow(): Promise<void> {
+    try {
+      const client = await this.#login.kept.client();
+      if (this.#hasEnded) return;
+      this.#lookIn(this.#nextMs());
+      if (client === this.#followed) return;
+      this.#followed = client;
+      await this.#watch.use(client);
+    } catch {
+      this.#lookIn(this.#backoff.next());
+    }
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    let waitMs = LOOK_MS;
+    while (this.#isAsked && !this.#hasEnded) {
+      this.#isAsked = false;
+      clearTimeout(this.#timer);
+      waitMs = await this.#try();
+    }
+    this.#isRunning = false;
+    this.#lookIn(waitMs);
+  }
+
+  /** @returns when to look again. Never rejects */
+  async #try(): Promise<number> {
+    const { logins, versionKey, logger, onEnded, onLooked } = this.#options;
+    const { pod } = this.#request;
+    const facts = { namespace: pod.namespace, pod: pod.name };
+    try {
+      if (await isGone(this.#path)) {
+        this[Symbol.dispose]();
+        await logins.end(this.#request);
+        onEnded();
+        return 0;
+      }
+      this.#checkAtMs = Number.POSITIVE_INFINITY;
+      const files = await readFiles(this.#request, this.#login, versionKey);
+      const hasWritten = await this.#update(files);
+      if (hasWritten === undefined) return this.#backoff.next();
+      if (hasWritten) logger.info("updated the files of a volume", facts);
+      this.#backoff.reset();
+      onLooked();
+      void this.#follow();
+      return this.#nextMs();
+    } catch (error) {
+      logger.warn("could not update the files of a volume, will try again", {
+        ...facts,
+        reason: reasonInOneLine(error),
+      });
+      return this.#backoff.next();
+    }
+  }
+
+  /** @returns whether they differ from those there; `undefined` while the driver has written none */
+  async #update(files: readonly VolumeFile[]): Promise<boolean | undefined> {
+    if (this.#written) {
+      const isOwn = (await shownFolder(this.#path)) === this.#written.folder;
+      this.#versions = isOwn ? this.#written.versions : this.#sent;
+    }
+    const versions = versionsOf(files);
+    if (JSON.stringify(versions) === JSON.stringify(this.#versions)) return false;
+    const folder = await replaceFiles(this.#path, files);
+    if (folder === undefined) return undefined;
+    this.#written = { folder, versions };
+    this.#versions = versions;
+    this.#checkAtMs = Date.now() + CROSSED_MS;
+    return true;
+  }
+
+  #nextMs(): number {
+    const { kept, secrets } = this.#login;
+    const questions = this.#request.files.map(({ question }) => question);
+    const renewAtMs = kept.renewAtMs ?? Number.POSITIVE_INFINITY;
+    const dueAtMs = Math.min(secrets.dueAtMs(questions), renewAtMs, this.#checkAtMs);
+    return Math.min(Math.max(dueAtMs - Date.now(), 0), LOOK_MS);
+  }
+
+  #lookIn(ms: number): void {
+    clearTimeout(this.#timer);
+    if (!this.#hasEnded) this.#timer = setTimeout(() => this.look(), ms);
+  }
+}
+
+/** Only a missing folder means that the pod has ended. @throws Error for an unreadable disk, for example */
+async function isGone(path: string): Promise<boolean> {
+  try {
+    await stat(path);
+    return false;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return true;
+    throw error;
+  }
+}
+
+function versionsOf(files: readonly FileVersion[]): readonly FileVersion[] {
+  return files.map(({ path, version }) => ({ path, version }));
+}

@@ -1,0 +1,156 @@
+// One login a pod: what the server made for a pod is held and renewed, and no other pod gets it.
+
+import {
+  callKubernetes,
+  type KubernetesEndpoint,
+  KubernetesError,
+} from "#integrations/kubernetes/call-kubernetes.ts";
+import { LoginSession, type SavedLogin, tokenIn } from "#lib/client/login-session.ts";
+import { type SavedSecret, SecretCache } from "#lib/client/secret-cache.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import type { MountRequest } from "./mount-request.ts";
+import { UnfitRequest } from "./mount-request.ts";
+
+export interface ServerDefaults {
+  readonly address: string;
+  readonly namespace: string | undefined;
+  readonly authMount: string;
+  readonly tls: TlsSettings;
+}
+
+export interface PodLoginsOptions {
+  readonly server: ServerDefaults;
+  readonly endpoint: KubernetesEndpoint | undefined;
+  /** Pods whose login is kept. */
+  readonly most: number;
+}
+
+export interface PodLogin {
+  /** The last request: its token is the newest. */
+  request: MountRequest;
+  readonly kept: LoginSession;
+  readonly secrets: SecretCache;
+  readonly client: VaultClient;
+}
+
+/** What the next provider on this machine goes on with. */
+export interface SavedPodLogin {
+  readonly login: SavedLogin;
+  readonly secrets: readonly SavedSecret[];
+}
+
+/** The driver gives up after two minutes. */
+const TIMEOUT_MS = 30_000;
+const TOKEN_SECONDS = 900;
+
+export class PodLogins implements Disposable {
+  readonly #options: PodLoginsOptions;
+  /** The pod that asked last is the last one. */
+  readonly #logins = new Map<string, PodLogin>();
+
+  constructor(options: PodLoginsOptions) {
+    this.#options = options;
+  }
+
+  /** That of the request's pod, role and server. */
+  of(request: MountRequest): PodLogin {
+    const key = keyOf(request);
+    const login = this.#logins.get(key) ?? this.#newLogin(request);
+    login.request = request;
+    this.#logins.delete(key);
+    this.#logins.set(key, login);
+    const [oldest] = this.#logins;
+    if (this.#logins.size > this.#options.most && oldest) {
+      oldest[1].client.close();
+      this.#logins.delete(oldest[0]);
+    }
+    return login;
+  }
+
+  /** For the provider after this one; `undefined` while the pod has no login. */
+  savedOf(request: MountRequest): SavedPodLogin | undefined {
+    const login = this.#logins.get(keyOf(request));
+    const saved = login?.kept.saved;
+    return login && saved && { login: saved, secrets: login.secrets.saved };
+  }
+
+  async resume(request: MountRequest, { login, secrets }: SavedPodLogin): Promise<void> {
+    const { kept, secrets: held } = this.of(request);
+    const client = await kept.resume(login);
+    if (client) held.resume(secrets, client);
+  }
+
+  /** The pod is gone: its token ends, and with it all that the server made for it. */
+  async end(request: MountRequest): Promise<void> {
+    const key = keyOf(request);
+    const login = this.#logins.get(key);
+    this.#logins.delete(key);
+    if (!login) return;
+    try {
+      if (login.kept.saved) await (await login.kept.client()).post("auth/token/revoke-self", {});
+    } catch {
+      // It ends by itself.
+    } finally {
+      login.client.close();
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const { client } of this.#logins.values()) client.close();
+    this.#logins.clear();
+  }
+
+  #newLogin(first: MountRequest): PodLogin {
+    const { server } = this.#options;
+    const client = new VaultClient({
+      address: first.address ?? server.address,
+      namespace: first.namespace ?? server.namespace,
+      tls: first.tls ?? server.tls,
+      timeoutMs: TIMEOUT_MS,
+    });
+    const path = `auth/${first.authMount ?? server.authMount}/login`;
+    const kept = new LoginSession(client, async (anybody) => {
+      const { request } = login;
+      const { token } = request;
+      const jwt = token && Date.now() < token.endsAtMs ? token.jwt : await this.#tokenOf(request);
+      return tokenIn(await anybody.post(path, { role: request.role, jwt }), path);
+    });
+    const login: PodLogin = { request: first, kept, secrets: new SecretCache(kept), client };
+    return login;
+  }
+
+  /** For drivers that are not told to bring tokens, or bring them only once. */
+  async #tokenOf({ pod, audience, token }: MountRequest): Promise<string> {
+    const { endpoint } = this.#options;
+    const missing = new UnfitRequest(
+      token
+        ? "the token that the driver sent has expired: set the driver's enableSecretRotation, so that it sends new ones"
+        : `the driver sent no token for the audience "${audience || "vault"}": name it in tokenRequests of the CSIDriver`,
+    );
+    if (endpoint === undefined) throw missing;
+    const { name, uid, namespace, account } = pod;
+    const body = {
+      apiVersion: "authentication.k8s.io/v1",
+      kind: "TokenRequest",
+      spec: {
+        audiences: audience === "" ? [] : [audience],
+        expirationSeconds: TOKEN_SECONDS,
+        boundObjectRef: { kind: "Pod", apiVersion: "v1", name, uid },
+      },
+    };
+    const path = ["namespaces", namespace, "serviceaccounts", account, "token"].map(encodeURIComponent);
+    const text = await callKubernetes(endpoint, {
+      method: "POST",
+      path: `/api/v1/${path.join("/")}`,
+      body: JSON.stringify(body),
+    }).catch((error: unknown) => {
+      throw error instanceof KubernetesError && error.status === 403 ? missing : error;
+    });
+    return (JSON.parse(text) as { status: { token: string } }).status.token;
+  }
+}
+
+function keyOf({ pod, role, address, namespace, authMount, tls, audience }: MountRequest): string {
+  return JSON.stringify([pod, role, address, namespace, authMount, tls, audience]);
+}

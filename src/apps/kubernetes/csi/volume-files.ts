@@ -1,0 +1,69 @@
+// The files of a pod's volume, made of the secrets that it asks for.
+import { concatBytes, decodeBase64, decodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
+import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
+import { type MountRequest, UnfitRequest, type WantedFile } from "./mount-request.ts";
+import type { PodLogin } from "./pod-logins.ts";
+
+export interface VolumeFile {
+  /** Relative to the volume. */
+  readonly path: string;
+  readonly mode: number;
+  readonly contents: Uint8Array;
+  /** Changes with the content, and tells nothing of it. */
+  readonly version: string;
+}
+
+/** @throws ApiError, TransportError, UnfitRequest */
+export function readFiles(
+  { files }: MountRequest,
+  { secrets }: PodLogin,
+  versionKey: HmacSha256Key,
+): Promise<readonly VolumeFile[]> {
+  const read = async (wanted: WantedFile): Promise<VolumeFile> => {
+    const { path, mode } = wanted;
+    const contents = contentOf(wanted, (await secrets.read(wanted.question)).envelope);
+    // Files of the same content get different versions: nobody shall see that two secrets are equal.
+    const version = versionKey.hex(concatBytes(utf8(JSON.stringify(wanted)), contents));
+    return { path, mode, contents, version };
+  };
+  return Promise.all(files.map(read));
+}
+
+/** @throws UnfitRequest naming path and field, never a value */
+function contentOf(
+  { field, encoding, question }: Pick<WantedFile, "field" | "encoding" | "question">,
+  envelope: Envelope,
+): Uint8Array {
+  if (field === "") return utf8(stringifyJson(answerOf(envelope)));
+  const { data = {} } = envelope;
+  // Engines of kv version 2 have the secret one level deeper.
+  const fields = isJsonObject(data.data) ? data.data : data;
+  const value = Object.hasOwn(fields, field) ? fields[field] : undefined;
+  if (value === undefined) {
+    const names = Object.keys(fields).join(", ");
+    throw new UnfitRequest(`${question.path} has no field "${field}", only ${names}: see secretKey`);
+  }
+  const text = typeof value === "string" ? value : stringifyJson(value);
+  const bytes = decoded(text, encoding);
+  if (bytes) return bytes;
+  throw new UnfitRequest(`the field "${field}" of ${question.path} is not valid ${encoding}: see encoding`);
+}
+
+function decoded(text: string, encoding: WantedFile["encoding"]): Uint8Array | undefined {
+  if (encoding === "base64") return decodeBase64(text);
+  return encoding === "hex" ? decodeHex(text) : utf8(text);
+}
+
+/** With the members that Vault's clients write. The request's id is empty: same secret, same file. */
+function answerOf({ leaseId, leaseDurationSeconds, renewable, data, warnings }: Envelope) {
+  return {
+    request_id: "",
+    lease_id: leaseId,
+    lease_duration: leaseDurationSeconds,
+    renewable,
+    data: data ?? null,
+    warnings: warnings ?? null,
+  };
+}

@@ -1,0 +1,87 @@
+// The injector's certificate: its own, which is its own authority and only in memory, or one from files.
+import { readFile } from "node:fs/promises";
+import { cleanPem } from "#lib/base/pem.ts";
+import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { type MadeCertificate, makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import type { CertificateFiles } from "../settings/injector-settings.ts";
+import type { WebhookTrust } from "./webhook-trust.ts";
+
+export interface ServerCertificate {
+  readonly certificatePem: string;
+  readonly keyPem: string;
+}
+
+export interface CertificateSource {
+  /** Called again and again. @returns what to serve with from now on. @throws Error with the cause */
+  current(nowMs: number): Promise<ServerCertificate>;
+}
+
+const DAY_MS = 86_400_000;
+const VALID_DAYS = 30;
+const RENEWED_AFTER_MS = 20 * DAY_MS;
+
+export interface OwnCertificateOptions {
+  readonly hosts: readonly string[];
+  /** `undefined`: nobody is told, for trying things by hand. */
+  readonly trust: Pick<WebhookTrust, "add"> | undefined;
+}
+
+/**
+ * Every replica has its own, and adds it to those that the API trusts. So replicas need neither a leader nor
+ * a shared Secret, and no key is ever written anywhere.
+ */
+export class OwnCertificate implements CertificateSource {
+  readonly #options: OwnCertificateOptions;
+  #served: MadeCertificate | undefined;
+  #next: MadeCertificate | undefined;
+  #madeAtMs = 0;
+
+  constructor(options: OwnCertificateOptions) {
+    this.#options = options;
+  }
+
+  async current(nowMs: number): Promise<ServerCertificate> {
+    const { hosts, trust } = this.#options;
+    if (!this.#next || nowMs - this.#madeAtMs > RENEWED_AFTER_MS) {
+      this.#next = await makeSelfSignedCertificate({
+        names: hosts,
+        addresses: [],
+        validDays: VALID_DAYS,
+        // OpenSSL takes the first authority with the right name, so no two may share one.
+        commonName: `coffer-agent-inject ${randomUuid()}`,
+      });
+      this.#madeAtMs = nowMs;
+    }
+    const wasMissing = await trust?.add(this.#next.certificatePem, nowMs);
+    // API servers learn of a changed bundle a moment later: a new certificate takes over at the next call.
+    if (!this.#served || !wasMissing) this.#served = this.#next;
+    return this.#served;
+  }
+}
+
+/** Files that are renewed by others, such as cert-manager. */
+export class CertificateFromFiles implements CertificateSource {
+  readonly #files: CertificateFiles;
+  readonly #trust: Pick<WebhookTrust, "add"> | undefined;
+  #served: ServerCertificate | undefined;
+
+  constructor(files: CertificateFiles, trust: Pick<WebhookTrust, "add"> | undefined) {
+    this.#files = files;
+    this.#trust = trust;
+  }
+
+  async current(nowMs: number): Promise<ServerCertificate> {
+    const { certificate, key, authority } = this.#files;
+    const [certificatePem, keyPem] = (await Promise.all([readFile(certificate), readFile(key)])).map(
+      cleanPem,
+    ) as [string, string];
+    if (authority !== undefined) await this.#trust?.add(cleanPem(await readFile(authority)), nowMs);
+    if (this.#served?.certificatePem === certificatePem && this.#served.keyPem === keyPem)
+      return this.#served;
+    const fault = inspectCertificatePair({ certificatePem, keyPem, passphrase: undefined });
+    if (typeof fault === "string") throw new Error(`cannot use ${certificate} and ${key}: ${fault}`);
+    this.#served = { certificatePem, keyPem };
+    return this.#served;
+  }
+}

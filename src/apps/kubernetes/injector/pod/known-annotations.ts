@@ -1,0 +1,47 @@
+// Annotations that nobody reads: a misspelt name would change nothing, and its pod would start with another
+// file than was meant.
+import { MAX_TYPOS, typosBetween } from "#lib/config-reader/unknown-key.ts";
+import { type Annotations, PREFIX } from "./annotations.ts";
+
+const EXACT =
+  `agent-auto-auth-exit-on-err agent-cache-enable agent-cache-exit-on-err agent-cache-listener-port
+  agent-cache-use-auto-auth-token agent-configmap agent-copy-volume-mounts agent-disable-idle-connections agent-disable-keep-alives
+  agent-enable-quit agent-extra-secret agent-image agent-init-first agent-init-json-patch agent-inject agent-inject-containers
+  agent-inject-default-template agent-inject-status agent-inject-token agent-json-patch agent-limits-cpu agent-limits-ephemeral
+  agent-limits-mem agent-native-sidecar agent-pre-populate agent-pre-populate-only agent-request-namespace agent-requests-cpu
+  agent-requests-ephemeral agent-requests-mem agent-revoke-grace agent-revoke-on-shutdown agent-run-as-group agent-run-as-same-user
+  agent-run-as-user agent-service-account-token-volume-name agent-set-security-context agent-share-process-namespace auth-max-backoff
+  auth-min-backoff auth-path auth-type ca-cert ca-key client-cert client-key client-max-retries client-timeout error-on-missing-key
+  go-max-procs log-format log-level namespace preserve-secret-case proxy-address role secret-volume-path service
+  template-config-exit-on-retry-failure template-lease-renewal-threshold template-max-connections-per-host
+  template-static-secret-render-interval tls-secret tls-server-name tls-skip-verify`.split(/\s+/);
+/** Beginnings of annotations that end with a name chosen by the pod's author. */
+const BEGINNINGS =
+  `agent-inject-command- agent-inject-file- agent-inject-perms- agent-inject-secret- agent-inject-template-file-
+  agent-inject-template- agent-telemetry- agent-template-left-delim- agent-template-right-delim- auth-config- error-on-missing-key-
+  preserve-secret-case- secret-volume-path-`.split(/\s+/);
+/** Nobody reads a longer list. */
+const MAX_WARNINGS = 10;
+
+/** One line for each annotation that has no effect. */
+export function unknownAnnotations(annotations: Annotations): string[] {
+  const unknown = annotations.below("").flatMap(([name]) => {
+    if (EXACT.includes(name) || BEGINNINGS.some((beginning) => name.startsWith(beginning))) return [];
+    const near = nearest(name);
+    const advice = near === undefined ? "it has no effect" : `did you mean ${near}?`;
+    return [`unknown annotation ${PREFIX}${name}: ${advice}`];
+  });
+  return unknown.slice(0, MAX_WARNINGS);
+}
+
+function nearest(name: string): string | undefined {
+  const beginnings = BEGINNINGS.map((beginning) => {
+    // The rest is the author's own: it begins behind as many words.
+    const words = beginning.split("-").length - 1;
+    const given = name.split("-", words).join("-");
+    return { known: beginning + name.slice(given.length + 1), typos: typosBetween(`${given}-`, beginning) };
+  });
+  const all = [...EXACT.map((known) => ({ known, typos: typosBetween(name, known) })), ...beginnings];
+  const [best] = all.filter(({ typos }) => typos <= MAX_TYPOS).sort((a, b) => a.typos - b.typos);
+  return best?.known;
+}

@@ -1,0 +1,66 @@
+// The logins of one resource. Most resources have one; some read from several stores.
+import type { SecretCache } from "#lib/client/secret-cache.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import type { ServerAccess } from "./server-access.ts";
+import type { ServerSession, ServerSessions, SessionUser } from "./server-sessions.ts";
+
+/** How a resource calls one server. */
+export interface ServerCall {
+  /** With its login; a refused token is replaced once. */
+  readonly withClient: <T>(task: (client: VaultClient) => Promise<T>) => Promise<T>;
+  /** Accounts that the server created for this resource. */
+  readonly cache: SecretCache;
+}
+
+interface Login {
+  readonly user: SessionUser;
+  readonly session: ServerSession;
+  readonly renewalFraction: number;
+  readonly cache: SecretCache;
+}
+
+export class ResourceLogins implements Disposable {
+  readonly #sessions: ServerSessions;
+  /** Of the resource. */
+  readonly #uid: string;
+  readonly #onChanged: SessionUser["onChanged"];
+  readonly #logins = new Map<string, Login>();
+  readonly #used = new Set<string>();
+
+  constructor(sessions: ServerSessions, uid: string, onChanged: SessionUser["onChanged"]) {
+    this.#sessions = sessions;
+    this.#uid = uid;
+    this.#onChanged = onChanged;
+  }
+
+  /** @param renewalFraction of the lifetime of accounts. A new fraction or login creates new accounts */
+  async open(access: ServerAccess, renewalFraction: number): Promise<ServerCall> {
+    this.#used.add(access.key);
+    const known = this.#logins.get(access.key);
+    const user = known?.user ?? { uid: this.#uid, onChanged: this.#onChanged };
+    const session = this.#sessions.join(access, user);
+    const isSame = known?.session === session && known.renewalFraction === renewalFraction;
+    const cache = isSame ? known.cache : await session.cacheFor(this.#uid, renewalFraction);
+    this.#logins.set(access.key, { user, session, renewalFraction, cache });
+    await session.follow();
+    return { withClient: (task) => session.login.with(task), cache };
+  }
+
+  /** After a sync: closes those that it did not open. */
+  closeUnused(): void {
+    for (const [key, { user, session }] of this.#logins) {
+      if (this.#used.has(key)) {
+        void session.save();
+        continue;
+      }
+      this.#sessions.leave(user);
+      this.#logins.delete(key);
+    }
+    this.#used.clear();
+  }
+
+  [Symbol.dispose](): void {
+    this.#used.clear();
+    this.closeUnused();
+  }
+}

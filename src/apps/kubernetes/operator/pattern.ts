@@ -1,0 +1,26 @@
+// Regular expressions in resources, in Go's syntax. They are matched in linear time, since anybody with a
+// namespace may write them.
+import { fromBytes, toBytes } from "#lib/templates/text/byte-text.ts";
+import { PatternLimitError, RegularExpression } from "#lib/templates/text/regular-expression.ts";
+import { Refusal } from "./refusal.ts";
+
+/** @throws Refusal if the pattern is not valid */
+export function matchesPattern(pattern: string, text: string): boolean {
+  return withPattern(pattern, (expression) => expression.matches(toBytes(text)));
+}
+
+/** @param target with groups as `$1` or `${name}`. @throws Refusal if the pattern is not valid */
+export function replacePattern(text: string, pattern: string, target: string): string {
+  return fromBytes(
+    withPattern(pattern, (expression) => expression.replaceAll(toBytes(text), toBytes(target))),
+  );
+}
+
+function withPattern<T>(pattern: string, use: (expression: RegularExpression) => T): T {
+  try {
+    return use(new RegularExpression(toBytes(pattern)));
+  } catch (error) {
+    if (error instanceof PatternLimitError) throw new Refusal("InvalidSpec", `the pattern ${error.message}`);
+    throw new Refusal("InvalidSpec", `"${pattern}" is not a valid regular expression`);
+  }
+}

@@ -1,0 +1,39 @@
+// VaultDynamicSecret: an account that the server creates for the resource, or one whose password it rotates.
+import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
+import { intervalMs, type SourceAnswer, type SourceCall } from "./source.ts";
+import { transformed } from "./transformation.ts";
+
+export async function readDynamicSecret(call: SourceCall): Promise<SourceAnswer> {
+  const { mount, path, params, requestHTTPMethod, refreshAfter } = call.owner.spec;
+  const hasParameters = Object.keys(params ?? {}).length > 0;
+  const writes = hasParameters || requestHTTPMethod === "PUT" || requestHTTPMethod === "POST";
+  const full = `${mount}/${path}`.replace(/\/{2,}/g, "/").replace(/^\//, "");
+  // Events tell of passwords that somebody rotates before their time.
+  call.follow(full);
+  const { envelope, dueAtMs } = await call.cache.read({
+    method: writes ? "PUT" : "GET",
+    path: full,
+    query: [],
+    data: hasParameters ? params : undefined,
+  });
+  const data = envelope.data ?? {};
+  const { leaseId: id, leaseDurationSeconds: duration, renewable, requestId: requestID } = envelope;
+  const refreshMs = intervalMs(refreshAfter, "refreshAfter", undefined) || Number.POSITIVE_INFINITY;
+  const untilReadMs = Math.min(refreshMs, untilRotationMs(data) ?? Number.POSITIVE_INFINITY);
+  const resyncAfterMs = dueAtMs === undefined ? untilReadMs : dueAtMs - Date.now();
+  return {
+    data: transformed(call, { fields: data, whole: data }),
+    resyncAfterMs: resyncAfterMs === Number.POSITIVE_INFINITY ? undefined : resyncAfterMs,
+    status: {
+      secretLease: { id, duration, renewable, requestID },
+      lastRenewalTime: Math.floor(Date.now() / 1000),
+    },
+  };
+}
+
+/** Passwords that the server rotates come with the time that is left. */
+function untilRotationMs(data: JsonObject): number | undefined {
+  const rotates = "rotation_period" in data || "rotation_schedule" in data;
+  const seconds = numberOf(data.ttl);
+  return rotates && seconds !== undefined ? (seconds + 1) * 1000 : undefined;
+}

@@ -1,0 +1,77 @@
+// What a source returns for a resource: the content of its Secret, and when to sync again.
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import { isJsonObject, type Json, type JsonObject, parseJson, stringifyJson } from "#lib/client/json-text.ts";
+import type { ServerCall } from "../access/resource-logins.ts";
+import type { ServerAccess } from "../access/server-access.ts";
+import type { References } from "../cluster/kinds.ts";
+import type { ClusterClient, KubernetesObject } from "../cluster/objects.ts";
+import type { SecretSelection } from "../cluster/source-secrets.ts";
+import { Refusal } from "../refusal.ts";
+import type { Outcome } from "../target/resource-status.ts";
+import type { SecretData, Target } from "../target/target.ts";
+
+export interface ResourceCall {
+  readonly owner: KubernetesObject;
+  readonly cluster: ClusterClient;
+  readonly references: References;
+  /** Somebody else has changed or deleted the Secret that the resource describes. */
+  readonly isSecretChanged: boolean;
+  /** Events of this path start a sync, even if it is empty yet. With a slash at its end: new names there. */
+  readonly follow: (path: string) => void;
+  /** Changes of these Secrets in its namespace start another sync, too. */
+  readonly followSecrets: (selection: SecretSelection) => void;
+  readonly open: (access: ServerAccess) => Promise<ServerCall>;
+  /**
+   * Finds out how to reach the server. While the resource is being deleted, what was found last serves: a
+   * store or a Secret may be gone already, as in a deleted namespace. @param name of what is looked for
+   */
+  readonly lastly: <T>(name: string, find: () => Promise<T>) => Promise<T>;
+}
+
+/** For resources with one login. */
+export interface SourceCall extends ResourceCall, ServerCall {}
+
+export interface SourceAnswer {
+  /** `undefined`: the Secret stays as it is. */
+  readonly data: SecretData | undefined;
+  /** The secret was deleted on the server, and the Secret has to be deleted, too. */
+  readonly isGone?: true;
+  /** `undefined`: only after a change. */
+  readonly resyncAfterMs: number | undefined;
+  /** Further fields of the resource's status. */
+  readonly status?: Readonly<Record<string, unknown>>;
+  /** Called when the Secret has the new content: ends what the server created for the content before. */
+  readonly endReplaced?: (() => Promise<void>) | undefined;
+  /** Overrides what the resource describes. */
+  readonly target?: Partial<Target>;
+  /** Of resources that write no Secret. */
+  readonly outcome?: Outcome;
+}
+
+/** The value for a Secret: text as it is, anything else as JSON. */
+export function bytesOf(value: Json): Uint8Array {
+  return utf8(typeof value === "string" ? value : stringifyJson(value));
+}
+
+/** @returns `undefined` if it is not a JSON object */
+export function jsonObjectIn(bytes: Uint8Array): JsonObject | undefined {
+  try {
+    const value = parseJson(utf8Text(bytes));
+    return isJsonObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function dataOf(fields: JsonObject): Map<string, Uint8Array> {
+  return new Map(Object.entries(fields).map(([name, value]) => [name, bytesOf(value)]));
+}
+
+/** @param text such as 30s, 1m or 24h; absent or empty: `defaultMs`. @throws Refusal */
+export function intervalMs<T>(text: string | undefined, field: string, defaultMs: T): number | T {
+  if (!text) return defaultMs;
+  const ms = parseDurationMs(text);
+  if (typeof ms === "number") return ms;
+  throw new Refusal("InvalidSpec", `${field} is "${text}": write a duration such as 30s or 24h`);
+}

@@ -1,0 +1,93 @@
+// Cleans up after a deleted resource. Kubernetes deletes the Secrets that it owns; what was created on the
+// server is revoked here, if the resource says so.
+
+import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
+import { type ClusterClient, type KubernetesObject, secretPath } from "../cluster/objects.ts";
+import { Refusal } from "../refusal.ts";
+import { revokeCertificate } from "../sources/pki-secret.ts";
+import type { SourceCall } from "../sources/source.ts";
+
+/** Those that replaced operators may have set: otherwise the resource could never be deleted. */
+const FINALIZERS: Readonly<Record<string, string>> = {
+  VaultStaticSecret: "vaultstaticsecret.secrets.hashicorp.com/finalizer",
+  VaultDynamicSecret: "vaultdynamicsecret.secrets.hashicorp.com/finalizer",
+  VaultPKISecret: "vaultpkisecrets.secrets.hashicorp.com/finalizer",
+  ExternalSecret: "externalsecrets.external-secrets.io/externalsecret-cleanup",
+  PushSecret: "pushsecret.externalsecrets.io/finalizer",
+  ClusterExternalSecret: "externalsecrets.external-secrets.io/clusterexternalsecret-cleanup",
+  GeneratorState: "generatorstate.externalsecrets.io/finalizer",
+  VaultAuth: "vaultauth.secrets.hashicorp.com/finalizer",
+  VaultConnection: "vaultconnection.secrets.hashicorp.com/finalizer",
+  SecretStore: "secretstore.externalsecrets.io/finalizer",
+  ClusterSecretStore: "secretstore.externalsecrets.io/finalizer",
+};
+
+/** @returns the new list of finalizers if one has to be added */
+export function needsFinalizer({
+  kind = "",
+  metadata,
+  spec = {},
+}: KubernetesObject): readonly string[] | undefined {
+  const { finalizers = [] } = metadata;
+  const own = FINALIZERS[kind] ?? "";
+  const hasWork =
+    spec.revoke === true ||
+    (kind === "VaultPKISecret" && spec.clear === true) ||
+    (kind === "PushSecret" && spec.deletionPolicy === "Delete");
+  return hasWork && !finalizers.includes(own) ? [...finalizers, own] : undefined;
+}
+
+export interface Ending {
+  readonly cluster: ClusterClient;
+  readonly owner: KubernetesObject;
+  /** Of the resource. */
+  readonly path: string;
+  /** On the server. */
+  readonly cleanUp: () => Promise<void>;
+  readonly logger: Logger;
+}
+
+/** Can be repeated. @throws while the server cannot be reached: the resource then stays */
+export async function finalize({ cluster, owner, path, cleanUp, logger }: Ending): Promise<void> {
+  const { kind = "", metadata, spec = {} } = owner;
+  const { finalizers = [], namespace = "", name, resourceVersion } = metadata;
+  const own = FINALIZERS[kind] ?? "";
+  if (!finalizers.includes(own)) return;
+  try {
+    await cleanUp();
+  } catch (error) {
+    // A permanent failure must not block the deletion of the resource and its namespace.
+    if (!isPermanent(error)) throw error;
+    const reason = reasonInOneLine(error);
+    logger.warn("could not clean up on the server after a deleted resource", { namespace, name, reason });
+  }
+  if (kind === "VaultPKISecret" && spec.clear === true && spec.destination?.create !== true) {
+    const present = await cluster.secret(namespace, spec.destination.name);
+    if (present)
+      await cluster.replace(secretPath(namespace, spec.destination.name), { ...present, data: {} });
+  }
+  // With its version, since the list may have changed meanwhile.
+  const others = finalizers.filter((one) => one !== own);
+  await cluster.merge(path, { metadata: { resourceVersion, finalizers: others } });
+}
+
+/** For one that has changed, lags or is busy. */
+const TEMPORARY = [409, 412, 429];
+
+/** As when the login's account was deleted with the namespace. */
+function isPermanent(error: unknown): boolean {
+  const isAnswer = error instanceof ApiError || error instanceof KubernetesError;
+  if (isAnswer) return error.status < 500 && !TEMPORARY.includes(error.status);
+  return error instanceof Refusal;
+}
+
+/** Revokes the account or certificate that the server created for the resource. */
+export async function revokeCreated(call: SourceCall): Promise<void> {
+  const { owner, withClient } = call;
+  const { serialNumber: serial = "", secretLease } = owner.status ?? {};
+  if (secretLease?.id)
+    await withClient((client) => client.write("sys/leases/revoke", { lease_id: secretLease.id }));
+  else if (serial !== "") await revokeCertificate(call, serial);
+}

@@ -1,0 +1,150 @@
+// Reads the data of a stopped node: how far its log goes. When the cluster has lost its quorum for good, it
+// can make the node a cluster of its own.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { NodeFile, type NodeRecord } from "#cluster/membership/node-file.ts";
+import { assert } from "#lib/base/assert.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import type { Membership } from "#raft/core/confchange/membership.ts";
+import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
+import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
+import { SegmentedLog } from "#storage/log/segmented-log.ts";
+import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
+import { openState } from "#storage/raft/recovery/open-state.ts";
+import { membershipAtEnd, workToSoleVoter } from "#storage/raft/recovery/sole-voter.ts";
+import { StateMachine } from "#storage/state/state-machine.ts";
+
+import { applyEntries } from "./apply-entries.ts";
+
+const CACHE_BYTES = 1 << 20;
+const PAGE_BYTES = 1 << 20;
+/** In the folders of its storages `raft` and `file`. */
+const OF_VAULT = ["vault.db", "core/_keyring"];
+
+interface OpenedParts {
+  readonly file: NodeFile;
+  readonly store: LevelStore;
+  readonly log: SegmentedLog;
+  readonly membership: Membership;
+}
+
+export class StoppedNode implements AsyncDisposable {
+  readonly #parts: OpenedParts;
+
+  private constructor(parts: OpenedParts) {
+    this.#parts = parts;
+  }
+
+  /** @throws Error when the directory holds no node's data, it is damaged, or the node's process runs */
+  static async open(directory: string): Promise<StoppedNode> {
+    const isThere = (name: string): boolean => existsSync(join(directory, name));
+    if (!isThere("node.json"))
+      throw new Error(
+        OF_VAULT.some(isThere)
+          ? "this is the data of a Vault or an OpenBao: use `coffer import`"
+          : "it contains no data of a node",
+      );
+    const disk = new NodeDisk();
+    // LevelDB's lock fails if the node runs, and keeps the node from starting meanwhile.
+    const store = await LevelStore.open({
+      directory: stateDirectory(directory),
+      cacheBytes: CACHE_BYTES,
+      mustExist: true,
+    });
+    let log: SegmentedLog | undefined;
+    try {
+      log = SegmentedLog.open({ disk, directory: join(directory, "log"), whenAbsent: "refuse" });
+      const membership = await readMembership(log, store);
+      const file = NodeFile.open(disk, directory, { nodeId: undefined, random: secureRandom });
+      return new StoppedNode({ file, store, log, membership });
+    } catch (error) {
+      log?.close();
+      await store.close();
+      throw error;
+    }
+  }
+
+  get record(): NodeRecord {
+    return this.#parts.file.record;
+  }
+
+  /**
+   * Term and index of the last entry. Of several nodes, the one with the latest term, then the highest index,
+   * holds the most data.
+   */
+  get end(): { readonly term: number; readonly index: number } {
+    const { state } = this.#parts.log;
+    return { term: state.term(state.lastIndex) ?? 0, index: state.lastIndex };
+  }
+
+  /**
+   * Writes the state that follows from all of its log into an empty store, and changes nothing here. @throws
+   * Error when the log ends with the restore of a snapshot, which only a running node can carry out
+   */
+  async copyTo(target: LevelStore): Promise<StateMachine> {
+    const { store, log } = this.#parts;
+    await using records = store.freeze();
+    for await (const page of records.pages())
+      await target.write(page.map(([key, value]) => ({ key, value })));
+    const machine = await StateMachine.open(target);
+    const port = portOf(log);
+    const from = port.mark?.index ?? machine.position;
+    machine.replayFrom(Math.min(from, machine.position));
+    for (let index = machine.position + 1; index <= port.lastIndex; index = machine.position + 1) {
+      const entries = port.entries(index, port.lastIndex + 1, PAGE_BYTES);
+      if (entries === undefined) throw new Error(`entry ${index} is missing in its log`);
+      await applyEntries(machine, entries);
+    }
+    return machine;
+  }
+
+  /** Makes this node the only member and commits all of its log. Former members can no longer connect. */
+  becomeSoleMember(): void {
+    const { file, log, membership } = this.#parts;
+    const { incarnation, cluster } = file.record;
+    assert(cluster !== undefined, "a node without a cluster has no quorum to lose");
+    // Written first: if this process stops before the log is written, the node has no quorum and no peers,
+    // and the command can run again.
+    const { introduction: _, isRemoved: __, halt: ___, leadsFrom: ____, ...kept } = file.record;
+    // Without the root key nobody can prove which lineage this one replaces: its former members are refused,
+    // and stay as they are.
+    const recoveredFrom = [...(cluster.recoveredFrom ?? []), cluster.lineageId];
+    file.replace({
+      ...kept,
+      cluster: { clusterId: cluster.clusterId, lineageId: randomUuid(), recoveredFrom },
+    });
+    log.write([workToSoleVoter(portOf(log), membership, { survivor: incarnation })]);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#parts.log.close();
+    await this.#parts.store.close();
+  }
+}
+
+/** Includes changes of entries that were never committed. */
+async function readMembership(log: SegmentedLog, store: LevelStore): Promise<Membership> {
+  const port = portOf(log);
+  const start = await openState({ log: port, store, beginWith: undefined });
+  const membership = membershipAtEnd(port, start.membership);
+  if (membership.voters.length === 0) throw new Error("it has not received its cluster's data yet");
+  return membership;
+}
+
+function portOf(log: SegmentedLog): ReaderLogPort {
+  return new ReaderLogPort({
+    reader: log.reader,
+    segmentBytes: DEFAULT_LOG_LIMITS.segmentBytes,
+    writer: {
+      pendingBytes: 0,
+      write: (work, done) => {
+        log.write([work]);
+        done();
+      },
+      flush: () => {},
+    },
+  });
+}

@@ -1,7 +1,0 @@
-import { VaultError } from "#base/vault-error.ts";
-
-/** For log entries that older members would apply otherwise, or not at all. @param outdated their names */
-export function requireUpgraded(outdated: readonly string[]): void {
-  if (outdated.length === 0) return;
-  throw new VaultError("not_executed", `not executed: upgrade ${outdated.join(", ")} first`);
-}

@@ -1,0 +1,103 @@
+// The content of an archive: this node's state at one moment, without records that belong to the cluster and
+// not to its data, and with a ticket for the later restore.
+
+import { LAST_TICKET_KEY, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { isArchived } from "#storage/key-areas.ts";
+import type { KvReader } from "#storage/kv-store.ts";
+import type { PageSize } from "#storage/level/level-ranges.ts";
+import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import type { ArchivedState } from "#storage/snapshot/write-archive.ts";
+import {
+  APPLIED_STATE_KEY,
+  type AppliedState,
+  decodeAppliedState,
+  type RawRecord,
+} from "#storage/state/applied-state.ts";
+import { ELEMENT_BYTES, encodeStored, storedVersion } from "#storage/state/stored-value.ts";
+
+export interface ArchiveSourceOptions {
+  readonly freeze: () => RecordSnapshot;
+  readonly barrier: Barrier;
+  readonly store: Pick<KvReader, "get">;
+  /** Issued before this node's state is frozen. */
+  readonly ticket: number;
+}
+
+const PAGES: PageSize = { bytes: 512 * 1024, records: 2048 };
+/** An attempt fails if the barrier's key is rotated at the same moment, which is rare. */
+const TRIES = 5;
+
+export class ArchiveSource implements ArchivedState, AsyncDisposable {
+  readonly #records: RecordSnapshot;
+  readonly #applied: AppliedState;
+  readonly #ticket: RawRecord;
+
+  private constructor(records: RecordSnapshot, applied: AppliedState, ticket: RawRecord) {
+    this.#records = records;
+    this.#applied = applied;
+    this.#ticket = ticket;
+  }
+
+  static async open(options: ArchiveSourceOptions): Promise<ArchiveSource> {
+    for (let tries = 0; tries < TRIES; tries++) {
+      const records = options.freeze();
+      try {
+        const source = await ArchiveSource.#of(records, options);
+        if (source) return source;
+      } catch (error) {
+        await records.close();
+        throw error;
+      }
+      await records.close();
+    }
+    throw new VaultError("not_executed", "not executed: the state cannot be read at the moment; try again");
+  }
+
+  static async #of(
+    records: RecordSnapshot,
+    { store, barrier, ticket: number }: ArchiveSourceOptions,
+  ): Promise<ArchiveSource | undefined> {
+    const applied = records.getRaw(APPLIED_STATE_KEY);
+    const keyring = records.getRaw(KEYRING_KEY);
+    if (!applied || !keyring) return undefined;
+    const ticket = ticketOf(barrier, number);
+    // Otherwise the ticket may be encrypted with a key that the archive does not hold.
+    if (storedVersion(keyring) !== store.get(KEYRING_KEY)?.version) return undefined;
+    return new ArchiveSource(records, decodeAppliedState(applied), ticket);
+  }
+
+  get id(): string {
+    return `coffer-${this.term}-${this.index}`;
+  }
+
+  get index(): number {
+    return this.#applied.index;
+  }
+
+  get term(): number {
+    return this.#applied.term;
+  }
+
+  get logTimeMs(): number {
+    return this.#applied.logTimeMs;
+  }
+
+  async *pages(): AsyncIterable<readonly RawRecord[]> {
+    for await (const page of this.#records.pages(PAGES)) {
+      yield page.filter(([key]) => isArchived(key) && key !== LAST_TICKET_KEY);
+    }
+    yield [this.#ticket];
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#records.close();
+  }
+}
+
+function ticketOf(barrier: Barrier, number: number): RawRecord {
+  const value = barrier.encrypt(TICKET_KEY, ticketRecord.encode({ number }));
+  return [TICKET_KEY, encodeStored(0, new Uint8Array(ELEMENT_BYTES), value)];
+}

@@ -1,0 +1,141 @@
+// Sends an archive's state to every node through the log, in pieces that are not read until the switch. A new
+// restore takes over from an earlier one, whose pieces are refused from then on.
+
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import type { Check } from "#storage/consensus.ts";
+import { isArchived } from "#storage/key-areas.ts";
+import type { Write } from "#storage/kv-store.ts";
+import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
+import { ContentReader } from "#storage/snapshot/content-reader.ts";
+import { type ReadArchive, readArchive } from "#storage/snapshot/read-archive.ts";
+import {
+  CLAIM_KEY,
+  type OtherData,
+  pieceKey,
+  piecesPrefix,
+  switchWrite,
+} from "#storage/snapshot/restore-progress.ts";
+import { ArchiveError } from "#storage/storage-errors.ts";
+import { type ProposalNeeds, proposeConfirmed } from "./propose-confirmed.ts";
+
+type Needs = ProposalNeeds & {
+  readonly store: ThreadResources["store"];
+  /** The largest entry of the log. */
+  readonly maxEntryBytes: number;
+};
+
+/** Some milliseconds of the consensus thread. With 1 MiB, heartbeats were half a second late. */
+const MAX_PIECE_BYTES = 256 * 1024;
+/** For the key and the numbers of an entry. */
+const AROUND_PIECE_BYTES = 512;
+/** Number of pending pieces: enough to keep the log busy. */
+const WINDOW = 4;
+const CLEARED_AT_ONCE = 64;
+
+export class ArchiveStaging {
+  readonly #needs: Needs;
+  readonly #epoch: number;
+  readonly #pieceBytes: number;
+  readonly #claim = encodeHex(secureRandom.bytes(8));
+  #checks: readonly Check[] = [];
+  #parts: Uint8Array[] = [];
+  #held = 0;
+  #pieces = 0;
+  readonly #pending = new Set<Promise<unknown>>();
+  #failure: unknown;
+
+  private constructor(needs: Needs) {
+    this.#needs = needs;
+    this.#epoch = needs.barrier.epoch;
+    this.#pieceBytes = Math.min(MAX_PIECE_BYTES, needs.maxEntryBytes) - AROUND_PIECE_BYTES;
+  }
+
+  static async begin(needs: Needs): Promise<ArchiveStaging> {
+    const staging = new ArchiveStaging(needs);
+    const version = await staging.#propose([{ key: CLAIM_KEY, value: utf8(staging.#claim) }]);
+    staging.#checks = [{ key: CLAIM_KEY, version }];
+    await staging.#clear();
+    return staging;
+  }
+
+  /** Adds the next part of the state. @throws VaultError when this or an earlier part cannot be stored */
+  async add(part: Uint8Array): Promise<void> {
+    for (let rest = part; rest.length > 0; ) {
+      const taken = rest.subarray(0, this.#pieceBytes - this.#held);
+      rest = rest.subarray(taken.length);
+      this.#parts.push(taken);
+      this.#held += taken.length;
+      if (this.#held === this.#pieceBytes) await this.#send();
+    }
+  }
+
+  /** Waits until all that was added is committed. @throws VaultError */
+  async flush(): Promise<void> {
+    if (this.#held > 0) await this.#send();
+    await Promise.all(this.#pending);
+    this.#requireWell();
+  }
+
+  /** Makes what was added the data of the cluster, if the checks hold. @throws VaultError */
+  async putInPlace(others: OtherData = "replaced", checks: readonly Check[] = []): Promise<void> {
+    await this.flush();
+    await this.#propose([switchWrite(this.#claim, others)], checks);
+  }
+
+  /** Deletes the pieces. If this node cannot write any more, the next restore deletes them. */
+  async discard(): Promise<void> {
+    await Promise.all(this.#pending);
+    await this.#clear().catch(() => {});
+  }
+
+  async #send(): Promise<void> {
+    const key = pieceKey(this.#claim, this.#pieces++);
+    const sent = this.#propose([{ key, value: concatBytes(...this.#parts) }]).catch((error: unknown) => {
+      this.#failure ??= error;
+    });
+    this.#parts = [];
+    this.#held = 0;
+    this.#pending.add(sent);
+    void sent.then(() => this.#pending.delete(sent));
+    if (this.#pending.size >= WINDOW) await Promise.race(this.#pending);
+    this.#requireWell();
+  }
+
+  #requireWell(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  async #clear(): Promise<void> {
+    for (;;) {
+      const keys = await this.#needs.store.keys({ prefix: piecesPrefix(), limit: CLEARED_AT_ONCE });
+      if (keys.length === 0) return;
+      await this.#propose(keys.map((key) => ({ key, value: undefined })));
+    }
+  }
+
+  /** @returns the version of the writes. @throws VaultError */
+  #propose(writes: readonly Write[], more: readonly Check[] = []): Promise<number> {
+    return proposeConfirmed(this.#needs, { epoch: this.#epoch, checks: [...this.#checks, ...more], writes });
+  }
+}
+
+/** Reads and stages a whole archive, to find faults before the switch. @throws ArchiveError, VaultError */
+export async function stage(
+  archive: AsyncIterable<Uint8Array>,
+  staging: Pick<ArchiveStaging, "add">,
+): Promise<ReadArchive> {
+  const content = new ContentReader();
+  const read = await readArchive(archive, {
+    meta: requireOwnMeta,
+    state: async (part) => {
+      for (const { key } of content.take(part)) {
+        if (!isArchived(key)) throw new ArchiveError("state.bin does not contain the data of a cluster");
+      }
+      await staging.add(part);
+    },
+  });
+  content.end();
+  return read;
+}

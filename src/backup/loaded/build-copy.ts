@@ -1,0 +1,59 @@
+// Writes the data of an archive into a store of their own, encrypted as they are.
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { ROOT_KEY_UPGRADE_KEY } from "#core/barrier/root-key-upgrade.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { writeSecondState } from "#storage/level/second-state.ts";
+import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
+import type { ContentRecord } from "#storage/snapshot/content-reader.ts";
+import { writeRecords } from "#storage/snapshot/write-records.ts";
+import { ArchiveError } from "#storage/storage-errors.ts";
+
+export interface BuildOptions {
+  /** Must not exist yet. */
+  readonly directory: string;
+  readonly freeBytes: number;
+  readonly barrier: Pick<Barrier, "tryDecrypt">;
+}
+
+const MIB = 1024 * 1024;
+/** The cluster's own data need the disk more. */
+const LEAVES_BYTES = 128 * MIB;
+/** The keys of today open all that were encrypted before. An old keyring must never take their place. */
+const KEYS_OF_TODAY: readonly string[] = [KEYRING_KEY, ROOT_KEY_UPGRADE_KEY];
+/** Some of its records are plain: a sealed node reads them. */
+const WITH_PLAIN = "core/";
+
+export function isOfToday(key: string): boolean {
+  return KEYS_OF_TODAY.includes(key);
+}
+
+/** @throws ArchiveError; VaultError disk_full; errors of the disk. Nothing is left behind then */
+export async function buildCopy(
+  archive: AsyncIterable<Uint8Array>,
+  { directory, freeBytes, barrier }: BuildOptions,
+): Promise<void> {
+  const select = (records: readonly ContentRecord[], bytes: number): readonly ContentRecord[] => {
+    if (bytes + LEAVES_BYTES > freeBytes) throw withoutRoom(freeBytes);
+    for (const record of records) requireOwnKey(barrier, record);
+    return records.filter(({ key }) => !isOfToday(key));
+  };
+  await writeSecondState(directory, (target) =>
+    writeRecords(archive, target, { meta: requireOwnMeta, select }),
+  );
+}
+
+function withoutRoom(freeBytes: number): VaultError {
+  const room = `the disk has ${Math.floor(freeBytes / MIB)} MiB left, of which ${LEAVES_BYTES / MIB} stay free`;
+  return new VaultError("disk_full", `the snapshot was not loaded: ${room}`);
+}
+
+/** All are checked here, so that no read meets a record that cannot be opened. */
+function requireOwnKey(barrier: BuildOptions["barrier"], { key, value }: ContentRecord): void {
+  const opened = barrier.tryDecrypt(key, value);
+  if (opened) opened.fill(0);
+  else if (!key.startsWith(WITH_PLAIN))
+    throw new ArchiveError(
+      "it was encrypted with keys that this cluster does not have: it is another cluster's",
+    );
+}

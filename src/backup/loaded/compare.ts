@@ -1,0 +1,213 @@
+// Compares a loaded snapshot with the live data. It reports paths and the names of values, never the values.
+// Every path is read by a sub-request, so callers learn only what they may read.
+
+import type { Requests, Target } from "#core/model/dispatcher.ts";
+import type { DataSource, Route } from "#core/model/route.ts";
+import type { RequestPlace } from "#core/model/services.ts";
+import { requireReadableInSnapshot } from "#core/model/snapshot-reads.ts";
+import type { SystemReadCall } from "#core/model/system-path.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import { namespacesDownTo } from "#core/state/namespace-record.ts";
+import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+
+export interface Difference {
+  /** Only in the snapshot. These are API paths, as `recover` takes them. */
+  readonly deleted: string[];
+  /** Only in the live data. */
+  readonly added: string[];
+  /** Names of the values that differ, by path. */
+  readonly changed: Record<string, readonly string[]>;
+  /** Earlier versions of existing KV secrets that only the snapshot still has, by path. */
+  readonly lost_versions: Record<string, readonly number[]>;
+  /** The path at which `recover` restores the mount, if it was disabled. */
+  deleted_mount?: string;
+  /** False: there are more than `MAX_PATHS` paths. */
+  is_complete: boolean;
+}
+
+/** The values of a path as JSON by name; "deleted": it exists, but its current version is deleted. */
+type Content = ReadonlyMap<string, string> | "deleted" | undefined;
+
+const MAX_PATHS = 1000;
+
+/** @param asked a secret or a folder; it may begin with a child namespace @throws VaultError */
+export async function compare(
+  call: SystemReadCall,
+  snapshot: DataSource,
+  asked: string,
+): Promise<Difference> {
+  const own = call.request.namespacePath ?? "";
+  const namespace = [...namespacesDownTo(call.transaction, `${own}${asked}/`)].at(-1) ?? call.request;
+  const { namespacePath = "" } = namespace;
+  const shownPrefix = namespacePath.slice(own.length);
+  const path = asked.slice(shownPrefix.length);
+  const folder = path.endsWith("/") ? path : `${path}/`;
+  const place = { namespace: namespace.namespace, namespacePath };
+  const live = call.findRoute(folder, place);
+  const old = snapshot.findRoute(place.namespace, folder);
+  const route = live ?? old;
+  const isVisible = call.requests.reaches(shownPrefix + (route?.mount.entry.path ?? ""));
+  if (isVisible && hasMoved(snapshot, place.namespace, old?.mount.entry, live?.mount.entry))
+    refuse(
+      `the mount of ${asked} was moved or upgraded after the snapshot: read its secrets at their former paths with -snapshot-id`,
+    );
+  const { path: mount = "", type, options } = route?.mount.entry ?? {};
+  const kvMount = isKvType(type) && options?.version === "2" ? mount : undefined;
+  const comparison = new Comparison({
+    requests: call.requests,
+    findRoute: (one) => call.findRoute(one, place),
+    snapshot,
+    place,
+    shownPrefix,
+    kvMount,
+  });
+  if (route && !live)
+    comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
+  for (const start of readingsOf(path, mount, kvMount !== undefined))
+    if (await comparison.compare(start)) return comparison.found;
+  return refuse(`nothing is stored at ${asked}, neither in the snapshot nor now`);
+}
+
+/** Equal paths then name different data on the two sides, so a comparison would hide what was lost. */
+function hasMoved(snapshot: DataSource, namespace: string, old?: MountEntry, live?: MountEntry): boolean {
+  const isVersioned = ({ options }: MountEntry): boolean => options?.version === "2";
+  const differ = (one?: MountEntry, other?: MountEntry): boolean =>
+    one !== undefined &&
+    other !== undefined &&
+    (one.path !== other.path || isVersioned(one) !== isVersioned(other));
+  return (
+    differ(old, live) ||
+    differ(old, old && snapshot.liveEntryOf(namespace, old)) ||
+    differ(live, live && snapshot.formerEntryOf(namespace, live))
+  );
+}
+
+/** The path as `vault kv get` takes it comes first, then the API path with `data/` or `metadata/`. */
+function readingsOf(path: string, mount: string, isVersioned: boolean): string[] {
+  if (`${path}/` === mount) return [mount];
+  const short = isVersioned ? mount + path.slice(mount.length).replace(/^(meta)?data\//, "") : path;
+  return [...new Set([path, short])].flatMap((one) => (one.endsWith("/") ? [one] : [one, `${one}/`]));
+}
+
+interface ComparisonOptions {
+  readonly requests: Requests;
+  readonly snapshot: DataSource;
+  /** In the live data. */
+  findRoute(path: string): Route | undefined;
+  readonly place: Required<RequestPlace>;
+  /** The path of `place` relative to the caller's namespace. */
+  readonly shownPrefix: string;
+  /** Set for KV version 2, which has names and values at different API paths. */
+  readonly kvMount: string | undefined;
+}
+
+class Comparison {
+  readonly found: Difference = { deleted: [], added: [], changed: {}, lost_versions: {}, is_complete: true };
+  readonly #options: ComparisonOptions;
+
+  constructor(options: ComparisonOptions) {
+    this.#options = options;
+  }
+
+  /** @returns false if neither side has anything there */
+  async compare(start: string): Promise<boolean> {
+    if (!start.endsWith("/")) return await this.#compareOne(start);
+    let compared = 0;
+    const folders = [start];
+    for (const folder of folders) {
+      const lists = await this.#onBothSides("list", this.#apiPath("metadata", folder));
+      const [old = [], now = []] = lists.map((reply) => reply?.data?.keys as readonly string[] | undefined);
+      for (const name of [...new Set([...old, ...now])].sort()) {
+        if (++compared > MAX_PATHS) {
+          this.found.is_complete = false;
+          return true;
+        }
+        if (name.endsWith("/")) folders.push(folder + name);
+        else if (!(await this.#compareOne(folder + name)) && !now.includes(name))
+          this.#noteMetadataOnly(folder + name);
+      }
+    }
+    return compared > 0 || start === this.#options.kvMount;
+  }
+
+  async #compareOne(name: string): Promise<boolean> {
+    const path = this.#apiPath("data", name);
+    const shown = this.#options.shownPrefix + path;
+    const [old, now] = (await this.#onBothSides("read", path)).map(contentOf);
+    if (old instanceof Map && now instanceof Map) {
+      const names = [...new Set([...old.keys(), ...now.keys()])];
+      const differing = names.filter((key) => old.get(key) !== now.get(key)).sort();
+      if (differing.length > 0) this.found.changed[shown] = differing;
+    } else if (old instanceof Map || (old && !now)) this.found.deleted.push(shown);
+    else if (now instanceof Map) this.found.added.push(shown);
+    const lost = old && now ? await this.#lostVersions(name) : [];
+    if (lost.length > 0) this.found.lost_versions[shown] = lost;
+    return old !== undefined || now !== undefined;
+  }
+
+  /** A KV secret can exist without any version. */
+  #noteMetadataOnly(name: string): void {
+    const { kvMount, shownPrefix } = this.#options;
+    if (kvMount !== undefined) this.found.deleted.push(shownPrefix + this.#apiPath("data", name));
+  }
+
+  async #lostVersions(name: string): Promise<number[]> {
+    const { kvMount, requests } = this.#options;
+    const path = this.#apiPath("metadata", name);
+    if (kvMount === undefined || !this.#targets("read", path).every((target) => requests.check(target)))
+      return [];
+    const [old = [], now = []] = (await this.#onBothSides("read", path)).map(intactVersions);
+    return old.filter((version) => !now.includes(version));
+  }
+
+  #apiPath(endpoint: "data" | "metadata", name: string): string {
+    const { kvMount } = this.#options;
+    return kvMount === undefined ? name : `${kvMount}${endpoint}/${name.slice(kvMount.length)}`;
+  }
+
+  /** In the snapshot, then live. */
+  #targets(operation: "read" | "list", path: string): Target[] {
+    const live = { operation, path, namespace: this.#options.place };
+    return [{ ...live, snapshotId: this.#options.snapshot.id }, live];
+  }
+
+  async #onBothSides(operation: "read" | "list", path: string): Promise<(Reply | undefined)[]> {
+    const replies: (Reply | undefined)[] = [];
+    for (const target of this.#targets(operation, path)) {
+      // The live mount may be one that the snapshot lacks, and its reads may create credentials.
+      const route = target.snapshotId === undefined ? this.#options.findRoute(path) : undefined;
+      if (route) requireReadableInSnapshot(route, target);
+      try {
+        replies.push((await this.#options.requests.dispatch(target)).reply);
+      } catch (error) {
+        // One side may have nothing mounted there.
+        if (!(error instanceof VaultError && error.code === "unsupported_path")) throw error;
+        replies.push(undefined);
+      }
+    }
+    return replies;
+  }
+}
+
+function contentOf(reply: Reply | undefined): Content {
+  if (!reply) return undefined;
+  if (reply.status === 404) return "deleted";
+  const { data } = reply.data ?? {};
+  const content = data instanceof RawJson ? data : (reply.rawData ?? reply.data ?? {});
+  const values = content instanceof RawJson ? parseKeepingNumbers(content.bytes) : content;
+  return new Map(Object.entries(values as object).map(([name, value]) => [name, JSON.stringify(value)]));
+}
+
+/** Versions that are not destroyed. A soft-deleted version can still be undeleted. */
+function intactVersions(metadata: Reply | undefined): number[] {
+  const given = metadata?.data?.versions ?? {};
+  const versions = (given instanceof RawJson ? given.parse() : given) as Record<
+    string,
+    { destroyed?: boolean }
+  >;
+  return Object.entries(versions).flatMap(([version, { destroyed }]) => (destroyed ? [] : [Number(version)]));
+}

@@ -1,0 +1,105 @@
+// sys/storage/raft/snapshot-load: a snapshot beside the cluster's data, from which single things can be read
+// and brought back.
+
+import { bodyOf } from "#cluster/membership/paths/snapshot-paths.ts";
+import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { compare } from "./compare.ts";
+import type { LoadedSnapshot } from "./loaded-record.ts";
+import type { LoadedSnapshots } from "./loaded-snapshots.ts";
+
+const BY_ID = { snapshot_id: text("ID of the loaded snapshot.") };
+const REMOVAL = { ...BY_ID, force: boolean("Accepted as in Vault: a snapshot can always be unloaded.") };
+const SCHEDULED = {
+  name: text("Name of the schedule."),
+  url: text("URL of the snapshot, from the schedule's status."),
+};
+const COMPARISON = { ...BY_ID, path: text("A secret, a prefix or a whole mount.") };
+
+export interface LoadedPathOptions {
+  readonly loaded: LoadedSnapshots;
+  readonly clusterId: () => string | undefined;
+  /** Opens a snapshot in the storage of a schedule. @throws VaultError */
+  readonly openScheduled: (
+    call: SystemReadCall,
+    name: string,
+    url: string,
+  ) => Promise<AsyncIterable<Uint8Array>>;
+}
+
+export function loadedPaths({ loaded, clusterId, openScheduled }: LoadedPathOptions): AnyPath<unknown>[] {
+  const show = (snapshot: LoadedSnapshot): Reply => {
+    const error = loaded.problemOf(snapshot);
+    const { source } = snapshot;
+    return {
+      data: {
+        snapshot_id: snapshot.id,
+        cluster_id: clusterId() ?? "",
+        status: error === "" ? "ready" : "error",
+        ...(error !== "" && { error }),
+        created_at: formatRfc3339(snapshot.createdMs),
+        expires_at: formatRfc3339(snapshot.expiresMs),
+        ...(source && { auto_config_name: source.schedule, url: source.url }),
+      },
+    };
+  };
+  const find = (id: string | undefined) => (loaded.present?.id === id ? loaded.present : undefined);
+  return [
+    systemPath({
+      pattern: "storage/raft/snapshot-load",
+      rawBody: {},
+      summary: "Load a snapshot to read from it and recover single objects.",
+      operations: {
+        update: systemReads(async ({ request, transaction }) =>
+          show(await loaded.load(bodyOf(request), undefined, transaction.note?.origin)),
+        ),
+        list: systemReads(() => ({ data: { keys: loaded.present ? [loaded.present.id] : [] } })),
+      },
+    }),
+    systemPath(REMOVAL, {
+      pattern: "storage/raft/snapshot-load/:snapshot_id",
+      summary: "A loaded snapshot. It is unloaded after 72 hours.",
+      operations: {
+        read: systemReads(({ fields }) => {
+          const found = find(fields.snapshot_id);
+          return found && show(found);
+        }),
+        delete: systemReads(async ({ fields, transaction }) => {
+          if (find(fields.snapshot_id)) await loaded.unload(transaction.note?.origin);
+        }),
+      },
+    }),
+    comparePath(loaded),
+    systemPath(SCHEDULED, {
+      pattern: "storage/raft/snapshot-auto/snapshot-load/:name",
+      summary: "Load a scheduled snapshot.",
+      operations: {
+        update: systemReads(async (call) => {
+          const { name: schedule = "", url = "" } = call.fields;
+          const archive = await openScheduled(call, schedule, url);
+          return show(await loaded.load(archive, { schedule, url }, call.transaction.note?.origin));
+        }),
+      },
+    }),
+  ];
+}
+
+function comparePath(loaded: LoadedSnapshots): AnyPath<unknown> {
+  return systemPath(COMPARISON, {
+    pattern: "storage/raft/snapshot-load/:snapshot_id/compare",
+    inNamespaces: true,
+    summary: "Compare the snapshot with the live data, without returning values.",
+    operations: {
+      read: systemReads(async (call) => {
+        const { snapshot_id: id = "", path = "" } = call.fields;
+        if (path === "") refuse("path: expected a secret, a prefix or a mount");
+        const copy = await loaded.open(id, call.request);
+        return { data: { ...(await compare(call, copy, path)) } };
+      }),
+    },
+  });
+}

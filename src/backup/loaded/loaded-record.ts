@@ -1,0 +1,28 @@
+// The snapshot that is loaded beside the cluster's data, if there is one.
+import { join } from "node:path";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import { clusterKey } from "#storage/key-areas.ts";
+
+export interface LoadedSnapshot {
+  readonly id: string;
+  /** Name of the node that has the copy. */
+  readonly node: string;
+  /** By wall clock: a node that starts must know without the log whether the copy's life is over. */
+  readonly createdMs: number;
+  readonly expiresMs: number;
+  /** Where it came from: a schedule and the place in its storage. */
+  readonly source?: { readonly schedule: string; readonly url: string } | undefined;
+}
+
+export const loadedRecord = jsonRecord<LoadedSnapshot>("loaded-snapshot", 1);
+export const LOADED_KEY = clusterKey("core", "loaded-snapshot");
+
+export const LIFE_MS = 72 * 3_600_000;
+
+/** disk/state-directory.ts knows these names too. */
+export function copyDirectory(
+  dataDirectory: string,
+  { id, expiresMs }: Pick<LoadedSnapshot, "id" | "expiresMs">,
+): string {
+  return join(dataDirectory, `loaded-${expiresMs}-${id}`);
+}

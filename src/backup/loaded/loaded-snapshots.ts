@@ -1,0 +1,150 @@
+// Loads a snapshot beside the cluster's data, and ends it after its time. The active node has the copy; each
+// of its threads opens it when it is asked.
+import { existsSync } from "node:fs";
+import { readdir, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
+import type { RequestPlace } from "#core/model/services.ts";
+import type { WriteOrigin } from "#core/state/write-note.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { ArchiveError } from "#storage/storage-errors.ts";
+import { buildCopy } from "./build-copy.ts";
+import { type CopyOptions, LoadedCopy } from "./loaded-copy.ts";
+import { copyDirectory, LIFE_MS, LOADED_KEY, type LoadedSnapshot, loadedRecord } from "./loaded-record.ts";
+
+export interface LoadedSnapshotsOptions extends Omit<CopyOptions, "id" | "directory"> {
+  /** Names of the members that would forward a recovery as a plain write. */
+  readonly outdatedMembers: () => readonly string[];
+  readonly dataDirectory: string;
+  readonly record: { readonly nodeId: string };
+  /** Of the thread: the first one deletes what nobody needs. */
+  readonly index: number;
+}
+
+const SWEEP_MS = 60_000;
+
+export class LoadedSnapshots {
+  readonly #options: LoadedSnapshotsOptions;
+  #opened: { readonly id: string; readonly copy: Promise<LoadedCopy> } | undefined;
+  #isLoading = false;
+  readonly #sweeping = setInterval(() => void this.sweep().catch(() => {}), SWEEP_MS).unref();
+
+  constructor(options: LoadedSnapshotsOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * @param source replaces what was loaded from the same schedule, once all of the new one is there
+   * @throws VaultError
+   */
+  async load(
+    archive: AsyncIterable<Uint8Array>,
+    source?: LoadedSnapshot["source"],
+    origin?: WriteOrigin,
+  ): Promise<LoadedSnapshot> {
+    const { thread, dataDirectory, record } = this.#options;
+    const { present } = this;
+    const isReplaced = source !== undefined && present?.source?.schedule === source.schedule;
+    if (this.#isLoading || (present && !isReplaced && this.problemOf(present) === ""))
+      refuse("a snapshot is already loaded: unload it first");
+    requireUpgraded(this.#options.outdatedMembers());
+    this.#isLoading = true;
+    const createdMs = thread.clock.wallMs();
+    const loaded = {
+      id: randomUuid(),
+      node: record.nodeId,
+      createdMs,
+      expiresMs: createdMs + LIFE_MS,
+      source,
+    };
+    // Until it is complete, a restart deletes it.
+    const unfinished = copyDirectory(dataDirectory, { ...loaded, expiresMs: 0 });
+    try {
+      const freeBytes = await freeBytesAt(dataDirectory);
+      await buildCopy(archive, { directory: unfinished, freeBytes, barrier: thread.barrier });
+      // The record first: copies that it does not name are deleted.
+      await thread.transactor.run(
+        (transaction) => transaction.write(loadedRecord, LOADED_KEY, loaded),
+        origin,
+      );
+      await rename(unfinished, copyDirectory(dataDirectory, loaded));
+      return loaded;
+    } catch (error) {
+      await rm(unfinished, { recursive: true, force: true });
+      throw error instanceof ArchiveError
+        ? new VaultError("invalid_request", `not loaded: ${error.message}`)
+        : error;
+    } finally {
+      this.#isLoading = false;
+    }
+  }
+
+  /** The snapshot that was loaded last, whether this node has it or not. */
+  get present(): LoadedSnapshot | undefined {
+    const { thread } = this.#options;
+    thread.cache.refresh();
+    const { value } = thread.cache.read(loadedRecord, LOADED_KEY);
+    return value && value.expiresMs > thread.clock.wallMs() ? value : undefined;
+  }
+
+  ageMsOf({ createdMs }: LoadedSnapshot): number {
+    return this.#options.thread.clock.wallMs() - createdMs;
+  }
+
+  /** Why it cannot be used; "": it can. */
+  problemOf(loaded: LoadedSnapshot): string {
+    const { dataDirectory, record } = this.#options;
+    if (loaded.node !== record.nodeId)
+      return `it is on ${loaded.node}, which is no longer the active node: load it again`;
+    return existsSync(copyDirectory(dataDirectory, loaded)) ? "" : "its files are missing: load it again";
+  }
+
+  /** @throws VaultError */
+  async open(id: string, at: RequestPlace): Promise<LoadedCopy> {
+    const { present } = this;
+    if (present?.id !== id) throw new VaultError("invalid_request", `there is no loaded snapshot ${id}`);
+    const problem = this.problemOf(present);
+    if (problem !== "")
+      throw new VaultError("invalid_request", `the loaded snapshot cannot be used: ${problem}`);
+    if (this.#opened?.id !== id) {
+      this.forget();
+      const directory = copyDirectory(this.#options.dataDirectory, present);
+      this.#opened = { id, copy: LoadedCopy.open({ ...this.#options, id, directory }) };
+      this.#opened.copy.catch(() => this.forget());
+    }
+    const copy = await this.#opened.copy;
+    copy.requireNamespace(at);
+    return copy;
+  }
+
+  async unload(origin?: WriteOrigin): Promise<void> {
+    await this.#options.thread.transactor.run((transaction) => transaction.delete(LOADED_KEY), origin);
+    await this.sweep();
+  }
+
+  /** Closes and deletes what is loaded no more. */
+  async sweep(): Promise<void> {
+    const { thread, dataDirectory, index } = this.#options;
+    if (thread.barrier.isSealed) return;
+    const { present } = this;
+    if (this.#opened && this.#opened.id !== present?.id) this.forget();
+    if (index !== 0 || this.#isLoading) return;
+    for (const name of await readdir(dataDirectory)) {
+      const isOld = /^loaded-[1-9]/.test(name) && !(present && name.endsWith(present.id));
+      if (isOld) await rm(join(dataDirectory, name), { recursive: true, force: true });
+    }
+  }
+
+  /** Drops all decrypted records. */
+  forget(): void {
+    void this.#opened?.copy.then((copy) => copy[Symbol.asyncDispose]()).catch(() => {});
+    this.#opened = undefined;
+  }
+
+  close(): void {
+    clearInterval(this.#sweeping);
+    this.forget();
+  }
+}

@@ -1,0 +1,126 @@
+// Copies a mount with all of its records from a loaded snapshot into the live cluster.
+import { credentialPrefix } from "#core/effects/credential-entry.ts";
+import { recoverCredentials } from "#core/effects/restored-passwords.ts";
+import type { Identity } from "#core/identity/identity.ts";
+import { recoverAliases } from "#core/identity/mount-aliases.ts";
+import { leaseKey } from "#core/leases/lease-entry.ts";
+import type { MountRecovery, OpenMount } from "#core/model/route.ts";
+import type { MountRemoval } from "#core/mounts/mount-removal.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { recoverLimits } from "#core/quotas/rate-limits.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { loginKey } from "#core/tokens/token-records.ts";
+import type { Check } from "#storage/consensus.ts";
+import { storageKey } from "#storage/key-areas.ts";
+import type { Write } from "#storage/kv-store.ts";
+import type { LevelStore } from "#storage/level/level-store.ts";
+import { decodeStored } from "#storage/state/stored-value.ts";
+import { type ProposalNeeds, proposeConfirmed } from "../propose-confirmed.ts";
+
+export interface RestoreMountOptions {
+  readonly thread: ProposalNeeds & Pick<ThreadResources, "transactor">;
+  readonly identity: Identity;
+  readonly removal: MountRemoval;
+  readonly by: MountRecovery;
+  readonly snapshot: Pick<LevelStore, "rawPages">;
+  /** Reads the snapshot's decrypted records. */
+  readonly reader: Transaction;
+}
+
+/** Some milliseconds of work for the consensus thread. */
+const BATCH_BYTES = 256 * 1024;
+
+/**
+ * The records are written before the mount entry, so clients never see a partial mount. After an interruption
+ * the next leader deletes them. @returns warnings that say what differs from the snapshot @throws VaultError
+ */
+export async function restoreMount(
+  options: RestoreMountOptions,
+  namespace: string,
+  { entry, engine }: Pick<OpenMount, "entry" | "engine">,
+): Promise<string[]> {
+  const { thread, removal, identity, snapshot, reader, by } = options;
+  const { transactor } = thread;
+  const warnings = await warningsOf(reader, namespace, entry);
+  const { result: key, version = 0 } = await transactor.run((transaction) =>
+    removal.beginReturn(transaction, namespace, entry),
+  );
+  try {
+    for (const area of ["logical", "settings"] as const)
+      for await (const page of snapshot.rawPages(storageKey(area, namespace, `${entry.uuid}/`)))
+        await write(
+          thread,
+          page.map(([name, stored]) => ({ key: name, value: decodeStored(stored).value })),
+          [{ key, version }],
+        );
+    const mount = { namespace, uuid: entry.uuid, accessor: entry.accessor, engine };
+    const aliases = entry.kind === "auth" ? recoverAliases(identity, reader, mount) : [];
+    for (const steps of [recoverCredentials(reader, mount), aliases])
+      for await (const step of steps)
+        await transactor.run((transaction) => {
+          removal.requireReturning(transaction, entry);
+          step(transaction);
+        });
+    const path = `sys/${entry.kind === "auth" ? "" : "mounts/"}${entry.path.slice(0, -1)}`;
+    const request = { path, namespacePath: entry.namespacePath ?? "", operation: "recover" } as const;
+    const { result: renamed } = await transactor.run(
+      async (transaction) => {
+        await removal.endReturn(transaction, namespace, entry);
+        transaction.announce(by.event);
+        return recoverLimits(reader, transaction, entry);
+      },
+      { request, accessor: by.accessor },
+    );
+    return renamed
+      ? [
+          ...warnings,
+          `rate limit quotas whose names are in use were recovered with the suffix -${entry.accessor}`,
+        ]
+      : warnings;
+  } catch (error) {
+    // Else the next leader does it.
+    await transactor.run((transaction) => removal.giveUpReturn(transaction, entry)).catch(() => undefined);
+    throw error;
+  }
+}
+
+async function warningsOf(
+  reader: Transaction,
+  namespace: string,
+  { path, uuid, accessor }: MountEntry,
+): Promise<string[]> {
+  const has = async (prefix: string): Promise<boolean> => (await reader.keys(prefix, 1)).length > 0;
+  const warnings: string[] = [];
+  if (await has(loginKey(namespace, uuid, "")))
+    warnings.push(
+      "tokens were not recovered, because disabling the auth method revoked them: clients must log in again",
+    );
+  if (await has(leaseKey(namespace, path)))
+    warnings.push(
+      "leases were not recovered, because disabling the mount revoked them: clients must request new credentials",
+    );
+  if (await has(`${credentialPrefix(namespace)}${accessor}/`))
+    warnings.push(
+      "static and root credentials are those of the snapshot: rotate static roles whose passwords may have leaked, and reset a root credential that was rotated since in the external system",
+    );
+  return warnings;
+}
+
+async function write(
+  thread: ProposalNeeds,
+  writes: readonly Write[],
+  checks: readonly Check[],
+): Promise<void> {
+  let batch: Write[] = [];
+  let bytes = 0;
+  for (const one of writes) {
+    batch.push(one);
+    bytes += one.value?.length ?? 0;
+    if (bytes < BATCH_BYTES) continue;
+    await proposeConfirmed(thread, { epoch: thread.barrier.epoch, checks, writes: batch });
+    [batch, bytes] = [[], 0];
+  }
+  if (batch.length > 0)
+    await proposeConfirmed(thread, { epoch: thread.barrier.epoch, checks, writes: batch });
+}

@@ -1,0 +1,144 @@
+// Opens the storage that a schedule names, with the given credentials or as the server itself.
+
+import type { SystemReadCall } from "#core/model/system-path.ts";
+import { azureProofs } from "#integrations/clouds/azure/blob-service.ts";
+import type { CredentialSource, Granted } from "#integrations/clouds/cloud-account.ts";
+import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import type { StoreAccount } from "#physical/cloud-access.ts";
+import { blobService } from "#physical/objects/azure-settings.ts";
+import type { ObjectCalls } from "#physical/objects/object-store.ts";
+import type { OwnCloudIdentity } from "#sdk/logical/own-cloud-identity.ts";
+import { type BucketDestination, bucketOf } from "./destination.ts";
+import { timeInName } from "./plan.ts";
+import {
+  type Schedule,
+  type StorageType,
+  type StorageValues,
+  scheduleKey,
+  scheduleRecord,
+} from "./schedule-record.ts";
+import { SnapshotBucket, SnapshotFolder, type SnapshotStorage } from "./snapshot-storage.ts";
+
+export interface ServerCloudAccess {
+  readonly context: CloudContext;
+  /** Used by schedules that have no credentials of their own. */
+  readonly identity: OwnCloudIdentity;
+}
+
+interface Access
+  extends BucketDestination,
+    ServerCloudAccess,
+    Omit<StoreAccount<never>, "credentials" | "context"> {}
+
+const AZURE = "https://storage.azure.com";
+const GOOGLE_SCOPE = "https://www.googleapis.com/auth/devstorage.read_write";
+
+/** @param workFolder where snapshots for buckets are made @throws Error with the wrong setting */
+export async function openStorage(
+  schedule: Schedule,
+  workFolder: string,
+  cloud: ServerCloudAccess,
+): Promise<SnapshotStorage> {
+  if (schedule.storage_type === "local") return SnapshotFolder.open(schedule.path_prefix);
+  const { endpoint, address } = bucketOf(schedule);
+  const proxy = proxyOfEnvironment(process.env);
+  const access = { endpoint, address, ...cloud, proxy, tls: {}, maxConnections: 2 };
+  const calls = await BUCKETS[schedule.storage_type](schedule.storage, access);
+  return new SnapshotBucket({ calls, address, workFolder, schedule });
+}
+
+/**
+ * @returns opens a snapshot that a schedule has kept, by the URL that its status shows. @throws VaultError
+ */
+export function openScheduled(workFolder: string, cloud: ServerCloudAccess) {
+  return async (
+    { transaction }: SystemReadCall,
+    name: string,
+    url: string,
+  ): Promise<AsyncIterable<Uint8Array>> => {
+    const schedule = transaction.read(scheduleRecord, scheduleKey(name));
+    if (!schedule) refuse(`schedule ${name} not found`);
+    const storage = await openStorage(schedule, workFolder, cloud);
+    const file = url.slice(url.lastIndexOf("/") + 1);
+    if (timeInName(schedule.file_prefix, file) === undefined || storage.urlOf(file) !== url)
+      refuse(`url: not a snapshot of the schedule ${name}`);
+    return readAndClosed(storage, file);
+  };
+}
+
+async function* readAndClosed(storage: SnapshotStorage, file: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* storage.open(file);
+  } finally {
+    storage.close();
+  }
+}
+
+type OpenBucket<Type extends StorageType> = (
+  storage: StorageValues<Type>,
+  access: Access,
+) => Promise<ObjectCalls>;
+
+const openS3: OpenBucket<"aws-s3"> = async (storage, access) => {
+  const { S3Bucket } = await import("#physical/objects/s3-bucket.ts");
+  const { aws_s3_region: region = "", aws_access_key_id: accessKeyId, aws_s3_kms_key: kmsKeyId } = storage;
+  const keys = {
+    accessKeyId: accessKeyId ?? "",
+    secretAccessKey: storage.aws_secret_access_key ?? "",
+    sessionToken: storage.aws_session_token || undefined,
+  };
+  const credentials = accessKeyId ? given(keys) : own(() => access.identity.awsKeys?.());
+  const usesKms = storage.aws_s3_enable_kms === true;
+  const encryption = usesKms ? "aws:kms" : storage.aws_s3_server_side_encryption ? "AES256" : undefined;
+  const options = { region, kmsKeyId: usesKms ? kmsKeyId : undefined, encryption } as const;
+  return new S3Bucket({ ...access, ...options, credentials });
+};
+
+const openGcs: OpenBucket<"google-gcs"> = async (storage, access) => {
+  const { GcsBucket } = await import("#physical/objects/gcs-bucket.ts");
+  const { google_gcs_bucket: bucket = "", google_service_account_key: key } = storage;
+  const accountKey = key ? ({ kind: "value", secret: Secret.ofText(key) } as const) : undefined;
+  const credentials = accountKey
+    ? gcpTokenSource({ accountKey, metadataAddress: undefined }, GOOGLE_SCOPE, access.context)
+    : own(() => access.identity.googleToken?.(GOOGLE_SCOPE));
+  return new GcsBucket({ ...access, bucket, credentials });
+};
+
+const openAzure: OpenBucket<"azure-blob"> = async (storage, access) => {
+  const { BlobContainer } = await import("#physical/objects/blob-container.ts");
+  const { azure_container_name: container = "", azure_account_name: accountName = "" } = storage;
+  const { azure_account_key: key, azure_auth_mode: mode = "shared", azure_client_id: clientId } = storage;
+  const cloud = blobService(storage.azure_blob_environment ?? "", accountName);
+  const wanted = { resource: AZURE, authority: cloud.authority, tenantId: "" };
+  const tokens = own(() =>
+    access.identity.azureToken?.({
+      ...wanted,
+      clientId: mode === "managed" ? (clientId ?? "") : "",
+    }),
+  );
+  const credentials = azureProofs(
+    mode === "shared" ? (decodeBase64(key ?? "") ?? EMPTY_BYTES) : undefined,
+    tokens,
+  );
+  return new BlobContainer({ ...access, accountName, container, credentials });
+};
+
+const BUCKETS = { "aws-s3": openS3, "google-gcs": openGcs, "azure-blob": openAzure };
+
+function given<C>(value: C): CredentialSource<C> {
+  return own(async () => ({ value, endsAtMs: undefined }));
+}
+
+function own<C>(obtain: () => Promise<Granted<C>> | undefined): CredentialSource<C> {
+  return {
+    obtain: async () => (await obtain()) as Granted<C>,
+    files: [],
+    // They are obtained again for each snapshot.
+    isAboutCredentials: () => false,
+  };
+}

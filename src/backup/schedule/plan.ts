@@ -1,0 +1,88 @@
+// When the next snapshot is due, how it is named, and which old ones retention deletes. Pure.
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { Schedule, ScheduleStatus } from "./schedule-record.ts";
+
+const FIRST_PAUSE_MS = 60_000;
+const LONGEST_PAUSE_MS = 3_600_000;
+
+/** Failed attempts are retried with exponential backoff. */
+export function dueAfter(
+  { interval }: Pick<Schedule, "interval">,
+  { startedMs, failures }: Pick<ScheduleStatus, "startedMs" | "failures">,
+  endedMs: number,
+): number {
+  if (failures === 0) return startedMs + interval * 1000;
+  return endedMs + Math.min(interval * 1000, LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (failures - 1));
+}
+
+/**
+ * The files of one schedule of one cluster between two restores or failovers. A name has Vault's 19 digits:
+ * Unix time in seconds, then the owner's tag in place of the nanoseconds. Unlike a stored list, a tag works
+ * for local directories that only one node can see.
+ */
+export interface Series {
+  readonly filePrefix: string;
+  readonly tag: string;
+}
+
+export interface SeriesOwner {
+  /** Of the cluster's lineage. After a failover, the old primary may still write to the same location. */
+  readonly lineageId: string;
+  /** Changes with each restore, because earlier snapshots are the only copy of the data that it replaced. */
+  readonly generation: number;
+}
+
+export function seriesOf(
+  { lineageId, generation }: SeriesOwner,
+  name: string,
+  { file_prefix }: Pick<Schedule, "file_prefix">,
+): Series {
+  const hash = sha256(JSON.stringify([lineageId, generation, name]));
+  const number = new DataView(hash.buffer, hash.byteOffset).getUint32(0) % 1e9;
+  // Names of version 0.1.0 end in six zeros, and must match no tag.
+  return { filePrefix: file_prefix, tag: String(number % 1e6 === 0 ? number + 1 : number).padStart(9, "0") };
+}
+
+export function snapshotName({ filePrefix, tag }: Series, nowMs: number): string {
+  return `${filePrefix}-${String(Math.floor(nowMs / 1000)).padStart(10, "0")}${tag}.snap`;
+}
+
+/** `undefined`: `name` is not a snapshot with this prefix. It may belong to any schedule or cluster. */
+export function timeInName(filePrefix: string, name: string): number | undefined {
+  const digits = name.startsWith(`${filePrefix}-`) ? name.slice(filePrefix.length + 1) : "";
+  return /^\d{19}\.snap$/.test(digits) ? Number(digits.slice(0, 10)) * 1000 : undefined;
+}
+
+export function isOwn({ filePrefix, tag }: Series, name: string): boolean {
+  return timeInName(filePrefix, name) !== undefined && name.endsWith(`${tag}.snap`);
+}
+
+/**
+ * The snapshots that retention no longer covers once `newest` exists, oldest first. Never includes `newest`,
+ * a file with a later time in its name, or a file of another owner.
+ */
+export function outdated(
+  { series, newest }: { readonly series: Series; readonly newest: string },
+  { retain, max_age }: Pick<Schedule, "retain" | "max_age">,
+  names: readonly string[],
+): string[] {
+  const timeOf = (name: string): number => timeInName(series.filePrefix, name) ?? 0;
+  const older = names.filter((name) => isOwn(series, name) && name < newest).sort();
+  const oldestMs = max_age > 0 ? timeOf(newest) - max_age * 1000 : 0;
+  return older.filter((name, at) => at <= older.length - retain || timeOf(name) < oldestMs);
+}
+
+/** Warnings about snapshots that retention leaves alone. */
+export function unmanaged(series: Series, newest: string, names: readonly string[]): string[] {
+  const snapshots = names.filter((name) => timeInName(series.filePrefix, name) !== undefined);
+  const foreign = snapshots.filter((name) => !isOwn(series, name)).length;
+  const future = snapshots.find((name) => name.slice(0, -14) > newest.slice(0, -14));
+  return [
+    ...(foreign > 0
+      ? [
+          `retention ignores ${foreign} snapshot(s) written before a restore or failover, or by another schedule, cluster or Coffer 0.1.0`,
+        ]
+      : []),
+    ...(future ? [`${future} is dated in the future: check the clock of the server that wrote it`] : []),
+  ];
+}

@@ -1,0 +1,216 @@
+// sys/storage/raft/snapshot-auto: snapshots at an interval, with the fields of Vault Enterprise.
+
+import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import { LOADED_KEY, loadedRecord } from "../loaded/loaded-record.ts";
+import { bucketOf, locationOf, requireOutsideData } from "./destination.ts";
+import {
+  COMMON_FIELDS,
+  FILE_PREFIX,
+  MAX_RETAINED,
+  MAX_SCHEDULES,
+  type NamedSchedule,
+  NO_STATUS,
+  SCHEDULES,
+  type Schedule,
+  STORAGE_FIELDS,
+  STORAGE_TYPES,
+  type StorageType,
+  scheduleKey,
+  scheduleRecord,
+  statusKey,
+  statusRecord,
+  storedSchedules,
+} from "./schedule-record.ts";
+
+const NAME = { name: text("Name of the schedule.") };
+const ALL_STORAGES: Fields = Object.assign({}, ...Object.values(STORAGE_FIELDS));
+const FIELDS = { ...NAME, ...COMMON_FIELDS, ...ALL_STORAGES } as typeof NAME & typeof COMMON_FIELDS;
+type WriteCall = SystemWriteCall<typeof FIELDS>;
+
+const LEAST_SECONDS = 60;
+/** Without them there is no place. */
+const REQUIRED: Readonly<Record<StorageType, readonly string[]>> = {
+  local: ["local_max_space"],
+  "aws-s3": ["aws_s3_bucket", "aws_s3_region"],
+  "google-gcs": ["google_gcs_bucket"],
+  "azure-blob": ["azure_container_name", "azure_account_name"],
+};
+
+const STATUS_PATH = systemPath(NAME, {
+  pattern: "storage/raft/snapshot-auto/status/:name",
+  summary: "Read a schedule's newest snapshot and the result of its last run.",
+  operations: {
+    read: systemReads(({ fields: { name = "" }, transaction }) => {
+      if (!transaction.has(scheduleKey(name))) return undefined;
+      const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
+      const { kept, error, startedMs, url, dueMs } = status;
+      return {
+        data: {
+          last_snapshot_start: timeOf(kept.startedMs),
+          last_snapshot_end: timeOf(kept.endedMs),
+          last_snapshot_url: kept.url,
+          last_snapshot_bytes: kept.bytes,
+          last_snapshot_warning: kept.warning,
+          last_snapshot_error: error,
+          consecutive_errors: status.failures,
+          snapshot_start: timeOf(startedMs),
+          snapshot_url: url,
+          next_snapshot_start: timeOf(Math.max(dueMs, transaction.nowMs)),
+          ...(status.loadingError && { loading_error: status.loadingError }),
+          ...loadedBy(transaction, name),
+        },
+      };
+    }),
+  },
+});
+
+function loadedBy(transaction: Transaction, name: string): JsonObject | undefined {
+  const loaded = transaction.read(loadedRecord, LOADED_KEY);
+  if (loaded?.source?.schedule !== name) return undefined;
+  return {
+    loaded_snapshot_id: loaded.id,
+    loaded_snapshot_status: "ready",
+    loaded_snapshot_expires_at: formatRfc3339(loaded.expiresMs),
+  };
+}
+
+export function schedulePaths(dataDirectory: string): AnyPath<unknown>[] {
+  return [
+    systemPath({
+      pattern: "storage/raft/snapshot-auto/config",
+      access: "sudo",
+      summary: "List the snapshot schedules.",
+      operations: {
+        list: systemReads(async ({ transaction }) => ({
+          data: { keys: await transaction.children(SCHEDULES, { limit: MAX_SCHEDULES }) },
+        })),
+      },
+    }),
+    systemPath(FIELDS, {
+      pattern: "storage/raft/snapshot-auto/config/:name",
+      access: "sudo",
+      summary: "Take snapshots at an interval.",
+      description:
+        "The active node writes each snapshot to a directory or a bucket, verifies it, and deletes the schedule's old snapshots. A write replaces all settings and takes a snapshot immediately.",
+      operations: {
+        read: systemReads(({ fields, transaction }) => show(transaction.read(scheduleRecord, keyOf(fields)))),
+        update: systemWrites((call) => save(call, dataDirectory)),
+        delete: systemWrites(({ fields, transaction }) => {
+          transaction.delete(keyOf(fields));
+          transaction.delete(statusKey(fields.name ?? ""));
+        }),
+      },
+    }),
+    STATUS_PATH,
+  ];
+}
+
+function keyOf({ name = "" }: { readonly name?: string }): string {
+  return scheduleKey(name);
+}
+
+function timeOf(ms: number): string {
+  return ms === 0 ? "" : formatRfc3339(ms);
+}
+
+/** Without its secrets. */
+function show(schedule: Schedule | undefined): Reply | undefined {
+  if (!schedule) return undefined;
+  const { storage, ...common } = schedule;
+  const fields: Fields = STORAGE_FIELDS[schedule.storage_type];
+  const shown = Object.entries(storage).filter(([name]) => fields[name]?.sensitive !== true);
+  return { data: { ...common, ...Object.fromEntries(shown) } };
+}
+
+async function save({ fields, transaction }: WriteCall, dataDirectory: string): Promise<undefined> {
+  const { name = "" } = fields;
+  const names = await transaction.children(SCHEDULES, { limit: MAX_SCHEDULES });
+  if (!names.includes(name) && names.length >= MAX_SCHEDULES)
+    refuse(`the limit of ${MAX_SCHEDULES} schedules is reached`);
+  const stored = await storedSchedules(transaction);
+  const loading = stored.find(({ schedule }) => schedule.autoload_enabled)?.name;
+  if (fields.autoload_enabled && (loading ?? name) !== name)
+    refuse(`autoload_enabled: already enabled for the schedule ${loading}`);
+  const schedule = scheduleOf(fields);
+  if (schedule.storage_type === "local") await requireOutsideData(schedule.path_prefix, dataDirectory);
+  else bucketOf(schedule);
+  await requireOwnLocation({ name, schedule }, stored);
+  transaction.write(scheduleRecord, scheduleKey(name), schedule);
+  const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
+  transaction.write(statusRecord, statusKey(name), { ...status, dueMs: 0 });
+}
+
+/** Schedules that already share a location, as 0.1.0 allowed, can still be updated. */
+async function requireOwnLocation(
+  { name, schedule }: Omit<NamedSchedule, "status">,
+  stored: readonly NamedSchedule[],
+): Promise<void> {
+  const location = await locationOf(schedule);
+  const sharing: string[] = [];
+  // A stored schedule with invalid settings writes nowhere.
+  for (const one of stored)
+    if ((await locationOf(one.schedule).catch(() => "")) === location) sharing.push(one.name);
+  if (sharing.length > 0 && !sharing.includes(name))
+    refuse(`file_prefix: the schedule ${sharing[0]} already uses this prefix in the same location`);
+}
+
+function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {
+  const { interval = 0, retain = 1, max_age = 0, path_prefix = "", file_prefix = FILE_PREFIX } = fields;
+  const type = STORAGE_TYPES.find((known) => known === fields.storage_type);
+  if (!type) refuse(`storage_type: expected one of ${STORAGE_TYPES.join(", ")}`);
+  if (interval < LEAST_SECONDS) refuse(`interval: expected at least ${LEAST_SECONDS} seconds`);
+  if (retain < 1 || retain > MAX_RETAINED) refuse(`retain: expected 1 to ${MAX_RETAINED}`);
+  if (max_age < 0) refuse("max_age: expected a positive duration");
+  if (!/^[\w.-]{1,100}$/.test(file_prefix))
+    refuse("file_prefix: expected up to 100 letters, digits and . _ -");
+  if (type === "local" && !path_prefix.startsWith("/"))
+    refuse("path_prefix: expected the absolute path of a directory");
+  if (path_prefix.includes("\0")) refuse("path_prefix: expected a path");
+  if (type !== "local" && path_prefix.split("/").some((segment) => /^\.\.?$/.test(segment)))
+    refuse('path_prefix: must not contain "." or ".." segments');
+  return {
+    interval,
+    retain,
+    max_age,
+    path_prefix,
+    file_prefix,
+    storage_type: type,
+    ...(fields.autoload_enabled !== undefined && { autoload_enabled: fields.autoload_enabled }),
+    storage: storageOf(type, fields),
+  };
+}
+
+function storageOf(type: StorageType, fields: Readonly<Record<string, unknown>>): Schedule["storage"] {
+  for (const name of REQUIRED[type])
+    if (!fields[name]) refuse(`${name}: is required for storage_type ${type}`);
+  const known = Object.keys(STORAGE_FIELDS[type]).filter((name) => fields[name] !== undefined);
+  const storage = Object.fromEntries(known.map((name) => [name, fields[name] as string | number | boolean]));
+  requireCredentials(type, storage);
+  if (storage.aws_s3_enable_kms && storage.aws_s3_server_side_encryption)
+    refuse("aws_s3_enable_kms and aws_s3_server_side_encryption: expected at most one of them");
+  if (storage.aws_s3_kms_key && !storage.aws_s3_enable_kms)
+    refuse("aws_s3_kms_key: requires aws_s3_enable_kms");
+  if (Number(storage.local_max_space) < 0) refuse("local_max_space: expected a positive number of bytes");
+  return storage;
+}
+
+function requireCredentials(type: StorageType, storage: Schedule["storage"]): void {
+  const { azure_auth_mode: mode = "shared", google_service_account_key: key } = storage;
+  if (type === "google-gcs" && key) accountKeyFacts("google_service_account_key", String(key));
+  if (type === "aws-s3" && !storage.aws_access_key_id !== !storage.aws_secret_access_key)
+    refuse("aws_access_key_id and aws_secret_access_key: expected both or neither");
+  if (type !== "azure-blob") return;
+  if (!["shared", "managed", "environment"].includes(String(mode)))
+    refuse("azure_auth_mode must be one of shared, managed, environment");
+  if (mode === "shared" && !storage.azure_account_key) refuse("azure_account_key is required");
+  if (mode === "managed" && !storage.azure_client_id) refuse("azure_client_id is required");
+}

@@ -1,0 +1,328 @@
+// Takes the scheduled snapshots while this node leads. The next leader continues from the stored status.
+
+import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import type { AuditLog } from "#core/model/audit-log.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { oldestVersion } from "#core/sealing/seal-records.ts";
+import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
+import { requireOutsideData } from "./destination.ts";
+import { openStorage, type ServerCloudAccess } from "./open-storage.ts";
+import { dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
+import { applyRetention, messageOf, type Run, usedBytes } from "./retention.ts";
+import { auditRun } from "./run-audit.ts";
+import {
+  BEGUN_KEY,
+  begunRecord,
+  firstSchedule,
+  type NamedSchedule,
+  type Schedule,
+  type ScheduleStatus,
+  scheduleKey,
+  scheduleRecord,
+  statusKey,
+  statusRecord,
+  storedSchedules,
+} from "./schedule-record.ts";
+import type { SnapshotStorage } from "./snapshot-storage.ts";
+import { type TakeOptions, takeSnapshot } from "./take-snapshot.ts";
+
+/** What metrics are told. */
+export interface ScheduleMeter {
+  saved(name: string, tookMs: number): void;
+  failed(name: string): void;
+  rotated(name: string, tookMs: number): void;
+  /** Called often, with what is known of all schedules. */
+  show(schedules: readonly NamedSchedule[]): void;
+}
+
+export interface SchedulesOptions {
+  readonly thread: Pick<
+    ThreadResources,
+    "transactor" | "store" | "barrier" | "logTimeMs" | "monotonicMs" | "pause"
+  >;
+  readonly snapshots: Pick<SnapshotPort, "ticket" | "save">;
+  readonly dataDirectory: string;
+  /** Configured for the first schedule. */
+  readonly snapshotFolder?: string | undefined;
+  readonly cloud: ServerCloudAccess;
+  readonly meter: ScheduleMeter;
+  readonly freeBytes: TakeOptions["freeBytes"];
+  readonly loaded: Pick<LoadedSnapshots, "present" | "load" | "ageMsOf">;
+  readonly logger: Logger;
+  readonly audit: AuditLog;
+  readonly nodeId: string;
+  /** Unique to this cluster. A failover or a quorum recovery changes it, and a restore does not. */
+  lineageId(): string | undefined;
+  /** Default: `AbortSignal.timeout`. */
+  readonly timeout?: (ms: number) => AbortSignal;
+}
+
+const LOOK_MS = 5000;
+const HOUR_MS = 3_600_000;
+/** A run may last one interval, within these limits. Meanwhile the other schedules wait. */
+const RUN_LIMITS_MS = { least: HOUR_MS, most: 6 * HOUR_MS };
+const CHECK_MS = 15_000;
+const CLEANUP_MS = 2000;
+const LOAD_TIMED_OUT = "the snapshot was stored, but loading it timed out";
+
+interface RunProgress {
+  status: ScheduleStatus;
+  isLoading?: boolean;
+}
+
+export class SnapshotSchedules {
+  readonly task: PeriodicLeaderTask;
+  /** Separate, so that alerts also fire while runs hang or are on hold. */
+  readonly metricsTask: PeriodicLeaderTask;
+  readonly #options: SchedulesOptions;
+
+  constructor(options: SchedulesOptions) {
+    this.#options = options;
+    this.task = new PeriodicLeaderTask({
+      ...options,
+      ...options.thread,
+      name: "taking scheduled snapshots",
+      everyMs: LOOK_MS,
+      work: async (isFirst, signal) => {
+        if (isFirst) await this.begin();
+        await this.takeDue(signal);
+      },
+    });
+    this.metricsTask = new PeriodicLeaderTask({
+      ...options,
+      ...options.thread,
+      name: "reporting snapshot metrics",
+      everyMs: LOOK_MS,
+      work: async (isFirst, signal) => {
+        if (isFirst) signal.addEventListener("abort", () => options.meter.show([]), { once: true });
+        const schedules = await this.#all();
+        if (!signal.aborted) options.meter.show(schedules);
+      },
+    });
+  }
+
+  /** Makes the first schedule, once for each cluster. */
+  async begin(): Promise<void> {
+    const { thread, snapshotFolder } = this.#options;
+    if (snapshotFolder === undefined) return;
+    await thread.transactor.run((transaction) => {
+      if (transaction.has(BEGUN_KEY)) return;
+      transaction.write(begunRecord, BEGUN_KEY, {});
+      if (transaction.has(scheduleKey("daily"))) return;
+      transaction.write(scheduleRecord, scheduleKey("daily"), firstSchedule(snapshotFolder));
+    });
+  }
+
+  /** One after the other: each reads the whole state. */
+  async takeDue(signal: AbortSignal): Promise<void> {
+    for (const { name } of await this.#all()) {
+      // Read again: it may have changed while the previous schedule ran.
+      const one = (await this.#all()).find((found) => found.name === name);
+      if (signal.aborted) return;
+      if (one && (one.status.dueMs <= this.#options.thread.logTimeMs() || this.#beginsSeries(one)))
+        await this.#run(one, signal);
+    }
+  }
+
+  /** After a restore or a failover, the status names a file of other data, which may be deleted already. */
+  #beginsSeries(one: NamedSchedule): boolean {
+    const { kept, failures } = one.status;
+    return failures === 0 && kept.url !== "" && !kept.url.endsWith(`${this.#seriesOf(one).tag}.snap`);
+  }
+
+  /**
+   * Checks that the newest snapshot of each schedule exists. The leader checks buckets; a local directory is
+   * checked by the node that wrote to it, or by the leader if that node has left. @returns problems by
+   * schedule
+   */
+  async checkNewest(isLeader: boolean, isMember: (node: string) => boolean): Promise<Record<string, string>> {
+    const { nodeId, thread } = this.#options;
+    const stored = await storedSchedules(new Transaction({ ...thread, nowMs: thread.logTimeMs() }));
+    const ours = stored
+      .filter((one) => !this.#beginsSeries(one))
+      .filter(({ schedule, status: { kept } }) => {
+        if (kept.url === "" || schedule.storage_type !== "local") return kept.url !== "" && isLeader;
+        return kept.node !== undefined && (isMember(kept.node) ? kept.node === nodeId : isLeader);
+      });
+    const found = await Promise.all(ours.map(async (one) => [one.name, await this.#problemOf(one)] as const));
+    return Object.fromEntries(found.filter(([, problem]) => problem !== ""));
+  }
+
+  async #problemOf({ schedule, status: { kept } }: NamedSchedule): Promise<string> {
+    const file = kept.url.slice(kept.url.lastIndexOf("/") + 1);
+    // After a change of location, the run that the change started reports its own result.
+    const exists = async (storage: SnapshotStorage) => storage.urlOf(file) !== kept.url || storage.has(file);
+    try {
+      const isThere = await this.#withStorage(schedule, this.#timeout(CHECK_MS), exists);
+      return isThere ? "" : `the newest snapshot is missing: ${kept.url}`;
+    } catch (error) {
+      return `cannot check that ${kept.url} exists: ${messageOf(error)}`;
+    }
+  }
+
+  async #all(): Promise<NamedSchedule[]> {
+    return (await this.#options.thread.transactor.run(storedSchedules)).result;
+  }
+
+  async #run(one: NamedSchedule, leading: AbortSignal): Promise<void> {
+    const { thread, meter, logger, audit } = this.#options;
+    const { name, schedule, status } = one;
+    const limitMs = Math.min(Math.max(schedule.interval * 1000, RUN_LIMITS_MS.least), RUN_LIMITS_MS.most);
+    const signal = AbortSignal.any([leading, this.#timeout(limitMs)]);
+    const progress: RunProgress = {
+      status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0 },
+    };
+    try {
+      await this.#withStorage(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));
+    } catch (error) {
+      const failure = progress.isLoading ? LOAD_TIMED_OUT : messageOf(error);
+      const reason = leading.aborted ? "this node stopped taking snapshots" : failure;
+      if (progress.isLoading) progress.status = { ...progress.status, loadingError: reason };
+      const { kept } = progress.status;
+      // Once the snapshot is stored, a retry would only store another one.
+      if (kept !== status.kept) progress.status = { ...progress.status, kept: { ...kept, warning: reason } };
+      else progress.status = { ...progress.status, error: reason, failures: status.failures + 1 };
+    }
+    const next = progress.status;
+    await auditRun(audit, name, next).catch((error: unknown) =>
+      logger.error("cannot audit a scheduled snapshot", { name, error: messageOf(error) }),
+    );
+    if (leading.aborted) return;
+    if (next.error !== "") {
+      meter.failed(name);
+      logger.error("a scheduled snapshot failed; will retry", { name, error: next.error });
+    } else if (next.kept.warning !== "")
+      logger.warn("a scheduled snapshot succeeded with a warning", { name, warning: next.kept.warning });
+    await this.#write(one, { ...next, dueMs: dueAfter(schedule, next, thread.logTimeMs()) });
+  }
+
+  async #take(
+    one: NamedSchedule,
+    { storage, signal }: Pick<Run, "storage" | "signal">,
+    progress: RunProgress,
+  ): Promise<void> {
+    const { thread, meter, logger, nodeId: node } = this.#options;
+    const { name, schedule } = one;
+    const { startedMs } = progress.status;
+    const begunMs = thread.monotonicMs();
+    const series = this.#seriesOf(one);
+    const run = { storage, schedule, series, signal, newest: snapshotName(series, startedMs) };
+    const url = storage.urlOf(run.newest);
+    progress.status = { ...progress.status, url };
+    await this.#write(one, { ...one.status, startedMs, url });
+    const taken = await takeSnapshot({ ...this.#options, ...run });
+    const kept = { ...taken, allBytes: 0, startedMs, endedMs: thread.logTimeMs(), url, node };
+    progress.status = { ...progress.status, kept };
+    meter.saved(name, thread.monotonicMs() - begunMs);
+    logger.info("took a scheduled snapshot", { name, url, bytes: taken.bytes });
+    progress.isLoading = schedule.autoload_enabled === true && !signal.aborted;
+    const loadingError = await this.#load({ ...one, status: progress.status }, storage.open(run.newest));
+    // The timeout closes the storage, so the loading error would blame the storage or the file.
+    if (progress.isLoading) signal.throwIfAborted();
+    progress.isLoading = false;
+    const warning = [taken.warning, ...(await this.#retain(one, run))].filter(Boolean).join("; ");
+    const allBytes = await usedBytes(run);
+    progress.status = { ...progress.status, loadingError, kept: { ...kept, warning, allBytes } };
+  }
+
+  #seriesOf({ name, schedule }: NamedSchedule): Series {
+    const { thread, lineageId } = this.#options;
+    return seriesOf(
+      { lineageId: lineageId() ?? "", generation: oldestVersion(thread.store) },
+      name,
+      schedule,
+    );
+  }
+
+  /** Rejects at the signal even if `work` hangs, as it can on a network file system. */
+  async #withStorage<T>(
+    schedule: Schedule,
+    signal: AbortSignal,
+    work: (storage: SnapshotStorage) => Promise<T>,
+  ): Promise<T> {
+    const { dataDirectory, snapshotFolder, cloud } = this.#options;
+    const aborted = Promise.withResolvers<never>();
+    let storage: SnapshotStorage | undefined;
+    const working = Promise.try(async () => {
+      // The operator's configuration may name any directory.
+      if (schedule.storage_type === "local" && schedule.path_prefix !== snapshotFolder)
+        await requireOutsideData(schedule.path_prefix, dataDirectory);
+      storage = await openStorage(schedule, dataDirectory, cloud);
+      try {
+        signal.throwIfAborted();
+        return await work(storage);
+      } finally {
+        storage.close();
+      }
+    });
+    const abort = (): void => {
+      storage?.close();
+      // The work gets a moment to remove its partial file.
+      this.#timeout(CLEANUP_MS).addEventListener("abort", () => aborted.reject(signal.reason));
+    };
+    aborted.promise.catch(() => undefined);
+    signal.addEventListener("abort", abort, { once: true });
+    try {
+      return await Promise.race([working, aborted.promise]);
+    } catch (error) {
+      throw signal.aborted
+        ? new Error("timed out waiting for the snapshot storage", { cause: error })
+        : error;
+    } finally {
+      signal.removeEventListener("abort", abort);
+    }
+  }
+
+  #timeout(ms: number): AbortSignal {
+    return this.#options.timeout?.(ms) ?? AbortSignal.timeout(ms);
+  }
+
+  /** @returns why it was not loaded; "": it was, or need not be */
+  async #load(
+    { name, schedule, status: { url } }: NamedSchedule,
+    archive: AsyncIterable<Uint8Array>,
+  ): Promise<string> {
+    const { loaded, logger } = this.#options;
+    const { present } = loaded;
+    if (!schedule.autoload_enabled) return "";
+    const isRecent = present?.source?.schedule === name && loaded.ageMsOf(present) < HOUR_MS;
+    if (isRecent && schedule.interval * 1000 < HOUR_MS) return "";
+    try {
+      await loaded.load(archive, { schedule: name, url });
+      return "";
+    } catch (error) {
+      const reason = messageOf(error);
+      logger.warn("a scheduled snapshot could not be loaded", { name, url, error: reason });
+      return reason;
+    }
+  }
+
+  /** @returns warnings */
+  async #retain(one: NamedSchedule, run: Run): Promise<string[]> {
+    const { thread, meter } = this.#options;
+    const begunMs = thread.monotonicMs();
+    // An operator may have raised `retain`, or deleted the schedule, during the run.
+    if (!(await thread.transactor.run((transaction) => isUnchanged(transaction, one))).result) return [];
+    // After a restore during the run, the new snapshot may hold the restored data.
+    if (this.#seriesOf(one).tag !== run.series.tag) return [];
+    const warnings = await applyRetention(run);
+    meter.rotated(one.name, thread.monotonicMs() - begunMs);
+    return warnings;
+  }
+
+  /** Skips a schedule that was deleted meanwhile; one that was changed stays due. */
+  async #write(one: NamedSchedule, status: ScheduleStatus): Promise<void> {
+    await this.#options.thread.transactor.run((transaction) => {
+      if (!transaction.has(scheduleKey(one.name))) return;
+      const dueMs = isUnchanged(transaction, one) ? status.dueMs : 0;
+      transaction.write(statusRecord, statusKey(one.name), { ...status, dueMs });
+    });
+  }
+}
+
+function isUnchanged(transaction: Transaction, { name, schedule }: NamedSchedule): boolean {
+  return JSON.stringify(transaction.read(scheduleRecord, scheduleKey(name))) === JSON.stringify(schedule);
+}

@@ -1,0 +1,168 @@
+// Where scheduled snapshots are kept.
+import { createReadStream } from "node:fs";
+import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { encodeHex } from "#lib/base/bytes.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { sha256Stream } from "#lib/crypto/sha256.ts";
+import type { ObjectCalls } from "#physical/objects/object-store.ts";
+import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
+import { ContentReader } from "#storage/snapshot/content-reader.ts";
+import { readArchive } from "#storage/snapshot/read-archive.ts";
+import type { Schedule } from "./schedule-record.ts";
+
+export interface SnapshotStorage {
+  /** A snapshot is written into this folder, and checked there, before it is kept. */
+  readonly workFolder: string;
+  urlOf(name: string): string;
+  /** Takes over the file. @returns why it could not be checked there; "": it was @throws Error */
+  keep(file: string, name: string): Promise<string>;
+  /** Opened once it is read, so that nothing stays open that nobody reads. */
+  open(name: string): AsyncIterable<Uint8Array>;
+  names(): Promise<readonly string[]>;
+  has(name: string): Promise<boolean>;
+  remove(name: string): Promise<void>;
+  close(): void;
+}
+
+/** A folder of the node that leads. */
+export class SnapshotFolder implements SnapshotStorage {
+  readonly workFolder: string;
+
+  private constructor(folder: string) {
+    this.workFolder = folder;
+  }
+
+  static async open(folder: string): Promise<SnapshotFolder> {
+    // `join` removes ".." before links are followed, so every call must see the same normalized path.
+    const normalized = resolve(folder);
+    await mkdir(normalized, { recursive: true, mode: 0o700 });
+    return new SnapshotFolder(normalized);
+  }
+
+  urlOf(name: string): string {
+    return `file://${join(this.workFolder, name)}`;
+  }
+
+  async keep(file: string, name: string): Promise<string> {
+    await rename(file, join(this.workFolder, name));
+    const folder = await open(this.workFolder, "r");
+    await folder.sync().finally(() => folder.close());
+    return "";
+  }
+
+  async *open(name: string): AsyncGenerator<Uint8Array> {
+    yield* createReadStream(join(this.workFolder, name));
+  }
+
+  names(): Promise<readonly string[]> {
+    return readdir(this.workFolder);
+  }
+
+  async has(name: string): Promise<boolean> {
+    return (await this.names()).includes(name);
+  }
+
+  remove(name: string): Promise<void> {
+    return rm(join(this.workFolder, name), { force: true });
+  }
+
+  close(): void {}
+
+  /** Bytes that these files take. */
+  async sizeOf(names: readonly string[]): Promise<number> {
+    const sizes = await Promise.all(
+      names.map(async (name) => (await stat(join(this.workFolder, name))).size),
+    );
+    return sizes.reduce((sum, size) => sum + size, 0);
+  }
+}
+
+const FORBIDDEN = 403;
+/** Snapshots of other owners may share the prefix, and must not hide a schedule's own. */
+const MAX_LISTED = 100_000;
+
+interface BucketOptions {
+  readonly calls: ObjectCalls;
+  /** URL of the bucket. */
+  readonly address: string;
+  readonly workFolder: string;
+  readonly schedule: Pick<Schedule, "path_prefix" | "file_prefix">;
+}
+
+export class SnapshotBucket implements SnapshotStorage {
+  readonly workFolder: string;
+  readonly #calls: ObjectCalls;
+  readonly #address: string;
+  readonly #folder: string;
+  readonly #filePrefix: string;
+
+  constructor({ calls, address, workFolder, schedule }: BucketOptions) {
+    const folder = withoutSlashes(schedule.path_prefix);
+    this.workFolder = workFolder;
+    this.#calls = calls;
+    this.#address = address;
+    this.#folder = folder === "" ? "" : `${folder}/`;
+    this.#filePrefix = `${schedule.file_prefix}-`;
+  }
+
+  urlOf(name: string): string {
+    return `${this.#address}/${this.#folder}${name}`;
+  }
+
+  /** Read back, unless the account may only write: Vault's needs no more. */
+  async keep(file: string, name: string): Promise<string> {
+    const { size } = await stat(file);
+    const sent = { length: size, open: (range?: object) => createReadStream(file, range) };
+    await this.#calls.write(this.#folder + name, sent, "anything");
+    const stored = await this.#calls.open(this.#folder + name).catch((error: unknown) => {
+      if (error instanceof ServiceRefusal && error.status === FORBIDDEN)
+        return `the stored snapshot was not read back: ${error.message}`;
+      throw error;
+    });
+    if (typeof stored === "string") return stored;
+    if ((await sumOf(stored)) === (await sumOf(createReadStream(file)))) return "";
+    await this.remove(name);
+    throw new Error(`${this.urlOf(name)} differs from the uploaded snapshot`);
+  }
+
+  async *open(name: string): AsyncGenerator<Uint8Array> {
+    yield* await this.#calls.open(this.#folder + name);
+  }
+
+  async names(): Promise<readonly string[]> {
+    const folder = this.#folder + this.#filePrefix;
+    const found = await this.#calls.list({ folder, after: "" }, MAX_LISTED);
+    if (found.length === MAX_LISTED)
+      throw new Error(`${MAX_LISTED} or more objects begin with ${folder}: use another file_prefix`);
+    return found.filter((rest) => !rest.includes("/")).map((rest) => this.#filePrefix + rest);
+  }
+
+  /** By a listing, because the account may lack permission to read. */
+  async has(name: string): Promise<boolean> {
+    const folder = this.#folder + name.slice(0, -1);
+    return (await this.#calls.list({ folder, after: "" }, 1)).includes(name.slice(-1));
+  }
+
+  remove(name: string): Promise<void> {
+    return this.#calls.delete(this.#folder + name);
+  }
+
+  close(): void {
+    this.#calls.close();
+  }
+}
+
+/** @throws ArchiveError */
+export async function requireIntact(archive: AsyncIterable<Uint8Array>): Promise<void> {
+  const content = new ContentReader();
+  await readArchive(archive, { meta: requireOwnMeta, state: (part) => void content.take(part) });
+  content.end();
+}
+
+async function sumOf(content: AsyncIterable<Uint8Array>): Promise<string> {
+  const hash = sha256Stream();
+  for await (const part of content) hash.update(part);
+  return encodeHex(hash.digest());
+}

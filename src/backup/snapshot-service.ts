@@ -1,0 +1,133 @@
+// Saves all data as one archive, and restores them from one.
+import { Readable } from "node:stream";
+import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
+import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
+import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
+import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
+import type { EffectsOwner } from "#core/effects/effects-owner.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import { SECOND_STATE_LEAVES_BYTES } from "#storage/level/second-state.ts";
+import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
+import { writeArchive } from "#storage/snapshot/write-archive.ts";
+import { ArchiveError } from "#storage/storage-errors.ts";
+import { ArchiveSource } from "./archive-source.ts";
+import { ArchiveStaging, stage } from "./archive-staging.ts";
+
+export interface SnapshotServiceOptions {
+  readonly data: {
+    readonly maxEntryBytes: number;
+    readonly dataDirectory: string;
+    readonly record: { readonly nodeId: string };
+  };
+  readonly thread: ThreadResources;
+  readonly peers: { freeze(): RecordSnapshot };
+  readonly verifier: Pick<MemberVerifier, "forgeries">;
+  readonly membership: Pick<MembershipOperations, "withoutImports">;
+  readonly effectsOwner: () => EffectsOwner;
+}
+
+/** Each save reads the whole disk, so more at a time would only be slower. */
+const MAX_SAVES = 2;
+const TICKET_WAIT_MS = 5000;
+const CHECK_INTERVAL_MS = 5;
+
+export class SnapshotService implements SnapshotPort {
+  readonly #options: SnapshotServiceOptions;
+  #saves = 0;
+
+  constructor(options: SnapshotServiceOptions) {
+    this.#options = options;
+  }
+
+  async ticket(): Promise<number> {
+    return (await this.#options.thread.transactor.run(nextTicket)).result;
+  }
+
+  async save(ticket: number): Promise<ReadableStream<Uint8Array>> {
+    if (this.#saves >= MAX_SAVES) {
+      throw new VaultError("too_many_requests", `${MAX_SAVES} snapshots are already being taken`);
+    }
+    this.#saves++;
+    try {
+      const { thread, peers } = this.#options;
+      await this.#waitForTicket(ticket);
+      const state = await ArchiveSource.open({ ...thread, ticket, freeze: () => peers.freeze() });
+      const seal = (sums: string): string => thread.barrier.withRootKey((key) => sealSums(key, sums));
+      const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), seal });
+      archive.once("close", () => this.#saves--);
+      return Readable.toWeb(archive) as ReadableStream<Uint8Array>;
+    } catch (error) {
+      this.#saves--;
+      throw error;
+    }
+  }
+
+  /** A standby applies the ticket a moment after the leader. */
+  async #waitForTicket(ticket: number): Promise<void> {
+    const { cache, clock, pause } = this.#options.thread;
+    const untilMs = clock.monotonicMs() + TICKET_WAIT_MS;
+    while (!wasIssued(cache, ticket)) {
+      if (clock.monotonicMs() >= untilMs) {
+        throw new VaultError("not_executed", "not executed: this node is behind; try another node");
+      }
+      await pause(CHECK_INTERVAL_MS);
+    }
+  }
+
+  async restore(archive: AsyncIterable<Uint8Array>, { isForced }: RestoreOptions): Promise<void> {
+    const { data, thread, verifier, membership } = this.#options;
+    // Older members read no archives of this version, and would keep records that they do not know.
+    requireUpgraded(membership.withoutImports());
+    // A restore writes new proofs for all member records, and must not prove forged ones.
+    if (verifier.forgeries > 0) {
+      throw new VaultError("internal", "the record of a member is not authentic: see the log");
+    }
+    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
+    try {
+      const { sums, sealedSums = "", stateBytes } = await stage(archive, staging);
+      if (!isForced && !thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums)))
+        throw ofOtherKeys();
+      await this.#requireRoom(stateBytes);
+    } catch (error) {
+      await staging.discard();
+      throw error instanceof ArchiveError ? refusalOf(error) : error;
+    }
+    const owner = this.#options.effectsOwner();
+    const idBefore = owner.originalDataId();
+    await staging.putInPlace();
+    thread.logger.warn("restored a snapshot: all data was replaced", { forced: isForced });
+    if (thread.barrier.isSealed) return;
+    await proveRestoredMembers(thread, owner);
+    if (idBefore !== undefined && idBefore === owner.dataId())
+      await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
+  }
+
+  /** With the switch in the log, no node can do without the new state. Others' disks are mostly as large. */
+  async #requireRoom(stateBytes: number): Promise<void> {
+    const free = await freeBytesAt(this.#options.data.dataDirectory);
+    const missing = stateBytes + SECOND_STATE_LEAVES_BYTES - free;
+    if (missing <= 0) return;
+    const mib = Math.ceil(missing / (1024 * 1024));
+    throw new VaultError(
+      "disk_full",
+      `not restored: ${nameOfDisk(this.#options.data)} needs ${mib} MiB more free space`,
+    );
+  }
+}
+
+function refusalOf({ message, isTooLarge }: ArchiveError): VaultError {
+  const text = `failed checking integrity of snapshot: ${message}`;
+  return new VaultError(isTooLarge ? "too_large" : "invalid_request", text);
+}
+
+function ofOtherKeys(): VaultError {
+  return new VaultError(
+    "invalid_request",
+    "could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check",
+  );
+}

@@ -1,0 +1,180 @@
+// A second core that works on the state after the import. So the usual code writes the records, and nobody
+// sees them before the import is complete.
+
+import type { Answer } from "#core/model/answer.ts";
+import { makeThreadResources, type ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreServices } from "#core/pipeline/core-services.ts";
+import type { NamespaceRecord } from "#core/state/namespace-record.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { KvReader } from "#storage/kv-store.ts";
+import type { LevelStore } from "#storage/level/level-store.ts";
+import { CHANGE_RING_BYTES, ChangeRingWriter } from "#storage/shared/change-ring.ts";
+import type { DryRun } from "./dry-run.ts";
+import { StagedStore } from "./staged-store.ts";
+import { WithoutEarlierImport } from "./without-earlier-import.ts";
+
+export interface StagedCoreOptions {
+  readonly thread: ThreadResources;
+  /** Gets what the import writes. */
+  readonly staged: LevelStore;
+  /** Wires a core on other resources than the thread's own. */
+  readonly assemble: (thread: ThreadResources) => CoreServices;
+  /** The record versions that earlier imports of the same server wrote. */
+  readonly earlier: { readonly versions: ReadonlySet<number> } | undefined;
+  /** What lies below the staged records. Default: the data of the cluster. */
+  readonly live?: KvReader;
+}
+
+/** Above all versions that the cluster reaches meanwhile; the switch replaces them anyway. */
+const VERSIONS_AHEAD = 2 ** 40;
+const NO_HEADERS = { get: () => undefined, names: () => [] };
+
+/** The same for all namespaces. */
+interface Wiring {
+  readonly thread: ThreadResources;
+  readonly parts: CoreServices;
+  readonly store: StagedStore;
+  readonly visible: WithoutEarlierImport;
+  /** The same, after a full import of this server. */
+  readonly earlier: WithoutEarlierImport | undefined;
+}
+
+export class StagedCore {
+  /** Id of the namespace that is filled. */
+  readonly namespace: string;
+  /** With trailing slash; "": the root. */
+  readonly namespacePath: string;
+  readonly #wiring: Wiring;
+
+  private constructor(wiring: Wiring, { id, path }: Pick<NamespaceRecord, "id" | "path">) {
+    this.#wiring = wiring;
+    this.namespace = id;
+    this.namespacePath = path;
+  }
+
+  /** Fills the root namespace. */
+  static of({
+    thread,
+    staged,
+    assemble,
+    earlier: found,
+    live = thread.store,
+  }: StagedCoreOptions): StagedCore {
+    const visible = new WithoutEarlierImport(live, found?.versions ?? new Set());
+    const earlier = found && visible;
+    const changes = new SharedArrayBuffer(CHANGE_RING_BYTES);
+    const store = new StagedStore({
+      staged,
+      live: visible,
+      changes: new ChangeRingWriter(changes),
+      monotonicMs: thread.monotonicMs,
+      firstVersion: thread.status.get("appliedIndex") + VERSIONS_AHEAD,
+      isMadeHere: earlier && ((key) => earlier.isMadeHere(key)),
+      exists: earlier && ((key) => live.get(key) !== undefined),
+    });
+    const ofImport = makeThreadResources({
+      ...thread,
+      memory: { ...thread.memory, changes },
+      store,
+      consensus: store,
+      rootKeyLost: () => {},
+    });
+    const wiring = { thread: ofImport, parts: assemble(ofImport), store, visible, earlier };
+    return new StagedCore(wiring, { id: ROOT_NAMESPACE, path: "" });
+  }
+
+  /** The same core, which fills another namespace. */
+  in(namespace: Pick<NamespaceRecord, "id" | "path">): StagedCore {
+    return new StagedCore(this.#wiring, namespace);
+  }
+
+  get thread(): ThreadResources {
+    return this.#wiring.thread;
+  }
+
+  get parts(): CoreServices {
+    return this.#wiring.parts;
+  }
+
+  /** Keys that the plan has read and depends on, in addition to those that it writes. */
+  get dependencies(): Iterable<string> {
+    return this.#wiring.store.dependencies;
+  }
+
+  /** Invalidates the plan if the record changes before the commit. */
+  dependOn(key: string): void {
+    this.#wiring.store.dependencies.add(key);
+  }
+
+  /** Whether this cluster has created or changed the record since the last full import. */
+  isChangedHere(key: string): boolean {
+    return this.#wiring.earlier?.isMadeHere(key) === true;
+  }
+
+  /** Replaces these records too, although this cluster has changed them. Call with `replace`. */
+  discard(keys: Iterable<string>): void {
+    this.#wiring.earlier?.discard(keys);
+  }
+
+  /** To be called after all requests. */
+  async end(): Promise<void> {
+    await this.#wiring.store.flush();
+    for await (const keys of this.#wiring.visible.hidden()) await this.#wiring.store.deleteOthers(keys);
+  }
+
+  /** Replaces an earlier import's data below these prefixes: what is not written again goes at the end. */
+  replace(...prefixes: readonly string[]): void {
+    this.#wiring.earlier?.hide(...prefixes);
+    // Records that were read while they were visible must not be served from the cache.
+    this.thread.cache.clear();
+  }
+
+  /** As `replace`, for all records below the prefixes, including those that this cluster wrote. */
+  replaceWhole(...prefixes: readonly string[]): void {
+    this.#wiring.visible.hideWhole(...prefixes);
+    this.thread.cache.clear();
+  }
+
+  /**
+   * Whether the writes since the last call have undone a change in this cluster.
+   * @param wasImported the last import had the item, so creating it undoes a deletion
+   */
+  takeOverwritten(wasImported = false): boolean {
+    return this.#wiring.store.takeOverwritten(wasImported);
+  }
+
+  /** Runs `work` and discards its writes. */
+  dryRun(work: (run: DryRun) => Promise<void>): Promise<void> {
+    return this.#wiring.store.dryRun(work);
+  }
+
+  run<T>(work: (transaction: Transaction) => T | Promise<T>) {
+    return this.thread.transactor.run(work);
+  }
+
+  /** A request with all permissions, on the staged data only. @throws VaultError */
+  async request(operation: Operation, path: string, parameters: JsonObject): Promise<Answer> {
+    const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
+    const request: Request = {
+      id: randomUuid(),
+      operation,
+      path,
+      namespace: this.namespace,
+      namespacePath: this.namespacePath,
+      parameters: new Map(given.map(([name, value]) => [name, new RawJson(utf8(JSON.stringify(value)))])),
+      token: undefined,
+      connection: { remoteAddress: "127.0.0.1", remotePort: 0 },
+      headers: NO_HEADERS,
+    };
+    const { pipeline, tokens } = this.parts;
+    this.thread.cache.refresh();
+    const identify = () => tokens.importPrincipal(request, this.thread.logTimeMs());
+    return pipeline.dispatch(request, { principal: identify(), identifyAgain: identify });
+  }
+}

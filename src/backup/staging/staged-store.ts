@@ -1,0 +1,272 @@
+// The state after an import: what it has written so far, on top of the cluster's present data.
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { AUTOPILOT_KEY } from "#cluster/membership/autopilot/autopilot-config.ts";
+import { HEADERS_KEY } from "#core/audit/audited-headers.ts";
+import { CORS_KEY } from "#core/configuration/cors.ts";
+import { PAGE_HEADERS_KEY } from "#core/configuration/page-headers.ts";
+import { QUOTA_SETTINGS_KEY } from "#core/quotas/rate-limits.ts";
+import { ROTATION_KEY } from "#core/sealing/rotation.ts";
+import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import type { Consensus, Outcome, Proposal } from "#storage/consensus.ts";
+import { isAnnounced } from "#storage/key-areas.ts";
+import type { ChildRange, KeyRange, KvReader, KvSnapshot, KvStore, StoredValue } from "#storage/kv-store.ts";
+import type { LevelStore } from "#storage/level/level-store.ts";
+import type { ChangeRingWriter } from "#storage/shared/change-ring.ts";
+import { decodeStored, ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
+import { DryRun } from "./dry-run.ts";
+
+const NO_ELEMENT = new Uint8Array(ELEMENT_BYTES);
+/** Written at once: enough to make the way to the disk cheap. */
+const BATCH_RECORDS = 250;
+const BATCH_BYTES = 1024 * 1024;
+
+/**
+ * The thread that converts may be the only one that serves requests. After this much work it looks for
+ * others: a leader whose threads answer nobody for a second hands over, and the import would be lost.
+ */
+const TURN_MS = 10;
+
+type Batch = Map<string, Uint8Array | undefined>;
+
+export interface StagedStoreOptions {
+  /** Gets what the import writes. A record without content deletes one of `live`. */
+  readonly staged: LevelStore;
+  readonly live: KvReader;
+  /** Tells the caches of the import what has changed. */
+  readonly changes: ChangeRingWriter;
+  readonly monotonicMs: () => number;
+  /** Higher than all versions of `live`. */
+  readonly firstVersion: number;
+  /** Whether somebody has made or changed the record since an earlier import of everything. */
+  readonly isMadeHere?: ((key: string) => boolean) | undefined;
+  /** Whether the cluster has the record, even if `live` hides it. */
+  readonly exists?: ((key: string) => boolean) | undefined;
+}
+
+/** Areas with users' data. Other areas, such as indexes, are derived from it. */
+export const OF_PEOPLE = ["policy/", "token-role/", "identity/", "logical/", "settings/"] as const;
+
+/** Changes in this cluster to these are listed when an import overwrites them. */
+const LISTED = [
+  ...OF_PEOPLE,
+  CORS_KEY,
+  QUOTA_SETTINGS_KEY,
+  PAGE_HEADERS_KEY,
+  HEADERS_KEY,
+  AUTOPILOT_KEY,
+  ROTATION_KEY,
+];
+
+/** Before the first import, each of these was created in this cluster. */
+const NAMED_SETTING = /^(?:token-role\/|policy\/[^/]+\/password\/)/;
+
+/** A token's children and leases each rewrite a guard in these areas, which is absent while it has none. */
+const TOKEN_GUARDS = /^(?:token-parent|lease-index)\//;
+
+const AUTHENTICATOR = /^factor\/[^/]+\/authenticator\//;
+
+/** After an earlier import, the old server still owns the accounts elsewhere. That blocks no later import. */
+const UNSEEN = OWNER_KEY;
+
+/** Nobody else writes to it, so a proposal is committed as soon as it is written. */
+export class StagedStore implements KvStore, Consensus {
+  /**
+   * Tokens that were read and not written, such as the parent of a new token, and guards that were absent,
+   * such as those of a deleted token. The plan holds only while they stay that way.
+   */
+  readonly dependencies = new Set<string>();
+  readonly #options: StagedStoreOptions;
+  readonly #deleted = new Set<string>();
+  /** Proposed, and not yet on their way to the disk. */
+  #waiting: Batch = new Map();
+  #waitingBytes = 0;
+  #writing: Batch = new Map();
+  #written: Promise<void> = Promise.resolve();
+  #turnBeganMs = 0;
+  #version: number;
+  #seen = { overwritten: false, created: false, existing: false };
+  #dryRun: DryRun | undefined;
+
+  constructor(options: StagedStoreOptions) {
+    this.#options = options;
+    this.#version = options.firstVersion;
+  }
+
+  get(key: string): StoredValue | undefined {
+    return this.#dryRun?.created.get(key) ?? this.#stored(key);
+  }
+
+  /** Runs `work` and discards its writes. */
+  async dryRun(work: (run: DryRun) => Promise<void>): Promise<void> {
+    const run = new DryRun((key) => {
+      if (!this.#stored(key)) return "deleted";
+      return this.#options.isMadeHere?.(key) ? "changed" : "unchanged";
+    });
+    this.#dryRun = run;
+    try {
+      await work(run);
+    } finally {
+      this.#dryRun = undefined;
+      this.#announce([...run.created.keys()]);
+    }
+  }
+
+  #announce(keys: readonly string[]): void {
+    const { changes } = this.#options;
+    for (const key of keys) if (isAnnounced(key)) changes.append(key);
+    changes.publish();
+  }
+
+  #stored(key: string): StoredValue | undefined {
+    if (this.#deleted.has(key)) return undefined;
+    for (const batch of [this.#waiting, this.#writing]) {
+      const record = batch.get(key);
+      if (record || batch.has(key)) return record && decodeStored(record);
+    }
+    const { staged, live } = this.#options;
+    const written = staged.get(key);
+    if (written || key === UNSEEN) return written;
+    const found = live.get(key);
+    if (found ? key.startsWith("token/") : TOKEN_GUARDS.test(key)) this.dependencies.add(key);
+    return found;
+  }
+
+  /**
+   * Whether the writes since the last call have undone a change in this cluster.
+   * @param wasImported the last import had the item, so this cluster deleted it if none of its records exist
+   */
+  takeOverwritten(wasImported = false): boolean {
+    const { overwritten, created, existing } = this.#seen;
+    this.#seen = { overwritten: false, created: false, existing: false };
+    return overwritten || (wasImported && created && !existing);
+  }
+
+  /** Writes what waits. To be called at the end. */
+  flush(): Promise<void> {
+    this.#written = this.#written.then(async () => {
+      this.#writing = this.#waiting;
+      this.#waiting = new Map();
+      this.#waitingBytes = 0;
+      if (this.#writing.size > 0)
+        await this.#options.staged.write([...this.#writing].map(([key, value]) => ({ key, value })));
+      this.#writing = new Map();
+    });
+    return this.#written;
+  }
+
+  keys(range: KeyRange): Promise<string[]> {
+    return this.#merged(range, (store, wider) => store.keys(wider), String);
+  }
+
+  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+    return this.#merged(
+      range,
+      (store, wider) => store.entries(wider),
+      ([key]) => key,
+    );
+  }
+
+  children(range: ChildRange): Promise<string[]> {
+    return this.#merged(
+      range,
+      (store, wider) => store.children(wider),
+      (name) => range.prefix + name,
+    );
+  }
+
+  snapshot(): KvSnapshot {
+    return {
+      get: (key) => this.get(key),
+      keys: (range) => this.keys(range),
+      entries: (range) => this.entries(range),
+      children: (range) => this.children(range),
+      [Symbol.asyncDispose]: async () => {},
+    };
+  }
+
+  /** Deletes records of the cluster that the import has not written. To be called at the end. */
+  async deleteOthers(keys: readonly string[]): Promise<void> {
+    const { staged } = this.#options;
+    const value = encodeStored(this.#version, NO_ELEMENT, EMPTY_BYTES);
+    const gone = keys.filter((key) => staged.getRaw(key) === undefined);
+    if (gone.length > 0) await staged.write(gone.map((key) => ({ key, value })));
+  }
+
+  async propose({ checks, writes }: Proposal): Promise<Outcome> {
+    await this.#serveOthers();
+    const changed = checks.find(({ key, version }) => (this.get(key)?.version ?? 0) !== version);
+    if (changed) return { kind: "conflict", key: changed.key };
+    const version = this.#version++;
+    if (this.#dryRun) this.#dryRun.add(writes, version);
+    else await this.#write(writes, version);
+    this.#announce(writes.map(({ key }) => key));
+    return { kind: "committed", version };
+  }
+
+  async #write(writes: Proposal["writes"], version: number): Promise<void> {
+    const { live } = this.#options;
+    for (const { key, value } of writes) {
+      this.#note(key, value !== undefined);
+      const isDeletion = value === undefined && live.get(key) !== undefined;
+      if (isDeletion) this.#deleted.add(key);
+      else this.#deleted.delete(key);
+      const isRecord = value !== undefined || isDeletion;
+      if (isRecord) this.dependencies.delete(key);
+      this.#waiting.set(key, isRecord ? encodeStored(version, NO_ELEMENT, value ?? EMPTY_BYTES) : undefined);
+      this.#waitingBytes += value?.length ?? 0;
+    }
+    if (this.#waiting.size >= BATCH_RECORDS || this.#waitingBytes >= BATCH_BYTES) await this.flush();
+  }
+
+  async #serveOthers(): Promise<void> {
+    const { monotonicMs } = this.#options;
+    if (monotonicMs() - this.#turnBeganMs < TURN_MS) return;
+    await nextTurn();
+    this.#turnBeganMs = monotonicMs();
+  }
+
+  #note(key: string, hasValue: boolean): void {
+    if (!LISTED.some((area) => key.startsWith(area)) && !AUTHENTICATOR.test(key)) return;
+    const { isMadeHere = (one) => this.#isOwnSetting(one), exists, staged } = this.#options;
+    if (exists?.(key)) this.#seen.existing = true;
+    else this.#seen.created ||= hasValue;
+    this.#seen.overwritten ||=
+      isMadeHere(key) &&
+      !this.#waiting.has(key) &&
+      !this.#writing.has(key) &&
+      staged.getRaw(key) === undefined;
+  }
+
+  #isOwnSetting(key: string): boolean {
+    return NAMED_SETTING.test(key) && this.#options.live.get(key) !== undefined;
+  }
+
+  readGate(): boolean {
+    return true;
+  }
+
+  followerGate(): boolean {
+    return true;
+  }
+
+  /** Both stores list in the order of the keys' bytes, and what the import wrote wins. */
+  async #merged<T>(
+    range: KeyRange,
+    read: (store: KvReader, range: KeyRange) => Promise<T[]>,
+    keyOf: (found: T) => string,
+  ): Promise<T[]> {
+    await this.flush();
+    const { staged, live } = this.#options;
+    // Deleted ones among the first must not make the list look like the last page.
+    const wider = { ...range, limit: range.limit + this.#deleted.size };
+    const found = new Map<string, T>();
+    for (const one of await read(live, wider)) found.set(keyOf(one), one);
+    for (const one of await read(staged, wider)) found.set(keyOf(one), one);
+    return [...found]
+      .filter(([key]) => !this.#deleted.has(key))
+      .sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
+      .slice(0, range.limit)
+      .map(([, one]) => one);
+  }
+}

@@ -1,0 +1,230 @@
+// Runs autopilot on the first request thread of the leader: gives votes, removes dead members, moves the
+// votes to another site, records which site is the main one, and updates records of members that report
+// another name, site, address or certificate.
+import type { Logger } from "#lib/base/logger.ts";
+import type { MemberView } from "../cluster-view.ts";
+import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
+import { FAILOVER_KEYS_KEY, withFailoverKey } from "../lineage/failover-signature.ts";
+import {
+  MAIN_SITE_KEY,
+  type MainSite,
+  mainSiteOf,
+  mainSiteRecord,
+  SITE_MOVE_KEY,
+  type SiteMove,
+  siteMoveRecord,
+  unlessRestoredOver,
+  votesHere,
+} from "../main-site.ts";
+import { markRemoved, memberKey, memberRecord, updatedRecord, writeMember } from "../member.ts";
+import type { MemberVerifier } from "../member-verifier.ts";
+import type { MembershipChanges, MembershipSteps } from "../membership-changes.ts";
+import { transferLeadership } from "../transfer-leadership.ts";
+import { AUTOPILOT_KEY, autopilotRecord, DEFAULT_AUTOPILOT } from "./autopilot-config.ts";
+import { type AutopilotStep, autopilotStep, healthOf, observedMembers } from "./autopilot-plan.ts";
+import { type SiteMoveStep, siteMoveStep } from "./site-move-plan.ts";
+
+export interface AutopilotOptions {
+  readonly thread: MembershipDependencies;
+  readonly cluster: ClusterDependencies;
+  readonly changes: MembershipChanges;
+  readonly verifier: MemberVerifier;
+  /** Between two rounds, unless a member waits for its vote. */
+  readonly intervalMs: number;
+  readonly logger: Logger;
+}
+
+/** Between two rounds while a member waits for its vote. */
+const SHORT_INTERVAL_MS = 100;
+
+export class Autopilot {
+  readonly #options: AutopilotOptions;
+  #timer: NodeJS.Timeout | undefined;
+  #isRunning = false;
+  /** The member and the name of the last logged conflict of names. */
+  #loggedConflict = "";
+  #round: Promise<void> = Promise.resolve();
+
+  constructor(options: AutopilotOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#isRunning = true;
+    this.#schedule(SHORT_INTERVAL_MS);
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    clearTimeout(this.#timer);
+    await this.#round;
+  }
+
+  #schedule(ms: number): void {
+    if (!this.#isRunning) return;
+    this.#timer = setTimeout(() => {
+      this.#round = this.#run();
+    }, ms);
+  }
+
+  async #run(): Promise<void> {
+    const { cluster, logger, intervalMs } = this.#options;
+    let isMoving = false;
+    try {
+      const step = await this.#nextStep();
+      isMoving = step?.kind === "hand-over" || step?.kind === "wait";
+      if (step !== undefined) await this.#take(step);
+      else if (!(await this.#recordMainSite())) await this.#updateOneRecord();
+      if (!isMoving) await this.#maintainSiteRecords();
+    } catch (error) {
+      logger.warn("an autopilot step failed", { reason: (error as Error).message });
+    }
+    const isVoteDue = this.#candidates(cluster.members.members).some(
+      ({ isVoter, wantsVote }) => !isVoter && wantsVote,
+    );
+    this.#schedule(isVoteDue || isMoving ? SHORT_INTERVAL_MS : intervalMs);
+  }
+
+  async #nextStep(): Promise<AutopilotStep | SiteMoveStep | undefined> {
+    const { cluster, thread } = this.#options;
+    const [status, { members }] = await Promise.all([
+      cluster.consensus.call("clusterStatus"),
+      cluster.consensus.call("clusterView"),
+    ]);
+    if (!status.isOpenLeader || thread.barrier.isSealed) return undefined;
+    thread.cache.refresh();
+    const config = thread.cache.read(autopilotRecord, AUTOPILOT_KEY).value ?? DEFAULT_AUTOPILOT;
+    const move = this.#move;
+    const observed = observedMembers(status, move ? members : this.#candidates(members));
+    const health = observed.map((member) => healthOf(member, config, status.lastIndex));
+    if (move) return siteMoveStep(health, move.to, status.committed);
+    return autopilotStep(health, config, status.committed);
+  }
+
+  get #move(): SiteMove | undefined {
+    return unlessRestoredOver(() => this.#options.thread.cache.read(siteMoveRecord, SITE_MOVE_KEY).value);
+  }
+
+  get #recordedMainSite(): MainSite | undefined {
+    return unlessRestoredOver(() => this.#options.thread.cache.read(mainSiteRecord, MAIN_SITE_KEY).value);
+  }
+
+  /** Members of other sites get no vote, whether they want one or not. */
+  #candidates(members: readonly MemberView[]): readonly MemberView[] {
+    const { thread, cluster } = this.#options;
+    if (thread.barrier.isSealed) return [];
+    const leader = cluster.members.member(thread.status.get("leader"));
+    const mainSite = mainSiteOf(this.#recordedMainSite, leader);
+    return members.map((member) => ({
+      ...member,
+      wantsVote: member.wantsVote && votesHere(member, mainSite),
+    }));
+  }
+
+  /** Stores the key that verifies a failover, and deletes site records whose key a restore has replaced. */
+  async #maintainSiteRecords(): Promise<void> {
+    const { thread, cluster, changes } = this.#options;
+    const { status, barrier, store } = thread;
+    const hasSites = cluster.members.members.some(({ site }) => site !== undefined);
+    if (!hasSites || !status.isOpenLeader || barrier.isSealed) return;
+    const keys = barrier.withFirstKey((key) => withFailoverKey(store.get(FAILOVER_KEYS_KEY)?.value, key));
+    const unreadable = [MAIN_SITE_KEY, SITE_MOVE_KEY].filter((key) => {
+      const stored = store.get(key);
+      return stored && !unlessRestoredOver(() => barrier.decrypt(key, stored.value));
+    });
+    if (!keys && unreadable.length === 0) return;
+    await changes.run(async (transaction) => {
+      if (keys) transaction.putPlain(FAILOVER_KEYS_KEY, keys);
+      for (const key of unreadable) transaction.delete(key);
+      return [{ action: "update", nodeId: status.get("leader") }];
+    });
+  }
+
+  /** @returns whether it was due: this node leads, has a site, and none is recorded */
+  async #recordMainSite(): Promise<boolean> {
+    const { thread, cluster, changes, logger } = this.#options;
+    if (!thread.status.isOpenLeader || thread.barrier.isSealed || this.#recordedMainSite) return false;
+    const leader = cluster.members.member(thread.status.get("leader"));
+    if (leader?.site === undefined) return false;
+    const { site, incarnation } = leader;
+    await changes.run(async (transaction) => {
+      transaction.write(mainSiteRecord, MAIN_SITE_KEY, { site, sinceMs: transaction.nowMs });
+      return [{ action: "update", nodeId: incarnation }];
+    });
+    logger.info("recorded the primary site: only its nodes become voters", { site });
+    return true;
+  }
+
+  async #take(step: AutopilotStep | SiteMoveStep): Promise<void> {
+    const { changes, logger, cluster, thread } = this.#options;
+    if (step.kind === "wait") return;
+    if (step.kind === "settle") return this.#settle(step.steps);
+    if (step.kind === "hand-over") {
+      logger.info("transferring leadership to another site", {
+        member: cluster.members.member(step.incarnation)?.nodeId,
+      });
+      return await transferLeadership(thread.status, cluster.consensus, step.incarnation);
+    }
+    if (step.kind === "promote") {
+      await changes.run(async () =>
+        step.incarnations.map((nodeId) => ({ action: "add-voter" as const, nodeId })),
+      );
+      for (const id of step.incarnations) {
+        const member = cluster.members.member(id)?.nodeId ?? String(id);
+        logger.info("promoted a member to voter", { member });
+      }
+      return;
+    }
+    const dead = cluster.members.member(step.incarnation);
+    if (!dead) return;
+    logger.warn("removing a dead member", { member: dead.nodeId });
+    await changes.run(async (transaction) => {
+      markRemoved(transaction, dead);
+      return [{ action: "remove", nodeId: dead.incarnation }];
+    });
+  }
+
+  /** This node is of the new main site and leads: one entry ends the move. */
+  async #settle(steps: MembershipSteps): Promise<void> {
+    const { changes, logger, thread } = this.#options;
+    const { to: site } = this.#move ?? {};
+    if (site === undefined) return;
+    await changes.run(async (transaction) => {
+      transaction.write(mainSiteRecord, MAIN_SITE_KEY, { site, sinceMs: transaction.nowMs });
+      transaction.delete(SITE_MOVE_KEY);
+      return steps.length > 0 ? steps : [{ action: "update", nodeId: thread.status.get("leader") }];
+    });
+    logger.info("moved the primary to another site", { site });
+  }
+
+  /** One record per round; the next round finds the next. */
+  async #updateOneRecord(): Promise<void> {
+    const { thread, cluster, changes, verifier, logger } = this.#options;
+    if (!thread.status.isOpenLeader || thread.barrier.isSealed) return;
+    for (const view of cluster.members.members) {
+      const stored = thread.store.get(memberKey(view.incarnation));
+      const next =
+        stored && updatedRecord(memberRecord.decode(stored.value), view, (name) => this.#isTaken(name, view));
+      if (next === undefined || !verifier.isGenuine(view.incarnation)) continue;
+      await changes.run(async (transaction) => {
+        writeMember(transaction, next);
+        return [{ action: "update", nodeId: next.incarnation }];
+      });
+      logger.info("updated the record of a member", { member: next.nodeId, address: next.clusterAddr });
+      return;
+    }
+  }
+
+  /** Whether another member has the name; the log says so once. */
+  #isTaken(name: string, { incarnation, nodeId }: MemberView): boolean {
+    const other = this.#options.cluster.members.named(name);
+    if (other === undefined || other.incarnation === incarnation) return false;
+    const conflict = `${incarnation}/${name}`;
+    if (this.#loggedConflict !== conflict) {
+      const message = "a member is configured with the node_id of another member: it keeps its old one";
+      this.#options.logger.warn(message, { member: nodeId, node_id: name });
+    }
+    this.#loggedConflict = conflict;
+    return true;
+  }
+}

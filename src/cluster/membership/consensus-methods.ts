@@ -1,0 +1,52 @@
+// The methods of the consensus thread that membership calls. Only that thread runs Raft and knows each
+// member's progress.
+import type { MethodCaller } from "#lib/base/method-caller.ts";
+import type { Membership } from "#raft/core/confchange/membership.ts";
+import type { KnownMembers } from "#raft/grpc/peer-protocol.ts";
+import type { Outcome } from "#storage/consensus.ts";
+import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
+import type { MembershipRequest } from "#storage/replicated/membership-service.ts";
+import type { JoinRequest } from "#storage/shared-log/join-requests.ts";
+import type { StateMark } from "#storage/state/state-marks.ts";
+import type { ClusterStatus, ClusterView } from "./cluster-view.ts";
+import type { MemberAddress } from "./network/member-table.ts";
+import type { ClusterIds, Halt } from "./node-file.ts";
+
+export type ConsensusMethods = {
+  clusterView(): ClusterView;
+  clusterStatus(): ClusterStatus;
+  changeMembership(change: MembershipRequest): Promise<Outcome>;
+  /** @returns whether a transfer of leadership was begun */
+  transferLeadership(argument: { to: number | undefined }): boolean;
+  /** The membership after entry `index`; `undefined` before it is applied, and when it is too old. */
+  membershipAt(argument: { index: number }): Membership | undefined;
+  /** Hashes of this node's state, latest first. */
+  stateMarks(): readonly StateMark[];
+  /** The last entry on this node's disk. */
+  logEnd(): LogEnd;
+  /** The node takes no part from now on, which is on record already. Settles when its log is durable. */
+  pledge(halt: Halt): Promise<void>;
+  /** The node takes part again. */
+  withdraw(): Promise<void>;
+  /** The node is the only voter of a new lineage, which is on record already. @param changes as of `Halt` */
+  lead(argument: { ids: ClusterIds; changes: string }): Promise<void>;
+  /** A member is being sent a snapshot. */
+  snapshotActivity(argument: { peer: number }): void;
+  /** Begins a cluster that consists of this node alone. */
+  begin(ids: ClusterIds): Promise<void>;
+  /** A cluster has admitted this node: connections of its members are accepted from now on. */
+  introduce(argument: { ids: ClusterIds; members: KnownMembers }): void;
+  /** Dials members at these addresses too. @returns how many of the addresses are those of members */
+  tryAddresses(argument: { addresses: readonly MemberAddress[] }): number;
+  /** The node's credentials are read again, and members are told to accept any of `pins`. */
+  credentialsChanged(argument: { pins: readonly string[] }): Promise<void>;
+  /** With a shared store: asks the leader to make this node a member. */
+  applyToJoin(applicant: JoinRequest): Promise<void>;
+  /** Nodes that have asked so. */
+  applicants(): Promise<readonly JoinRequest[]>;
+  applicantAnswered(argument: { id: number }): Promise<void>;
+  /** Names of the members that would not accept the certificate yet. */
+  membersWithout(argument: { pin: string }): readonly string[];
+};
+
+export type ConsensusCaller = MethodCaller<ConsensusMethods>;

@@ -1,0 +1,164 @@
+// The joining node's calls to the API of a member.
+import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import type { MemberAddress } from "../network/member-table.ts";
+import {
+  type Acceptance,
+  type JoinRequest,
+  type JoinSecretKind,
+  joinKey,
+  proveAcceptance,
+  proveJoin,
+} from "./join-protocol.ts";
+import type { JoinTarget } from "./join-target.ts";
+
+/** A secret that only a holder of the cluster's seal can open. */
+export interface SealedSecret {
+  readonly kind: JoinSecretKind;
+  readonly blob: Uint8Array;
+}
+
+export interface JoinChallenge {
+  readonly challenge: string;
+  readonly sealType: string;
+  readonly shares: number;
+  readonly threshold: number;
+  /** The answer has to prove knowledge of this secret. */
+  readonly sealed: SealedSecret;
+}
+
+const TIMEOUT_MS = 10_000;
+const MAX_ANSWER_BYTES = 1024 * 1024;
+const CHALLENGE = "sys/storage/raft/bootstrap/challenge";
+const ANSWER = "sys/storage/raft/bootstrap/answer";
+const CONTACT = "sys/storage/raft/bootstrap/contact";
+
+export class JoinClient implements Disposable {
+  readonly #client: VaultClient;
+
+  /** @throws TypeError when the address is not valid */
+  constructor(target: JoinTarget) {
+    this.#client = new VaultClient({
+      address: target.leaderApiAddr,
+      tls: tlsOf(target),
+      timeoutMs: TIMEOUT_MS,
+      retries: 0,
+      maxAnswerBytes: MAX_ANSWER_BYTES,
+    });
+  }
+
+  /** The cluster address of the node that answers there. @throws ApiError, TransportError, TypeError */
+  async address(): Promise<MemberAddress> {
+    const envelope = await this.#client.read(CONTACT);
+    if (!isJsonObject(envelope?.data)) throw noAnswer(CONTACT);
+    const { incarnation, cluster_addr: clusterAddr } = envelope.data;
+    return { incarnation: Number(incarnation), clusterAddr: String(clusterAddr) };
+  }
+
+  /** @throws ApiError, TransportError; TypeError when the answer is not understood */
+  async challenge({ nodeId, pins }: Pick<JoinRequest, "nodeId" | "pins">): Promise<JoinChallenge> {
+    const data = await this.#ask(CHALLENGE, { server_id: nodeId, certificate_sha256: pins[0] ?? "" });
+    const { challenge, seal_config: config } = data;
+    const sealed = sealedSecretOf(data);
+    if (typeof challenge !== "string" || !isJsonObject(config) || !sealed) throw noAnswer(CHALLENGE);
+    return {
+      challenge,
+      sealed,
+      sealType: String(config.type),
+      shares: Number(config.secret_shares),
+      threshold: Number(config.secret_threshold),
+    };
+  }
+
+  /**
+   * Proves knowledge of the secret, and checks the cluster's proof of the same.
+   * @param known the opened secret of the challenge
+   * @throws ApiError, TransportError; TypeError when the cluster's proof is missing or wrong
+   */
+  async answer(
+    challenge: string,
+    request: JoinRequest,
+    known: { readonly secret: Uint8Array; readonly kind: JoinSecretKind },
+  ): Promise<Acceptance> {
+    const key = joinKey(known.secret, known.kind);
+    try {
+      const data = await this.#ask(ANSWER, {
+        server_id: request.nodeId,
+        challenge,
+        answer: encodeBase64(proveJoin(key, challenge, request)),
+        incarnation: String(request.incarnation),
+        cluster_addr: request.clusterAddr,
+        forwarding_addr: request.forwardingAddr,
+        certificate_sha256: request.pins[0] ?? "",
+        non_voter: request.isNonVoter,
+        ...(request.site !== undefined && { site: request.site }),
+      });
+      const acceptance = acceptanceOf(data);
+      const proof = decodeBase64(String(data.proof)) ?? new Uint8Array(0);
+      if (!equalSecrets(proof, proveAcceptance(key, { challenge, request }, acceptance))) {
+        throw new TypeError("the responding server does not hold the cluster's seal");
+      }
+      return acceptance;
+    } finally {
+      key.fill(0);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#client.close();
+  }
+
+  async #ask(path: string, body: JsonObject): Promise<JsonObject> {
+    const envelope = await this.#client.write(path, body);
+    if (!isJsonObject(envelope?.data)) throw noAnswer(path);
+    return envelope.data;
+  }
+}
+
+/** Leaders of the first release, which a cluster may have during an upgrade, send the wrapped root key. */
+function sealedSecretOf({ sealed_secret: secret, root_key: rootKey }: JsonObject): SealedSecret | undefined {
+  const kind = secret === undefined ? "root-key" : "join-secret";
+  const blob = decodeBase64(String(secret ?? rootKey ?? ""));
+  return blob && blob.length > 0 ? { kind, blob } : undefined;
+}
+
+/** The error as one sentence, for log and API. */
+export function reasonOf(error: unknown): string {
+  if (error instanceof ApiError) return error.errors.join("; ") || `status ${error.status}`;
+  return error instanceof Error ? error.message : String(error);
+}
+
+function tlsOf({ caCert, clientCert, clientKey, tlsServerName }: JoinTarget): TlsSettings {
+  return {
+    ...(caCert !== "" && { caBytes: utf8(caCert) }),
+    ...(clientCert !== "" && { certificateBytes: utf8(clientCert), keyBytes: utf8(clientKey) }),
+    ...(tlsServerName !== "" && { serverName: tlsServerName }),
+  };
+}
+
+/** @throws TypeError */
+function acceptanceOf(data: JsonObject): Acceptance {
+  const { cluster_id: clusterId, lineage_id: lineageId, index, peers } = data;
+  if (typeof clusterId !== "string" || typeof lineageId !== "string" || !Array.isArray(peers)) {
+    throw noAnswer(ANSWER);
+  }
+  return { clusterId, lineageId, index: Number(index), members: peers.map(contactOf) };
+}
+
+function contactOf(peer: Json) {
+  if (!isJsonObject(peer) || !Array.isArray(peer.certificates_sha256)) throw noAnswer(ANSWER);
+  return {
+    incarnation: Number(peer.incarnation),
+    clusterAddr: String(peer.cluster_addr),
+    forwardingAddr: String(peer.forwarding_addr),
+    pins: peer.certificates_sha256.map(String),
+  };
+}
+
+function noAnswer(path: string): TypeError {
+  return new TypeError(`this version cannot parse the response to ${path}`);
+}

@@ -1,0 +1,139 @@
+// Finds the other members of this member's cluster when it knows no leader: after all addresses have changed
+// at once, the members' records lead nowhere. Asks the API addresses of retry_join for cluster addresses and
+// has them dialled. Members are recognised there by their certificates.
+import { setTimeout as delay } from "node:timers/promises";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { FAILOVER_PENDING } from "../lineage/plan-take-over.ts";
+import type { MemberAddress } from "../network/member-table.ts";
+import { JoinClient, reasonOf } from "./join-client.ts";
+import type { AutoJoin, JoinTarget } from "./join-target.ts";
+
+export interface MemberSearchOptions {
+  /** The node has the data of a member, and knows no leader. */
+  readonly isLost: () => boolean;
+  /** It has stopped replicating for a DR failover, which explains why it knows no leader. */
+  readonly isFailoverPending?: () => boolean;
+  /** Dials members at these addresses too. @returns how many of the addresses are those of members */
+  readonly tryAddresses: (addresses: readonly MemberAddress[]) => Promise<number>;
+  /** @returns API addresses of members */
+  readonly findMembers: (search: AutoJoin) => Promise<readonly string[]>;
+  readonly logger: Logger;
+}
+
+/** The search begins after this time without a leader: an election is usually over by then. */
+const FIRST_PAUSE_MS = 3000;
+const MAX_PAUSE_MS = 15_000;
+const CHECK_INTERVAL_MS = 1000;
+const LOG_INTERVAL_MS = 60_000;
+/**
+ * How long a request to join waits for a leader once a member is found. Each member lets another one in from
+ * a new address only after some seconds, and the news of that has to reach the leader before an election can
+ * follow.
+ */
+const ELECTION_MS = 30_000;
+const POLL_MS = 50;
+
+export class MemberSearch {
+  readonly #options: MemberSearchOptions;
+  readonly #stopping = new AbortController();
+
+  constructor(options: MemberSearchOptions) {
+    this.#options = options;
+  }
+
+  start(targets: readonly JoinTarget[]): void {
+    if (targets.length > 0) void this.#run(targets);
+  }
+
+  close(): void {
+    this.#stopping.abort();
+  }
+
+  /**
+   * Answers a request to join of a node that is a member already, and has perhaps lost its cluster.
+   * @returns true when the node knows a leader
+   * @throws VaultError
+   */
+  async rejoin(target: JoinTarget): Promise<true> {
+    const { isLost } = this.#options;
+    if (!isLost()) return true;
+    const name = target.leaderApiAddr || "auto_join";
+    const found = await this.#search(target).catch((error: unknown) => {
+      throw new VaultError("internal", `cannot find another member at ${name}: ${reasonOf(error)}`);
+    });
+    if (found.count === 0) {
+      throw new VaultError(
+        "invalid_request",
+        `this node is a member of a cluster, and the server at ${name} is not another member of it: empty the data directory to join another cluster`,
+      );
+    }
+    for (let waitedMs = 0; isLost() && waitedMs < ELECTION_MS; waitedMs += POLL_MS)
+      await this.#pause(POLL_MS);
+    if (!isLost()) return true;
+    throw new VaultError(
+      "not_executed",
+      "found the other member, but there is no leader yet: a majority of the voters must be connected",
+    );
+  }
+
+  async #run(targets: readonly JoinTarget[]): Promise<void> {
+    const { isLost, logger } = this.#options;
+    const { signal } = this.#stopping;
+    let pauseMs = FIRST_PAUSE_MS;
+    let loggedAtMs = Number.NEGATIVE_INFINITY;
+    while (!signal.aborted) {
+      await this.#pause(isLost() ? pauseMs : CHECK_INTERVAL_MS);
+      if (signal.aborted) return;
+      if (!isLost()) {
+        pauseMs = FIRST_PAUSE_MS;
+        continue;
+      }
+      const found = await Promise.all(targets.map((target) => this.#describeSearch(target)));
+      pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS);
+      if (performance.now() - loggedAtMs < LOG_INTERVAL_MS) continue;
+      loggedAtMs = performance.now();
+      const searching = "no leader is known: searching for the other members at the retry_join addresses";
+      logger.warn(this.#options.isFailoverPending?.() ? FAILOVER_PENDING : searching, {
+        found: found.join("; "),
+      });
+    }
+  }
+
+  /** Searches at the target. @returns the result for the log */
+  async #describeSearch(target: JoinTarget): Promise<string> {
+    const name = target.leaderApiAddr || "auto_join";
+    try {
+      const { count, addresses } = await this.#search(target);
+      const found = addresses.map(({ clusterAddr }) => clusterAddr).join();
+      return `${name}: ${count === 0 ? "no other member" : found}`;
+    } catch (error) {
+      return `${name}: ${reasonOf(error)}`;
+    }
+  }
+
+  /**
+   * Asks the nodes at the target for their cluster addresses, and has these dialled.
+   * @throws ApiError, TransportError, TypeError, VaultError when none of them answers
+   */
+  async #search(target: JoinTarget): Promise<{ count: number; addresses: readonly MemberAddress[] }> {
+    const { findMembers, tryAddresses } = this.#options;
+    const { autoJoin } = target;
+    const apiAddresses = autoJoin ? await findMembers(autoJoin) : [target.leaderApiAddr];
+    const answers = await Promise.allSettled(
+      apiAddresses.map(async (leaderApiAddr) => {
+        using client = new JoinClient({ ...target, leaderApiAddr, autoJoin: undefined });
+        return await client.address();
+      }),
+    );
+    const addresses = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    const [refusal] = answers.flatMap((answer) => (answer.status === "rejected" ? [answer.reason] : []));
+    if (addresses.length === 0 && refusal !== undefined) throw refusal;
+    return { count: await tryAddresses(addresses), addresses };
+  }
+
+  #pause(ms: number): Promise<void> {
+    const { signal } = this.#stopping;
+    return delay(ms, undefined, { signal, ref: false }).catch(() => {});
+  }
+}

@@ -1,0 +1,178 @@
+// How a node becomes a member when the log lies in a shared store. It reads all data from there, the keys of
+// the barrier among them once it is unsealed, and proves that it has those: beside its record it writes the
+// record's hash, encrypted under the barrier. The leader finds both in the store. Members that are gone are
+// forgotten, since their data directories went with them.
+
+import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { AutopilotOptions } from "../autopilot/autopilot.ts";
+import {
+  isGenuine,
+  type Member,
+  memberKey,
+  memberRecord,
+  memberSealKey,
+  memberSealRecord,
+  writeMember,
+} from "../member.ts";
+import type { MembershipSteps } from "../membership-changes.ts";
+import type { JoinRequest } from "./join-protocol.ts";
+
+export interface StoreAdmissionOptions
+  extends Pick<AutopilotOptions, "thread" | "cluster" | "changes" | "verifier"> {
+  /** This node's name, addresses and certificate. */
+  readonly request: () => Omit<JoinRequest, "isNonVoter">;
+}
+
+const LOOK_MS = 500;
+/** A leader that was just replaced may have taken the application along. */
+const REPEAT_MS = 3000;
+const GONE_MS = 3_600_000;
+
+/** Asks for admission while this node is unsealed and no member. */
+export class StoreApplication {
+  readonly #options: StoreAdmissionOptions;
+  readonly #timer: NodeJS.Timeout;
+  #appliedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: StoreAdmissionOptions) {
+    this.#options = options;
+    this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  #look(): void {
+    const { thread, verifier, request } = this.#options;
+    const nowMs = thread.clock.monotonicMs();
+    const { incarnation: id } = request();
+    if (thread.barrier.isSealed || verifier.isGenuine(id) || nowMs - this.#appliedAtMs < REPEAT_MS) return;
+    this.#appliedAtMs = nowMs;
+    const applicant = { id, application: this.#application() };
+    // It is sent again while the node is no member.
+    this.#options.cluster.consensus.call("applyToJoin", applicant).catch(() => {});
+  }
+
+  #application(): Uint8Array {
+    const { thread, request } = this.#options;
+    const { incarnation, nodeId, clusterAddr, forwardingAddr, pins } = request();
+    const contact = { incarnation, clusterAddr, forwardingAddr, pins };
+    const record = memberRecord.encode({
+      ...contact,
+      nodeId,
+      wantsVote: true,
+      joinedAtMs: thread.logTimeMs(),
+    });
+    const proof = thread.barrier.encrypt(memberSealKey(incarnation), memberSealRecord.encode(sha256(record)));
+    return new ByteWriter(record.length + proof.length + 4)
+      .u32(record.length)
+      .raw(record)
+      .raw(proof)
+      .finish();
+  }
+}
+
+/** The leader's side. */
+export function admissionTask(options: StoreAdmissionOptions): PeriodicLeaderTask {
+  const { logger, pause } = options.thread;
+  const admission = new StoreAdmission(options);
+  return new PeriodicLeaderTask({
+    name: "the admission of nodes",
+    everyMs: LOOK_MS,
+    work: () => admission.look(),
+    logger,
+    pause,
+  });
+}
+
+class StoreAdmission {
+  readonly #options: StoreAdmissionOptions;
+
+  constructor(options: StoreAdmissionOptions) {
+    this.#options = options;
+  }
+
+  async look(): Promise<void> {
+    const { cluster, changes, thread } = this.#options;
+    for (const { id, application } of await cluster.consensus.call("applicants")) {
+      const member = this.#provenMember(id, application);
+      if (member === undefined) thread.logger.warn("a node without the cluster's keys tried to join");
+      else {
+        await changes.run((transaction) => this.#admit(transaction, member));
+        thread.logger.info("a node has joined the cluster", {
+          member: member.nodeId,
+          address: member.clusterAddr,
+        });
+      }
+      await cluster.consensus.call("applicantAnswered", { id });
+    }
+    await this.#forgetOne();
+  }
+
+  /** `undefined`: whoever wrote this does not have the keys of the barrier. */
+  #provenMember(id: number, application: Uint8Array): Member | undefined {
+    const { barrier } = this.#options.thread;
+    try {
+      const input = new ByteReader(application);
+      const record = input.raw(input.u32());
+      const proof = barrier.decrypt(memberSealKey(id), input.raw(input.remaining));
+      const member = memberRecord.decode(record);
+      return isGenuine(record, memberSealRecord.decode(proof)) && member.incarnation === id
+        ? member
+        : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** A node with the same name, or at the same address, was this one before its last start. */
+  async #admit(transaction: Transaction, member: Member): Promise<MembershipSteps> {
+    const { membership } = await this.#options.cluster.consensus.call("clusterStatus");
+    const replaced = membership.voters.filter(
+      (id) => id !== member.incarnation && this.#isFormer(id, member),
+    );
+    writeMember(transaction, { ...member, joinedAtMs: transaction.nowMs });
+    for (const id of replaced) forget(transaction, id);
+    return [
+      { action: "add-voter", nodeId: member.incarnation },
+      ...replaced.map((nodeId) => ({ action: "remove" as const, nodeId })),
+    ];
+  }
+
+  /** After a migration to this storage there is a voter without a record. */
+  #isFormer(id: number, { nodeId, clusterAddr }: Member): boolean {
+    const stored = this.#options.thread.store.get(memberKey(id));
+    if (stored === undefined) return true;
+    const former = memberRecord.decode(stored.value);
+    return former.nodeId === nodeId || former.clusterAddr === clusterAddr;
+  }
+
+  async #forgetOne(): Promise<void> {
+    const { cluster, changes, thread } = this.#options;
+    const { leader, leadingMs, progress } = await cluster.consensus.call("clusterStatus");
+    const gone = progress.find(
+      ({ incarnation, heardMsAgo }) =>
+        incarnation !== leader && Math.min(heardMsAgo ?? leadingMs, leadingMs) > GONE_MS,
+    );
+    if (gone === undefined) return;
+    const { incarnation } = gone;
+    await changes.run(async (transaction) => {
+      forget(transaction, incarnation);
+      return [{ action: "remove", nodeId: incarnation }];
+    });
+    thread.logger.info("removed a member that no longer exists", {
+      member: cluster.members.member(incarnation)?.nodeId,
+    });
+  }
+}
+
+/** Without a trace: if the node is there after all, it asks to be admitted again. */
+function forget(transaction: Transaction, incarnation: number): void {
+  transaction.delete(memberKey(incarnation));
+  transaction.delete(memberSealKey(incarnation));
+}

@@ -1,0 +1,82 @@
+// The order of a cluster's lineages: which of two has replaced the other, from where on their logs differ,
+// and who says so. Pure.
+import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
+import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";
+import type { LogPlace } from "#raft/core/entry.ts";
+import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
+import { MOST_CHANGES } from "#storage/raft/recovery/sole-voter.ts";
+
+export type Relation =
+  | "same"
+  /** This lineage was replaced by the other one. */
+  | "replaced"
+  /** The other lineage was replaced by this one. */
+  | "ahead"
+  /** Two sites took over from the same lineage, and neither knows of the other. */
+  | "rival"
+  /** Nothing says what they have to do with each other: an operator recovered one of them by hand. */
+  | "unrelated";
+
+export function relationOf(own: Lineage, theirs: Lineage): Relation {
+  if (own.clusterId !== theirs.clusterId) return "unrelated";
+  if (own.lineageId === theirs.lineageId) return "same";
+  if (endFor(theirs, own)) return "replaced";
+  if (endFor(own, theirs)) return "ahead";
+  return own.replaced?.some(({ id }) => endOf(theirs, id)) ? "rival" : "unrelated";
+}
+
+/** Where lineage `id` ended for `successor`; `undefined`: it is none of those that were replaced. */
+export function endOf({ replaced = [] }: Lineage, id: string): ReplacedLineage | undefined {
+  return replaced.find((lineage) => lineage.id === id);
+}
+
+/** As `endOf`, also if `former` went on by `operator raft recover` while it was being replaced. */
+export function endFor(
+  successor: Lineage,
+  { lineageId, recoveredFrom = [] }: Lineage,
+): ReplacedLineage | undefined {
+  return [lineageId, ...recoveredFrom].map((id) => endOf(successor, id)).find((end) => end !== undefined);
+}
+
+/** Whether the successor has the entry that a replaced lineage has at `place`, and all before it. */
+export function includes({ forkIndex, terms }: ReplacedLineage, { index, term }: LogPlace): boolean {
+  const begun = terms.findLast((start) => start.index <= index);
+  return index <= forkIndex && (begun === undefined || begun.term === term);
+}
+
+/**
+ * Whether `successor` went on with the data of `former`, and not with those of a site that had taken over
+ * beside it: then what `former` committed may be there in part only, though both began with the same entries.
+ */
+export function descendsFrom({ replaced = [] }: Lineage, former: Lineage): boolean {
+  return replaced[former.replaced?.length ?? 0]?.id === former.lineageId;
+}
+
+/** The first entry of which a node that came over can tell that it knows this lineage's own voters. */
+export function leadsFrom({ replaced = [] }: Lineage): number {
+  return Math.max(...replaced.map(({ forkIndex }) => forkIndex)) + MOST_CHANGES;
+}
+
+const INFO = utf8("coffer lineage v1");
+
+/** @returns the lineage with the proof that a holder of the root key began it */
+export function proven(rootKey: Uint8Array, lineage: Lineage): Lineage {
+  return { ...lineage, proof: encodeHex(proofOf(rootKey, lineage)) };
+}
+
+export function isProven(rootKey: Uint8Array, lineage: Lineage): boolean {
+  return equalSecrets(utf8(encodeHex(proofOf(rootKey, lineage))), utf8(lineage.proof ?? ""));
+}
+
+function proofOf(rootKey: Uint8Array, lineage: Lineage): Uint8Array {
+  return hmacOfDerivedKey(rootKey, INFO, statementOf(lineage));
+}
+
+/** What proof and signature cover. */
+export function statementOf({ clusterId, lineageId, replaced = [] }: Lineage): string {
+  const ends = replaced.map(({ id, forkIndex, terms, atMs, by }) => {
+    return [id, forkIndex, terms.map(({ index, term }) => [index, term]), atMs, by];
+  });
+  return JSON.stringify([clusterId, lineageId, ends]);
+}

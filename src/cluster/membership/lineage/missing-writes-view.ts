@@ -1,0 +1,75 @@
+// The response of sys/site/missing-writes. It reveals no more than the caller's policies allow. Pure.
+
+import type { Acl } from "#core/model/acl.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { MissingWrite, MissingWrites } from "./missing-writes.ts";
+
+export interface Viewer {
+  readonly acl: Pick<Acl, "capabilities"> | undefined;
+  /** Masks tokens and cubbyhole names in a path that is relative to its namespace. */
+  readonly withoutSecrets: (path: string) => string;
+}
+
+const HIDDEN = "…";
+const ACCESSOR_PATHS = ["auth/token/lookup-accessor", "auth/token/revoke-accessor", "auth/token/accessors/"];
+
+export function missingWritesBody(lists: readonly MissingWrites[], viewer: Viewer): JsonObject {
+  return {
+    take_overs: lists.map(({ head, writes, unreadable, snapshot = "" }) => {
+      const ofClients = writes.filter(({ path }) => path !== undefined);
+      return {
+        time: formatRfc3339(head.atMs),
+        is_complete: head.isComplete && unreadable === 0,
+        writes: ofClients.map((write) => writeBody(write, viewer)),
+        background_writes: writes.length - ofClients.length,
+        unreadable_writes: unreadable,
+        snapshot,
+      };
+    }),
+  };
+}
+
+function writeBody(write: MissingWrite, viewer: Viewer): JsonObject {
+  const { atMs, path = "", accessor = "", operation = "", namespace = "", targets = [], isCommitted } = write;
+  const seesPath = path === "" || maySee(viewer, path);
+  const seesAccessors = ACCESSOR_PATHS.some((one) => hasAccess(viewer, namespace + one));
+  const shown = targets.map(({ type, id, role }) => {
+    const seesLease = (): boolean =>
+      hasAccess(viewer, `${namespace}sys/leases/revoke`) ||
+      maySee(viewer, namespace + parentOf(id).slice(0, -1));
+    // Permission to list a path's parent reveals the path, but not what was sent to it.
+    const seesOther = (): boolean => hasAccess(viewer, type === "storage_key" ? path + id : path);
+    const isVisible =
+      type === "token_accessor" ? seesAccessors : type === "lease_id" ? seesLease() : seesOther();
+    return isVisible ? { type, id, ...(role && { role }) } : { type, id: HIDDEN };
+  });
+  return {
+    time: formatRfc3339(atMs),
+    operation,
+    path: seesPath ? maskedPath(write, viewer) : HIDDEN,
+    namespace: seesPath || seesAccessors ? namespace : "",
+    accessor: seesAccessors || accessor === "" ? accessor : HIDDEN,
+    targets: shown,
+    perhaps_never_answered: !isCommitted,
+  };
+}
+
+function maskedPath({ path = "", namespace = "", operation }: MissingWrite, viewer: Viewer): string {
+  if (path === "") return "";
+  if (operation !== undefined) return namespace + viewer.withoutSecrets(path.slice(namespace.length));
+  // Notes of version 0.1.0 do not say where the namespace ends, so every segment may be the first after it.
+  return path.split("/").reduceRight((rest, segment) => viewer.withoutSecrets(`${segment}/${rest}`));
+}
+
+function maySee(viewer: Viewer, path: string): boolean {
+  return hasAccess(viewer, path) || viewer.acl?.capabilities(parentOf(path)).includes("list") === true;
+}
+
+function hasAccess({ acl }: Viewer, path: string): boolean {
+  return acl?.capabilities(path).some((capability) => capability !== "deny") === true;
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/") + 1);
+}

@@ -1,0 +1,59 @@
+// The site whose nodes vote. Members of other sites get the same log and follow; those without a site vote.
+import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import { clusterKey } from "#storage/key-areas.ts";
+import type { SiteRole } from "#storage/shared/node-status.ts";
+
+export interface MainSite {
+  readonly site: string;
+  /** Log time. */
+  readonly sinceMs: number;
+}
+
+export const MAIN_SITE_KEY = clusterKey("site", "main");
+export const mainSiteRecord = jsonRecord<MainSite>("main-site", 1);
+
+/** A restore keeps the site records but may replace their key. Autopilot then writes them again. */
+export function unlessRestoredOver<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof DamagedRecordError) return undefined;
+    throw error;
+  }
+}
+
+interface SitedMember extends Sited {
+  readonly incarnation: number;
+  readonly isVoter: boolean;
+}
+
+interface Sited {
+  readonly site?: string | undefined;
+}
+
+/** Until one is recorded, it is that of the leader: an existing cluster gets its sites node by node. */
+export function mainSiteOf(recorded: MainSite | undefined, leader: Sited | undefined): string | undefined {
+  return recorded?.site ?? leader?.site;
+}
+
+export function votesHere({ site }: Sited, mainSite: string | undefined): boolean {
+  return site === undefined || site === mainSite;
+}
+
+/** What the site of the member `self` is to the others. Known on sealed nodes too, unlike the record. */
+export function siteRoleOf(members: readonly SitedMember[], self: number): SiteRole {
+  const own = members.find(({ incarnation }) => incarnation === self)?.site;
+  if (own === undefined || members.every(({ site }) => site === own)) return "alone";
+  return members.some(({ site, isVoter }) => site === own && isVoter) ? "main" : "following";
+}
+
+/** A planned move of the votes to another site. Any leader goes on with it. */
+export interface SiteMove {
+  readonly to: string;
+  /** Log time. */
+  readonly sinceMs: number;
+}
+
+export const SITE_MOVE_KEY = clusterKey("site", "move");
+export const siteMoveRecord = jsonRecord<SiteMove>("site-move", 1);

@@ -1,0 +1,89 @@
+// Connects to a node whose certificate is known: TLS 1.3, with a certificate of both sides. Only the pin is
+// trusted, so OpenSSL's verification of the certificate is ignored.
+import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import { NO_SESSION_TICKETS } from "#lib/crypto/tls-hardening.ts";
+import { DialError } from "#raft/grpc/peer-dialer.ts";
+import { type NodeCredentials, presentedCertificate } from "./node-credentials.ts";
+
+export interface DialTarget {
+  readonly host: string;
+  readonly port: number;
+  /** Any of these is accepted: a node that replaces its certificate has two for a while. */
+  readonly pins: readonly string[];
+}
+
+export interface DialOptions {
+  readonly credentials: NodeCredentials;
+  /** For name resolution and connection. */
+  readonly timeoutMs: number;
+  /** For the TLS handshake that follows; by default as long. */
+  readonly handshakeMs?: number;
+  readonly wallMs: number;
+}
+
+/** Node accepts no address as a server name. The other side ignores the name. */
+const SERVER_NAME = "node.coffer.internal";
+
+/** Made once: an absent member is dialled many times a second, while the others hold an election. */
+const contexts = new WeakMap<NodeCredentials, SecureContext>();
+
+function contextOf(credentials: NodeCredentials): SecureContext {
+  const known = contexts.get(credentials);
+  if (known !== undefined) return known;
+  const { keyPem: key, certificatePem: cert } = credentials;
+  const made = createSecureContext({ key, cert, minVersion: "TLSv1.3", secureOptions: NO_SESSION_TICKETS });
+  contexts.set(credentials, made);
+  return made;
+}
+
+/** @throws DialError */
+export function dialPinned(target: DialTarget, options: DialOptions): Promise<TLSSocket> {
+  return new Promise((resolve, reject) => {
+    const { credentials, timeoutMs, handshakeMs = timeoutMs, wallMs } = options;
+    const socket = connect({
+      host: target.host,
+      port: target.port,
+      secureContext: contextOf(credentials),
+      servername: SERVER_NAME,
+      rejectUnauthorized: false,
+      ALPNProtocols: ["h2"],
+    });
+    socket.setNoDelay(true);
+    const fail = (error: DialError): void => {
+      clearTimeout(late);
+      socket.destroy();
+      reject(error);
+    };
+    const failAfter = (ms: number, what: string): NodeJS.Timeout =>
+      setTimeout(() => fail(new DialError("unreachable", `no ${what} within ${ms} ms`)), ms);
+    let late = failAfter(timeoutMs, "connection");
+    socket.once("connect", () => {
+      clearTimeout(late);
+      late = failAfter(handshakeMs, "TLS handshake");
+    });
+    socket.on("error", (error: NodeJS.ErrnoException) => fail(failureOf(error)));
+    socket.once("close", () => fail(new DialError("unreachable", "the connection was closed immediately")));
+    socket.once("secureConnect", () => {
+      const fault = faultOf(socket, target, wallMs);
+      if (fault !== undefined) {
+        fail(new DialError("not-trusted", fault));
+        return;
+      }
+      clearTimeout(late);
+      socket.removeAllListeners("close");
+      resolve(socket);
+    });
+  });
+}
+
+function faultOf(socket: TLSSocket, { pins }: DialTarget, wallMs: number): string | undefined {
+  if (socket.alpnProtocol !== "h2") return "it does not speak HTTP/2";
+  const certificate = presentedCertificate(socket, wallMs);
+  if (certificate.kind === "missing") return "it presents no certificate";
+  if (certificate.kind === "expired") return "its certificate has expired";
+  return pins.includes(certificate.pin) ? undefined : "its certificate does not match the member's record";
+}
+
+function failureOf(error: NodeJS.ErrnoException): DialError {
+  return new DialError(error.code === "ECONNREFUSED" ? "refused" : "unreachable", error.message);
+}

@@ -1,0 +1,56 @@
+// Who this node is: its record in node.json and its credentials. They are there before any other thread runs.
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { NodeDisk } from "#storage/disk/node-disk.ts";
+import type { JoinRequest } from "./joining/join-protocol.ts";
+import type { ClusterAddresses } from "./network/addresses.ts";
+import { type NodeCredentials, openCredentials } from "./network/node-credentials.ts";
+import { NodeFile, type NodeRecord } from "./node-file.ts";
+
+export interface OwnIdentityOptions {
+  readonly dataDirectory: string;
+  /** As configured; `undefined` leaves the name to the node. */
+  readonly nodeId: string | undefined;
+  readonly site: string | undefined;
+  readonly addresses: ClusterAddresses;
+}
+
+export class OwnIdentity {
+  readonly #addresses: ClusterAddresses;
+  readonly #file: NodeFile;
+  readonly #credentials: NodeCredentials;
+
+  private constructor(addresses: ClusterAddresses, file: NodeFile, credentials: NodeCredentials) {
+    this.#addresses = addresses;
+    this.#file = file;
+    this.#credentials = credentials;
+  }
+
+  /** Reads record and credentials, or makes them. @throws UnknownFormatError, DiskError */
+  static async open({ dataDirectory, nodeId, site, addresses }: OwnIdentityOptions): Promise<OwnIdentity> {
+    const file = NodeFile.open(new NodeDisk(), dataDirectory, { nodeId, random: secureRandom });
+    if (file.record.site !== site) file.update({ site });
+    return new OwnIdentity(addresses, file, await openCredentials(dataDirectory, file.record.nodeId));
+  }
+
+  get record(): NodeRecord {
+    return this.#file.record;
+  }
+
+  /** Its cluster has removed this node. */
+  get isRemoved(): boolean {
+    return this.#file.record.isRemoved === true;
+  }
+
+  /** This node's name, addresses and certificate, for the cluster that it joins. */
+  get joinRequest(): Omit<JoinRequest, "isNonVoter"> {
+    const { incarnation, nodeId, site } = this.#file.record;
+    const { clusterAddr, forwardingAddr } = this.#addresses;
+    const pins = [this.#credentials.pin];
+    return { incarnation, nodeId, site, clusterAddr, forwardingAddr, pins };
+  }
+
+  /** Settled on the disk when it returns. */
+  update(changes: Parameters<NodeFile["update"]>[0]): void {
+    this.#file.update(changes);
+  }
+}

@@ -1,0 +1,30 @@
+// A cluster whose data came from another storage has no members on record: the first node that leads it
+// writes its own. The others join.
+import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
+import type { MembershipDependencies } from "./dependencies.ts";
+import type { JoinRequest } from "./joining/join-protocol.ts";
+import { memberKey, writeMember } from "./member.ts";
+import type { MembershipChanges } from "./membership-changes.ts";
+
+export interface OwnRecordOptions {
+  readonly thread: MembershipDependencies;
+  readonly changes: MembershipChanges;
+  /** This node's name, addresses and certificate. */
+  readonly request: () => Omit<JoinRequest, "isNonVoter">;
+}
+
+const LOOK_MS = 60_000;
+
+export function ownRecordTask({ thread, changes, request }: OwnRecordOptions): PeriodicLeaderTask {
+  const { store, logger, pause } = thread;
+  const work = async (): Promise<void> => {
+    const { incarnation, nodeId, clusterAddr, forwardingAddr, pins } = request();
+    if (store.get(memberKey(incarnation)) !== undefined) return;
+    const contact = { incarnation, clusterAddr, forwardingAddr, pins };
+    await changes.run(async (transaction) => {
+      writeMember(transaction, { ...contact, nodeId, wantsVote: true, joinedAtMs: transaction.nowMs });
+      return [{ action: "update", nodeId: incarnation }];
+    });
+  };
+  return new PeriodicLeaderTask({ name: "this node's own record", everyMs: LOOK_MS, work, logger, pause });
+}

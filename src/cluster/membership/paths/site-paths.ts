@@ -1,0 +1,28 @@
+// sys/site: the sites of the cluster, and a planned move of the votes to another one.
+
+import { systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { SiteOperations } from "../site-operations.ts";
+
+const MOVE = { site: text("The site that becomes the primary.") };
+
+export function sitePaths(sites: SiteOperations): AnyPath<unknown>[] {
+  return [
+    systemPath({
+      pattern: "site",
+      summary: "The sites of the cluster, and any move of the primary in progress.",
+      operations: { read: systemReads(async ({ transaction }) => ({ data: await sites.read(transaction) })) },
+    }),
+    systemPath(MOVE, {
+      pattern: "site/move",
+      access: "sudo",
+      summary: "Switch the primary to another site without data loss.",
+      operations: {
+        update: systemWrites(async ({ transaction, fields }) => {
+          await sites.move(transaction, fields.site);
+        }),
+      },
+    }),
+  ];
+}

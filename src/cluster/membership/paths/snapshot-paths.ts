@@ -1,0 +1,78 @@
+// sys/storage/raft/snapshot and snapshot-force: saves all data of the cluster as an archive, or restores it.
+
+import { systemPath, systemReads } from "#core/model/system-path.ts";
+import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { boolean } from "#sdk/logical/fields/scalars.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request } from "#sdk/logical/request.ts";
+
+/** Snapshots of an unsealed node. */
+export interface SnapshotPort {
+  /** Issues a ticket, on the leader. Every archive needs one. @throws VaultError */
+  ticket(): Promise<number>;
+  /** Makes an archive of this node's state, on any node. @throws VaultError */
+  save(ticket: number): Promise<ReadableStream<Uint8Array>>;
+  /**
+   * Replaces all data by those of the archive. Settles when the node serves them, or is sealed because they
+   * are under another root key.
+   * @throws VaultError; unless the outcome is unknown, nothing has changed then
+   */
+  restore(archive: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<void>;
+}
+
+export interface RestoreOptions {
+  /** Accepts an archive that was made under another root key. */
+  readonly isForced: boolean;
+}
+
+const SAVE = {
+  only_ticket: boolean("For a standby that creates the snapshot itself: request a ticket from the leader."),
+};
+
+/** Each node answers a read from its own data. */
+export const SNAPSHOT = "storage/raft/snapshot";
+
+export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
+  return [
+    systemPath(SAVE, {
+      rawBody: {},
+      pattern: SNAPSHOT,
+      summary: "Save or restore an encrypted snapshot of all data.",
+      operations: {
+        read: systemReads(async ({ fields }) => {
+          const ticket = await snapshots.ticket();
+          return fields.only_ticket ? { data: { ticket } } : archiveReply(await snapshots.save(ticket));
+        }),
+        update: restores(snapshots, false),
+      },
+    }),
+    systemPath({
+      rawBody: {},
+      pattern: "storage/raft/snapshot-force",
+      access: "sudo",
+      seals: true,
+      summary: "Restore a snapshot that was saved under other unseal keys.",
+      operations: { update: restores(snapshots, true) },
+    }),
+  ];
+}
+
+export function archiveReply(body: ReadableStream<Uint8Array>): Reply {
+  return { raw: { contentType: "application/gzip", body } };
+}
+
+function restores(snapshots: SnapshotPort, isForced: boolean) {
+  return systemReads(async ({ request }) => {
+    await snapshots.restore(bodyOf(request), { isForced });
+    return undefined;
+  });
+}
+
+export function bodyOf({ rawBody }: Request): AsyncIterable<Uint8Array> {
+  return rawBody ?? nothing();
+}
+
+async function* nothing(): AsyncGenerator<Uint8Array> {
+  yield EMPTY_BYTES;
+}

@@ -1,0 +1,94 @@
+// Members after the restore of a snapshot. The archive holds no members, and brings another barrier key: the
+// leader has to write the hashes of the members' records anew, under that key. Every archive carries a ticket
+// for this, encrypted like its other data: a state with a valid ticket was restored, and its members are not
+// proved yet. Tickets are numbered, and the cluster remembers the highest number it issued, so that a ticket
+// which is copied to the disk of a running cluster is not valid there.
+
+import type { StateCache } from "#core/state/state-cache.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import type { Transactor } from "#core/state/transactor.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import { clusterKey } from "#storage/key-areas.ts";
+import type { KvStore } from "#storage/kv-store.ts";
+import { MEMBER_PREFIX, type Member, memberRecord, writeMember } from "./member.ts";
+
+interface Ticket {
+  readonly number: number;
+}
+
+export const TICKET_KEY = clusterKey("core", "restore-ticket");
+export const ticketRecord = jsonRecord<Ticket>("restore-ticket", 1);
+
+/** Left out of archives: otherwise the ticket of a restored state would not be valid. */
+export const LAST_TICKET_KEY = clusterKey("core", "last-archive");
+const lastTicketRecord = jsonRecord<Ticket>("last-archive", 1);
+
+const PAGE_RECORDS = 1000;
+
+/** Issues the number of a new archive's ticket. A node may make it once its state has the number. */
+export function nextTicket(transaction: Transaction): number {
+  // At least the log time, so that numbers also grow after the restore of an old archive.
+  const number = Math.max(lastNumber(transaction) + 1, transaction.nowMs);
+  transaction.write(lastTicketRecord, LAST_TICKET_KEY, { number });
+  return number;
+}
+
+/** Whether the state of this node includes the ticket. */
+export function wasIssued(cache: StateCache, number: number): boolean {
+  cache.refresh();
+  return (cache.read(lastTicketRecord, LAST_TICKET_KEY).value?.number ?? 0) >= number;
+}
+
+/** Whether the state was restored, and its members are not proved yet. */
+export function isRestorePending(transaction: Transaction): boolean {
+  const ticket = transaction.read(ticketRecord, TICKET_KEY);
+  return ticket !== undefined && ticket.number > lastNumber(transaction);
+}
+
+/** As `isRestorePending`, from cached records. */
+export function isRestorePendingIn(cache: StateCache): boolean {
+  const ticket = cache.read(ticketRecord, TICKET_KEY).value;
+  return (
+    ticket !== undefined && ticket.number > (cache.read(lastTicketRecord, LAST_TICKET_KEY).value?.number ?? 0)
+  );
+}
+
+/**
+ * Proves the members under the restored barrier key. Any leader does it as soon as it finds it undone, since
+ * a restore may leave all nodes sealed.
+ * @param owner records in the same commit whether the data is another cluster's
+ * @throws VaultError
+ */
+export async function proveRestoredMembers(
+  { transactor, store }: { readonly transactor: Transactor; readonly store: KvStore },
+  owner: { noteRestore(transaction: Transaction): void },
+): Promise<void> {
+  await transactor.run(async (transaction) => {
+    if (!isRestorePending(transaction)) return;
+    for (const member of await presentMembers(store)) writeMember(transaction, member);
+    owner.noteRestore(transaction);
+    redeemTicket(transaction);
+  });
+}
+
+/** Without those that were removed, of which there are more and more: nobody asks for their proof. */
+async function presentMembers(store: KvStore): Promise<Member[]> {
+  const members: Member[] = [];
+  for (let after: string | undefined; ; ) {
+    const records = await store.entries({ prefix: MEMBER_PREFIX, after, limit: PAGE_RECORDS });
+    for (const [, { value }] of records) members.push(memberRecord.decode(value));
+    after = records.at(-1)?.[0];
+    if (records.length < PAGE_RECORDS) return members.filter(({ removedAtMs }) => removedAtMs === undefined);
+  }
+}
+
+/** No ticket that was issued so far is valid from now on. */
+function redeemTicket(transaction: Transaction): void {
+  const { number } = transaction.read(ticketRecord, TICKET_KEY) ?? { number: 0 };
+  transaction.write(lastTicketRecord, LAST_TICKET_KEY, { number: Math.max(number, transaction.nowMs) });
+  transaction.delete(TICKET_KEY);
+}
+
+function lastNumber(transaction: Transaction): number {
+  return transaction.read(lastTicketRecord, LAST_TICKET_KEY)?.number ?? 0;
+}

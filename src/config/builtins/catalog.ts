@@ -1,0 +1,10 @@
+// What there is to mount, for programs that load no engine.
+import type { Description } from "#sdk/logical/description.ts";
+import * as descriptions from "./descriptions.ts";
+
+/** In the order of their types. */
+export const CATALOG: readonly Description[] = Object.values(descriptions);
+
+export function descriptionOf(type: string, kind: Description["kind"]): Description | undefined {
+  return CATALOG.find((one) => one.type === type && one.kind === kind);
+}

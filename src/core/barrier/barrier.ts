@@ -1,0 +1,192 @@
+// Encrypts everything that passes between the core and storage. Below it there is only ciphertext. Every
+// encryption checks the seal epoch before and after: or thousands of records could get a zeroed key.
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { KvReader, StoredValue } from "#storage/kv-store.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
+import type { KeyMemory } from "./key-memory.ts";
+import { KEYRING_KEY, Keyring } from "./keyring.ts";
+import { openUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "./root-key-upgrade.ts";
+import { DamagedRecordError, openRecord, recordTerm, sealRecord } from "./sealed-record.ts";
+
+/** Records under the root key itself have this term. */
+export const ROOT_KEY_TERM = 0;
+
+export interface BarrierOptions {
+  keys: KeyMemory;
+  status: NodeStatus;
+  store: Pick<KvReader, "get">;
+  /** Called for every encryption: the count triggers rotation of the key. */
+  onEncrypted?: () => void;
+}
+
+export class Barrier {
+  readonly #keys: KeyMemory;
+  readonly #status: NodeStatus;
+  readonly #store: Pick<KvReader, "get">;
+  readonly #onEncrypted: () => void;
+
+  constructor(options: BarrierOptions) {
+    this.#keys = options.keys;
+    this.#status = options.status;
+    this.#store = options.store;
+    this.#onEncrypted = options.onEncrypted ?? (() => {});
+  }
+
+  get epoch(): number {
+    return this.#status.get("sealEpoch");
+  }
+
+  get isSealed(): boolean {
+    return this.#status.get("unsealed") === 0;
+  }
+
+  /** @throws VaultError sealed */
+  encrypt(path: string, plaintext: Uint8Array): Uint8Array {
+    const term = this.#keys.activeTerm;
+    const key = term === ROOT_KEY_TERM ? undefined : this.#keys.keyOf(term);
+    return this.#seal(path, plaintext, term, key);
+  }
+
+  /** For the keyring alone. @throws VaultError sealed */
+  encryptUnderRootKey(path: string, plaintext: Uint8Array): Uint8Array {
+    return this.#seal(path, plaintext, ROOT_KEY_TERM, this.#keys.rootKey);
+  }
+
+  /** For data that must stay readable under an older or diverged keyring. @throws VaultError sealed */
+  encryptUnderFirstKey(path: string, plaintext: Uint8Array): Uint8Array {
+    const term = this.#keys.firstTerm;
+    return this.#seal(path, plaintext, term, this.#keys.keyOf(term));
+  }
+
+  /** Like `withRootKey` for the keyring's oldest key, which no rotation or rekey changes. */
+  withFirstKey<T>(use: (key: Uint8Array) => T): T {
+    return this.withRootKey(() => {
+      const key = this.#keys.keyOf(this.#keys.firstTerm);
+      if (!key) throw sealed();
+      return use(key);
+    });
+  }
+
+  #seal(path: string, plaintext: Uint8Array, term: number, key: Uint8Array | undefined): Uint8Array {
+    const epoch = this.#epochUnsealed();
+    if (!key) throw sealed();
+    const record = sealRecord({ term, key }, path, plaintext);
+    if (this.epoch !== epoch) {
+      record.fill(0);
+      throw sealed();
+    }
+    this.#onEncrypted();
+    return record;
+  }
+
+  /** Works with the root key, of which `use` must keep nothing. @throws VaultError sealed, also meanwhile */
+  withRootKey<T>(use: (rootKey: Uint8Array) => T): T {
+    const epoch = this.#epochUnsealed();
+    const made = use(this.#keys.rootKey);
+    if (this.epoch !== epoch) throw sealed();
+    return made;
+  }
+
+  /** @throws VaultError sealed; DamagedRecordError */
+  decrypt(path: string, record: Uint8Array): Uint8Array {
+    const epoch = this.#epochUnsealed();
+    const key = this.#keyFor(path, record);
+    const plaintext = openRecord(key, path, record) ?? this.#openUnderNextRootKey(path, record);
+    if (plaintext) return plaintext;
+    if (this.epoch !== epoch) throw sealed();
+    throw new DamagedRecordError(path, "message authentication failed");
+  }
+
+  /** Like `decrypt` for input of a client: `undefined` if not encrypted here. @throws VaultError sealed */
+  tryDecrypt(purpose: string, record: Uint8Array): Uint8Array | undefined {
+    this.#epochUnsealed();
+    const term = recordTerm(record);
+    const key = term === undefined || term === ROOT_KEY_TERM ? undefined : this.#keys.keyOf(term);
+    return key && openRecord(key, purpose, record);
+  }
+
+  /** The root key has changed since this thread last checked its keys. */
+  #openUnderNextRootKey(path: string, record: Uint8Array): Uint8Array | undefined {
+    if (recordTerm(record) !== ROOT_KEY_TERM || this.isSealed) return undefined;
+    this.reloadKeyring();
+    return openRecord(this.#keys.rootKey, path, record);
+  }
+
+  /**
+   * Reads the keyring again after a rotation or a change of the root key, on any node and thread. All threads
+   * hear of a change at once: they reload one after the other, or one would use the key that another has just
+   * replaced.
+   * @throws DamagedRecordError
+   */
+  reloadKeyring(): void {
+    this.#epochUnsealed();
+    this.#keys.exclusively(() => {
+      for (;;) {
+        const { value, version } = this.#storedKeyring();
+        if (this.#load(value)) return;
+        // The root key cannot have changed again between the two reads.
+        if (this.#storedKeyring().version === version)
+          throw new DamagedRecordError(KEYRING_KEY, "cannot be decrypted with the root key");
+      }
+    });
+  }
+
+  #storedKeyring(): StoredValue {
+    const stored = this.#store.get(KEYRING_KEY);
+    if (!stored) throw new DamagedRecordError(KEYRING_KEY, "is missing");
+    return stored;
+  }
+
+  /** Opens the keyring under the root key, or under one that follows it. @returns false: under none */
+  #load(keyring: Uint8Array): boolean {
+    const { rootKey } = this.#keys;
+    const bytes = openRecord(rootKey, KEYRING_KEY, keyring);
+    if (!bytes)
+      return this.#followRootKey(rootKey, upgradesOf(this.#store.get(ROOT_KEY_UPGRADE_KEY)?.value), keyring);
+    loadKeyring(this.#keys, rootKey, bytes);
+    return true;
+  }
+
+  #followRootKey(rootKey: Uint8Array, upgrades: readonly Uint8Array[], keyring: Uint8Array): boolean {
+    const [upgrade, ...later] = upgrades;
+    if (!upgrade) return false;
+    const next = openUpgrade(rootKey, upgrade);
+    if (!next) return this.#followRootKey(rootKey, later, keyring);
+    try {
+      const bytes = openRecord(next, KEYRING_KEY, keyring);
+      if (bytes) loadKeyring(this.#keys, next, bytes);
+      return bytes !== undefined || this.#followRootKey(next, later, keyring);
+    } finally {
+      next.fill(0);
+    }
+  }
+
+  #keyFor(path: string, record: Uint8Array): Uint8Array {
+    const term = recordTerm(record);
+    if (term === undefined) throw new DamagedRecordError(path, "is not a barrier record");
+    if (term === ROOT_KEY_TERM) return this.#keys.rootKey;
+    const known = this.#keys.keyOf(term);
+    if (known) return known;
+    this.reloadKeyring();
+    const key = this.#keys.keyOf(term);
+    if (!key) throw new DamagedRecordError(path, `was encrypted with unknown key term ${term}`);
+    return key;
+  }
+
+  #epochUnsealed(): number {
+    const epoch = this.epoch;
+    if (this.isSealed) throw sealed();
+    return epoch;
+  }
+}
+
+/** Decoded keys go into shared memory; the bytes they were decoded from are zeroed. */
+export function loadKeyring(keys: KeyMemory, rootKey: Uint8Array, keyringBytes: Uint8Array): void {
+  const keyring = Keyring.decode(keyringBytes);
+  keys.load(rootKey, keyring.terms, keyring.active.term);
+  keyringBytes.fill(0);
+}
+
+function sealed(): VaultError {
+  return new VaultError("sealed", "Vault is sealed");
+}

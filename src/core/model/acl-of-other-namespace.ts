@@ -1,0 +1,78 @@
+// The rights of a token in another namespace than its own: they cover the paths of its own namespace and of
+// those below, whichever namespace a request begins from.
+import type { Capability } from "#sdk/logical/operation.ts";
+import type { Acl, AclQuestion } from "./acl.ts";
+
+export class AclOfOtherNamespace implements Acl {
+  readonly #acl: Acl;
+  readonly #own: string;
+  readonly #requested: string;
+
+  /**
+   * @param own path of the token's namespace, with trailing slash; "": the root
+   * @param requested the same of the request
+   */
+  constructor(acl: Acl, own: string, requested: string) {
+    this.#acl = acl;
+    this.#own = own;
+    this.#requested = requested;
+  }
+
+  get isRoot(): boolean {
+    return this.#acl.isRoot && this.#requested.startsWith(this.#own);
+  }
+
+  get problem(): string | undefined {
+    return this.#acl.problem;
+  }
+
+  allows(question: AclQuestion): boolean {
+    const path = this.#pathInOwn(question.path);
+    return path !== undefined && this.#acl.allows({ ...question, path });
+  }
+
+  grantingPolicies(path: string): readonly string[] {
+    const own = this.#pathInOwn(path);
+    return own === undefined ? [] : (this.#acl.grantingPolicies?.(own) ?? []);
+  }
+
+  capabilities(path: string): Capability[] {
+    const own = this.#pathInOwn(path);
+    return own === undefined ? ["deny"] : this.#acl.capabilities(own);
+  }
+
+  maySubscribe(path: string, eventType: string): boolean | undefined {
+    const own = this.#pathInOwn(path);
+    return own === undefined ? false : this.#acl.maySubscribe(own, eventType);
+  }
+
+  get pathPrefixes(): readonly string[] {
+    return this.#acl.pathPrefixes.flatMap((prefix) => {
+      const full = this.#own + prefix;
+      if (full.startsWith(this.#requested)) return full.slice(this.#requested.length);
+      return this.#requested.startsWith(full) ? "" : [];
+    });
+  }
+
+  mayReachBelow(prefix: string): boolean {
+    const full = this.#requested + prefix;
+    if (full.startsWith(this.#own)) return this.#acl.mayReachBelow(full.slice(this.#own.length));
+    return this.#own.startsWith(full) && this.#acl.pathPrefixes.length > 0;
+  }
+
+  denies(path: string, allowed?: string): boolean {
+    const own = this.#pathInOwn(path);
+    return own !== undefined && this.#acl.denies?.(own, allowed && this.#pathInOwn(allowed)) === true;
+  }
+
+  /** @returns undefined for a path outside of the token's namespace */
+  #pathInOwn(path: string): string | undefined {
+    const full = this.#requested + path;
+    return full.startsWith(this.#own) ? full.slice(this.#own.length) : undefined;
+  }
+}
+
+/** The rights as a request to the namespace at `requested` sees them. */
+export function aclIn(acl: Acl, own: string, requested: string): Acl {
+  return own === requested ? acl : new AclOfOtherNamespace(acl, own, requested);
+}

@@ -1,0 +1,93 @@
+// The questions that the pipeline asks of policies. `core/policies` answers them.
+import { deniedByPolicy } from "#lib/base/permission-denied.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import type { Capability, Operation } from "#sdk/logical/operation.ts";
+import type { Parameter, Request } from "#sdk/logical/request.ts";
+
+export interface AclQuestion {
+  operation: Operation;
+  /** Canonical, with the mount, without leading slash. The path of a list ends in `/`. */
+  path: string;
+  parameters: ReadonlyMap<string, Parameter>;
+  /** The parameters have not been read yet, so policy rules about them are skipped. */
+  isWithoutBody?: true;
+  /** The parameters only name a snapshot and a source. The recovered data is checked once it has been read. */
+  startsRecovery?: true;
+  /** The declared fields, which normalize parameters. Absent: they are compared as sent. */
+  fields?: Fields | undefined;
+  wrapTtlSeconds: number | undefined;
+  /** The path also requires `sudo`. */
+  needsSudo: boolean;
+}
+
+/** The rules of one set of policies, compiled. */
+export interface Acl {
+  /** Whether the set holds `root`. */
+  readonly isRoot: boolean;
+  /** Why everything is denied, such as an exceeded limit. Shown to the caller. */
+  readonly problem?: string | undefined;
+  /** @throws VaultError invalid_request if matching the parameters exceeds its limit */
+  allows(question: AclQuestion): boolean;
+  /** Names of the policies that grant access to the path, for the audit log. Absent: unknown. */
+  grantingPolicies?(path: string): readonly string[];
+  /** In Vault's order; `["deny"]` if there are none. */
+  capabilities(path: string): Capability[];
+  /** Whether the caller may subscribe to these events of `path`. `undefined`: no policy has a rule for it. */
+  maySubscribe(path: string, eventType: string): boolean | undefined;
+  /** Prefixes of all paths on which there is any capability. Sorted, and none is a prefix of another. */
+  readonly pathPrefixes: readonly string[];
+  /** Whether there is any capability at or below `prefix`. If so, the mount may be shown to the caller. */
+  mayReachBelow(prefix: string): boolean;
+  /**
+   * Whether a rule denies the path expressly. Absent: none does.
+   * @param allowed a rule that also matches this path does not count: a more specific one has overridden it
+   */
+  denies?(path: string, allowed?: string): boolean;
+  /**
+   * The same, but `denies` also has the deny rules of the grants that a request uses. Absent: no grants.
+   * @param suffices whether the request is allowed with only one of the grants
+   */
+  withGrantDenials?(suffices: (withOne: Acl) => boolean): Acl;
+  /** The path in each other letter case of its last segment that has a rule. Absent: none has. */
+  otherCases?(path: string): readonly string[];
+  /** Names of the other policies that restrict what those in `subset` may read. Absent: none does. */
+  restrictingPolicies?(subset: readonly string[]): readonly string[];
+}
+
+export function requireAllowed(acl: Acl | undefined, question: AclQuestion): void {
+  if (acl?.allows(question)) return;
+  throw deniedByPolicy(`no ${question.operation} on ${question.path}`);
+}
+
+/**
+ * Checks the request again with the name as stored: `users/AdMiN` is the user `admin`, and would otherwise
+ * bypass a deny rule for it (GHSA-fg5x-7whg-6c28).
+ */
+export function requireStoredPath(
+  call: { readonly acl: Acl | undefined; readonly request: Request; readonly needsSudo: boolean },
+  path: string,
+  fields?: Fields,
+): void {
+  const { acl, request } = call;
+  if (path === request.path) return;
+  const { parameters, wrapTtlSeconds, isWithoutBody } = request;
+  const operation = request.recovery ? "recover" : request.operation;
+  const question = { operation, path, parameters, fields, wrapTtlSeconds, needsSudo: call.needsSudo };
+  requireAllowed(acl, isWithoutBody ? { ...question, isWithoutBody } : question);
+}
+
+/** For case-insensitive names without one stored spelling: the rule for each spelling applies. */
+export function requireEveryCase(call: Parameters<typeof requireStoredPath>[0], fields: Fields): void {
+  const path = withoutLastSlashes(call.request.path);
+  for (const other of call.acl?.otherCases?.(path) ?? []) requireStoredPath(call, other, fields);
+}
+
+/** For objects that have several paths: a deny rule for any of `paths` holds. @throws VaultError */
+export function requireNoneDenied(
+  { acl, request }: { readonly acl: Acl | undefined; readonly request: Request },
+  paths: readonly string[],
+): void {
+  const denied = paths.find((path) => acl?.denies?.(path, request.path));
+  if (denied !== undefined) throw deniedByPolicy(`${denied} is denied`);
+}

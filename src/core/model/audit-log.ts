@@ -1,0 +1,42 @@
+// What the pipeline reports to the audit devices. `core/audit` implements it.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Answer } from "./answer.ts";
+
+/** What is known about a request when its entry is written. */
+export interface AuditSubject {
+  request: Request;
+  /** The decided operation: an update of something that does not exist is a create. */
+  operation: Operation;
+  /** Undefined: no mount contains the path. */
+  mount: MountEntry | undefined;
+  token: TokenEntry | undefined;
+  /** All policies of the caller, from token and identity. */
+  policies: readonly string[];
+  /** The policies that granted access; absent: there is no token. */
+  grantedBy?: readonly string[] | undefined;
+  remainingUses: number | undefined;
+  /** It contains unseal keys or a root token, which no device may record in plain text. */
+  carriesKeys: boolean;
+}
+
+export interface AuditOutcome {
+  answer?: Answer;
+  error?: unknown;
+}
+
+export interface AuditLog {
+  /** False: no device is enabled, so nothing is recorded. */
+  readonly isEnabled: boolean;
+  /** The leader's configuration declares a device that this node lacks, so a standby must not serve reads. */
+  readonly lacksLeaderDevices?: boolean;
+  /** Resolves when at least one device has the entry. @throws VaultError audit_failed */
+  request(subject: AuditSubject, outcome: AuditOutcome): MaybePromise<void>;
+  response(subject: AuditSubject, outcome: AuditOutcome): MaybePromise<void>;
+}
+
+/** For the server's own work, which no client requested. */
+export const NO_AUDIT: AuditLog = { isEnabled: false, request: () => undefined, response: () => undefined };

@@ -1,0 +1,142 @@
+// The one authorization decision. Client requests, sub-requests and the rows of summaries all pass it.
+
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { deniedByPolicy, PERMISSION_DENIED, permissionDenied } from "#lib/base/permission-denied.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { oneError, VaultError } from "#lib/base/vault-error.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
+import { isListOperation, type Operation } from "#sdk/logical/operation.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { isCoreMount } from "../state/mount-entry.ts";
+import type { Acl, AclQuestion } from "./acl.ts";
+import type { Principal } from "./principal.ts";
+import type { Route } from "./route.ts";
+import { accessOf, findDeclared } from "./tokenless-access.ts";
+
+/** In the secret names of these engines `a/` is a folder, and never the secret `a`. */
+function keepsSlashes(type: string): boolean {
+  return isKvType(type) || type === "cubbyhole";
+}
+
+export interface AccessCheck {
+  readonly request: Request;
+  readonly route: Route | undefined;
+  readonly principal: Principal | undefined;
+  /** As policies see it: an update of something that does not exist is a create. */
+  readonly operation: Operation;
+}
+
+/** @throws VaultError permission_denied; invalid_request for a path of the root namespace in another one */
+export function authorize(check: AccessCheck): void {
+  if (!isAuthorized(check)) throw rejectionOf(check);
+}
+
+/** The error for a request that is not authorized. */
+export function rejectionOf(check: AccessCheck): VaultError {
+  const denied = deniedPath(check);
+  if (denied !== undefined) return denial(check, denied);
+  return new VaultError("invalid_request", "operation only available in the root namespace");
+}
+
+export function isAuthorized(check: AccessCheck): boolean {
+  return deniedPath(check) === undefined && isInItsNamespace(check);
+}
+
+/**
+ * The principal for the request's handler: if only grants allow the request, their givers' deny rules apply.
+ */
+export function actingPrincipal(check: AccessCheck): Principal | undefined {
+  const { principal, request } = check;
+  if (!principal?.hasGrants) return principal;
+  return principal.actingIn(request.namespacePath ?? "", (own) => deniedPath(check, own) === undefined);
+}
+
+function denial({ request, route, principal, operation }: AccessCheck, path: string): VaultError {
+  if (accessOf(route, request) === "node") return permissionDenied("only cluster members may use this path");
+  const problem = principal?.acl.problem;
+  if (problem) return new VaultError("permission_denied", oneError(`${PERMISSION_DENIED}: ${problem}`));
+  return deniedByPolicy(`no ${request.recovery ? "recover" : operation} on ${path}`);
+}
+
+/** The spelling of the request's path that the principal may not use, if there is one. */
+function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): string | undefined {
+  const { request, route, operation } = check;
+  const { path } = request;
+  const access = accessOf(route, request);
+  if (principal?.kind === "delegated" && dependsOnCaller(route)) return path;
+  if (access === "none") return undefined;
+  if (!principal || access === "node") return path;
+  if (access === "self") return isSelfServiceAllowed(principal, request) ? undefined : path;
+  const match = operation === "help" || !findDeclared(route, request) ? undefined : route?.match;
+  const question: AclQuestion = {
+    operation: request.recovery ? "recover" : operation,
+    path,
+    parameters: request.parameters,
+    fields: match?.path.takesAnyParameter ? undefined : match?.path.fields,
+    wrapTtlSeconds: request.wrapTtlSeconds,
+    needsSudo: access === "sudo",
+  };
+  if (request.isWithoutBody) question.isWithoutBody = true;
+  if (operation === "recover" && !request.recovery) question.startsRecovery = true;
+  if (!principal.acl.allows(question) && !isPermittedByOtherPath(principal.acl, question, match?.path))
+    return path;
+  if (!route?.match || operation === "help") return undefined;
+  return otherSpellings(route, path, operation)?.find(
+    (other) => !principal.acl.allows({ ...question, path: other }),
+  );
+}
+
+/** What these mounts return belongs to the caller, so the giver of a delegation could never read the same. */
+function dependsOnCaller(route: Route | undefined): boolean {
+  if (!route) return false;
+  const { kind, type } = route.mount.entry;
+  return isCoreMount(kind, type) || type === "cubbyhole";
+}
+
+/**
+ * Other paths that name the same object, which policies must allow too. `users/AdMiN` is the user `admin`
+ * (GHSA-fg5x-7whg-6c28), and so is `users/admin/`.
+ */
+function otherSpellings(
+  { mount, match, relative }: Route,
+  path: string,
+  operation: Operation,
+): string[] | undefined {
+  const stored = match?.normalizedPath === undefined ? undefined : mount.entry.path + match.normalizedPath;
+  const ignoresSlash =
+    path.endsWith("/") &&
+    relative !== "" &&
+    !isListOperation(operation) &&
+    !(keepsSlashes(mount.entry.type) && match?.path.pattern.endsWith("*"));
+  if (!ignoresSlash) return stored === undefined ? undefined : [stored];
+  return [path, ...(stored === undefined ? [] : [stored])].map(withoutLastSlashes);
+}
+
+function isPermittedByOtherPath(
+  acl: Acl,
+  question: AclQuestion,
+  declared: AnyPath<unknown> | undefined,
+): boolean {
+  const path = declared?.alsoPermittedBy;
+  if (path === undefined || (question.operation !== "update" && question.operation !== "delete"))
+    return false;
+  return acl.denies?.(question.path) !== true && acl.allows({ ...question, operation: "update", path });
+}
+
+/** No policy has to allow it, but a deny rule holds, and a token stays in and below its own namespace. */
+function isSelfServiceAllowed({ acl, entry }: Principal, { path, namespacePath = "" }: Request): boolean {
+  return (
+    namespacePath.startsWith(entry.namespacePath ?? "") &&
+    [path, withoutLastSlashes(path)].every((one) => acl.denies?.(one) !== true)
+  );
+}
+
+/** Paths that need no policy are served in every namespace, for clients that always send one. */
+function isInItsNamespace({ request, route, operation }: AccessCheck): boolean {
+  if (request.namespace === ROOT_NAMESPACE || !route?.match || route.match.path.inNamespaces) return true;
+  const { kind, type } = route.mount.entry;
+  if (kind !== "secret" || type !== "system") return true;
+  const access = accessOf(route, request);
+  return access === "none" || access === "self" || operation === "help" || !findDeclared(route, request);
+}

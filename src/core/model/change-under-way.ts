@@ -1,0 +1,22 @@
+// Another request, or the leader, is changing the same password. Others wait, and then decide anew.
+import { VaultError } from "#lib/base/vault-error.ts";
+import { type Patience, waitUntil } from "../state/wait-until.ts";
+
+export class ChangeUnderWay extends VaultError {
+  readonly #isOver: () => boolean;
+  readonly #patience: Patience;
+
+  constructor(name: string, isOver: () => boolean, patience: Patience) {
+    super(
+      "not_executed",
+      `not executed: the password of ${JSON.stringify(name)} is being changed, try again`,
+    );
+    this.#isOver = isOver;
+    this.#patience = patience;
+  }
+
+  /** @throws itself, when the client no longer waits */
+  async ended(): Promise<void> {
+    if (!(await waitUntil(this.#isOver, this.#patience))) throw this;
+  }
+}

@@ -1,0 +1,116 @@
+// Access that one caller has given to another: an access grant, or the source of a broker service. It allows
+// its scope, intersected with what the giver may do now without delegations. A deny rule of either side wins.
+import type { Giver, Scope } from "#sdk/logical/giver.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
+import type { Check } from "#storage/consensus.ts";
+import type { Acl, AclQuestion } from "./acl.ts";
+
+export interface Delegation {
+  readonly by: Giver;
+  readonly gives: Scope;
+  /** Log time. Absent: it does not expire. */
+  readonly untilMs?: number;
+  /**
+   * The namespace in which it was granted, relative to the recipient's: "", or with a trailing slash. A giver
+   * who may write policies there may give any permission. Absent: only the giver's own permissions count.
+   */
+  readonly within?: string;
+  /** The ID of that namespace, unless it is the recipient's. A new one at the same path does not count. */
+  readonly withinId?: string;
+}
+
+/** The entity that a grant is stored in. */
+export interface GrantHolder {
+  readonly entityId: string;
+  readonly namespace: string;
+  readonly namespacePath: string;
+}
+
+/** How much of a delegation's scope its giver can still give. */
+export type Reach = "all" | "part" | "none";
+
+/** What a delegation allows now. */
+export interface EffectiveAccess {
+  readonly acl: DelegatedAcl;
+  /** The records behind it. A write that it allows requires them to be unchanged. */
+  readonly authority: readonly Check[];
+}
+
+interface DelegatedAclParts {
+  readonly scope: Acl;
+  /** Both without delegations, and relative to the recipient's namespace. */
+  readonly giver: Acl;
+  readonly recipient: Acl;
+  readonly within: string | undefined;
+}
+
+export class DelegatedAcl implements Acl {
+  readonly isRoot = false;
+  readonly scope: Acl;
+  readonly #parts: DelegatedAclParts;
+
+  constructor(parts: DelegatedAclParts) {
+    this.scope = parts.scope;
+    this.#parts = parts;
+  }
+
+  allows(question: AclQuestion): boolean {
+    if (!this.scope.allows(question) || this.denies(question.path)) return false;
+    return this.#parts.giver.allows(question) || this.#mayGiveAll;
+  }
+
+  grantingPolicies(path: string): readonly string[] {
+    return this.#parts.giver.grantingPolicies?.(path) ?? [];
+  }
+
+  capabilities(path: string): Capability[] {
+    if (this.denies(path)) return ["deny"];
+    const held = this.#parts.giver.capabilities(path);
+    const isAll = held.includes("root") || this.#mayGiveAll;
+    const shared = this.scope.capabilities(path).filter((one) => isAll || held.includes(one));
+    return shared.length > 0 ? shared : ["deny"];
+  }
+
+  /** Event subscriptions are not delegated. */
+  maySubscribe(): undefined {
+    return undefined;
+  }
+
+  get pathPrefixes(): readonly string[] {
+    return this.scope.pathPrefixes;
+  }
+
+  mayReachBelow(prefix: string): boolean {
+    return this.scope.mayReachBelow(prefix) && (this.#parts.giver.mayReachBelow(prefix) || this.#mayGiveAll);
+  }
+
+  denies(path: string, allowed?: string): boolean {
+    const { scope, giver, recipient } = this.#parts;
+    return [scope, giver, recipient].some((acl) => acl.denies?.(path, allowed));
+  }
+
+  otherCases(path: string): readonly string[] {
+    return [this.scope, this.#parts.giver].flatMap((acl) => acl.otherCases?.(path) ?? []);
+  }
+
+  get #mayGiveAll(): boolean {
+    const { giver, within } = this.#parts;
+    return within !== undefined && mayWritePolicies(giver, within);
+  }
+}
+
+/** Only a rule for all names matches the name `*`, and no list of allowed texts contains this one. */
+const ANY_POLICY: AclQuestion["parameters"] = new Map([["policy", "\u0000"]]);
+
+/**
+ * A caller who may write any text to any policy can obtain every permission. @param within as in `Delegation`
+ */
+export function mayWritePolicies(acl: Acl, within = ""): boolean {
+  return acl.allows({
+    operation: "update",
+    path: `${within}sys/policies/acl/*`,
+    parameters: ANY_POLICY,
+    wrapTtlSeconds: undefined,
+    needsSudo: false,
+  });
+}

@@ -1,0 +1,30 @@
+// Removes the `key_info` of listed items whose own path a policy denies. Their names stay in `keys`, and
+// `list` alone still shows the details of all other items, as in Vault.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Route } from "./route.ts";
+
+export interface ListRequest {
+  readonly path: string;
+  readonly route: Route;
+  readonly caller: Pick<OtherPaths, "denies">;
+  findRoute(path: string): Route | undefined;
+}
+
+export function withoutDeniedDetails(reply: Reply, list: ListRequest): Reply {
+  const all = Object.entries((reply.data?.key_info ?? {}) as Readonly<Record<string, JsonObject>>);
+  const shown = all.filter(([key, info]) => !isDenied(list, key, info));
+  if (shown.length === all.length) return reply;
+  return { ...reply, data: { ...reply.data, key_info: Object.fromEntries(shown) } };
+}
+
+function isDenied({ path, route, caller, findRoute }: ListRequest, key: string, info: JsonObject): boolean {
+  const declared = route.match?.path.itemPaths?.({ key, info, mount: route.mount.entry.path });
+  // A broad deny rule that the rule for this list overrides says nothing about an alternative path.
+  if (declared) return declared.some((one, at) => caller.denies(one, at === 0 ? undefined : path));
+  const own = `${withoutLastSlashes(path)}/${key}`;
+  // Some items, such as token accessors, have no path below their list.
+  return caller.denies(own) && findRoute(own)?.match?.path.operations.read !== undefined;
+}

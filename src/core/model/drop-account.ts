@@ -1,0 +1,54 @@
+// Drops an account on another server. An operator may have done so, or a former leader without a record.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { KNOWN_AFTER_MS, type OutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import type { OpenMount } from "./route.ts";
+
+export interface DroppedAccount {
+  /** The name of the engine's secret. */
+  readonly secret: string;
+  readonly internal: JsonObject;
+  /** The account may never have been created, so its server is asked first. */
+  readonly mayBeAbsent: boolean;
+  /** Since its creation, if that succeeded. The server may hear of a new account later. */
+  readonly ageMs?: number | undefined;
+  /** Checked just before the drop: the account may turn out to belong to something else. */
+  isOurs?(): Promise<boolean>;
+}
+
+/** @returns whether the server knew it. @throws RefusedAct, or another error if there was no answer */
+export async function dropAccount(mount: OpenMount, dropped: DroppedAccount, act: Act): Promise<boolean> {
+  const { internal, mayBeAbsent, isOurs, ageMs = Number.POSITIVE_INFINITY } = dropped;
+  const secret = outsideSecretOf(mount, dropped.secret);
+  const isNew = !mayBeAbsent && ageMs < knownAfterMs(mount, dropped.secret);
+  const exists = () => secret.exists(mount.instance, internal, act);
+  const absent = (): false => {
+    if (isNew) throw new RefusedAct("not yet known", NOT_YET_KNOWN);
+    return false;
+  };
+  if ((mayBeAbsent || isNew) && !(await exists())) return absent();
+  if (isOurs && !(await isOurs())) return false;
+  let wasThere = false;
+  try {
+    wasThere = (await secret.revoke(mount.instance, internal, act)) !== "absent";
+  } catch (error) {
+    const mayBeGone = error instanceof RefusedAct && error.refusal !== "not kept";
+    if (!mayBeGone || (await exists())) throw error;
+  }
+  // Several servers may share an address: another one may have answered before.
+  return wasThere || absent();
+}
+
+const NOT_YET_KNOWN =
+  "the server does not have the newly created account: it may not have replicated yet, so revocation will be retried";
+
+/** How long after its creation an account may be unknown to some servers. */
+export function knownAfterMs(mount: OpenMount, secret: string): number {
+  return outsideSecretOf(mount, secret).knownAfterMs ?? KNOWN_AFTER_MS;
+}
+
+function outsideSecretOf({ engine }: OpenMount, wanted: string): OutsideSecret<unknown> {
+  const secret = engine.secrets?.find(({ name }) => name === wanted);
+  if (secret?.isOutside) return secret;
+  throw new RefusedAct("refused", `the engine ${engine.type} has no secret type "${wanted}"`);
+}

@@ -1,0 +1,23 @@
+// Codes of second factors, as clients send them: with the login in the header X-Vault-MFA, or afterwards.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { FactorCodes } from "./services.ts";
+
+/** `method:code`; Node joins repeated headers with commas. */
+export function codesOfHeader(header: string | undefined): FactorCodes | undefined {
+  if (header === undefined) return undefined;
+  const pairs = header.split(",").map((pair) => pair.trim().split(":"));
+  return new Map(pairs.map(([method = "", code = ""]) => [method, codeIn([code])]));
+}
+
+/** `{"<method>": ["<code>"]}`. @throws VaultError invalid_request */
+export function codesOfPayload(payload: JsonObject): FactorCodes {
+  return new Map(Object.entries(payload).map(([method, given]) => [method, codeIn([given].flat())]));
+}
+
+function codeIn(credentials: readonly unknown[]): string {
+  const codes = credentials
+    .map((one) => String(one ?? "").replace(/^passcode=/, ""))
+    .filter((one) => one !== "");
+  return codes.length > 1 ? refuse("found multiple passcodes for the same MFA method") : (codes[0] ?? "");
+}

@@ -1,0 +1,87 @@
+// Rights that are given on: policies to a new token, or by a record to those who come later, such as an
+// application's clients; and what is read at a path. Nobody gives what they do not have, or a right to write
+// such records would be one to everything.
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import type { AnyPath, ReadCall } from "#sdk/logical/path.ts";
+import { normalizePolicyNames } from "#sdk/logical/policy-names.ts";
+import type { Acl } from "./acl.ts";
+import type { Principal } from "./principal.ts";
+import { NO_PARAMETERS } from "./read-fields.ts";
+
+export interface Giver {
+  readonly policies: readonly string[];
+  /** Who has `sudo` on the path may give all but `root`. */
+  readonly isSudo: boolean;
+}
+
+/** Asked with the request's parameters, so that one rule's `sudo` never combines with another's allowance. */
+export function hasSudo(
+  acl: Acl | undefined,
+  { request, operation }: Pick<ReadCall, "request" | "operation">,
+  fields: Fields,
+): boolean {
+  const { path, parameters, wrapTtlSeconds, recovery } = request;
+  const question = { operation: recovery ? "recover" : operation, path, parameters, fields, wrapTtlSeconds };
+  return acl?.allows({ ...question, needsSudo: true }) === true;
+}
+
+/** Those among `names` that the giver may not give on. */
+export function notGivable(names: readonly string[], { policies, isSudo }: Giver): readonly string[] {
+  return isSudo ? [] : names.filter((name) => !policies.includes(name));
+}
+
+/**
+ * For a record that gives policies ("own" in `givesRights` of its fields): those that are sent, else those
+ * that it has. @throws VaultError permission_denied
+ */
+export function requireGivable(
+  { fields, storedPolicies, storedSource }: AnyPath<unknown>,
+  engine: unknown,
+  call: ReadCall,
+  token: Principal | undefined,
+): void {
+  if (call.operation === "delete") return;
+  if (storedSource) requireReadable(sourceIn(fields, call) ?? storedSource(engine, call), token);
+  const sent = Object.keys(call.fields).filter((name) => fields[name]?.givesRights === "own");
+  const given = sent.length > 0 ? sent.flatMap((name) => call.fields[name]) : storedPolicies?.(engine, call);
+  if (!given || given.length === 0) return;
+  const { path, namespace } = call.request;
+  // The policies of a token mean something else in a namespace below its own.
+  const policies = token?.entry.namespace === namespace ? token.caller.policies : [];
+  const isSudo = hasSudo(token?.ownAcl, call, fields);
+  const names = normalizePolicyNames(given as string[]);
+  const lacking = notGivable(names, { policies, isSudo });
+  if (lacking.length > 0)
+    denyGift(`you can assign only policies that you hold, not ${quoted(lacking)}`, path);
+  // Without the caller's restricting rules, the same policies would allow more than they allow the caller.
+  const omitted = isSudo ? [] : (token?.ownAcl.restrictingPolicies?.(names) ?? []);
+  if (omitted.length > 0)
+    denyGift(`you must also assign your policies that restrict these: ${quoted(omitted)}`, path);
+  // The record outlives the token, so the token's login must still have these policies.
+  if (!isSudo) call.otherPaths().giver();
+}
+
+function quoted(names: readonly string[]): string {
+  return names.map((name) => JSON.stringify(name)).join(", ");
+}
+
+function denyGift(reason: string, path: string): never {
+  throw new VaultError("permission_denied", `without sudo on ${path}, ${reason}`, {
+    cause: "policies that the caller may not assign",
+  });
+}
+
+function sourceIn(fields: Fields, call: ReadCall): string | undefined {
+  const name = Object.keys(call.fields).find((one) => fields[one]?.givesRights === "path");
+  return name === undefined ? undefined : String(call.fields[name]);
+}
+
+function requireReadable(path: string | undefined, token: Principal | undefined): void {
+  if (!path) return;
+  const question = { operation: "read", parameters: NO_PARAMETERS, wrapTtlSeconds: undefined } as const;
+  if (token?.ownAcl.allows({ ...question, path, needsSudo: false })) return;
+  throw new VaultError("permission_denied", "you can delegate only a source that you may read", {
+    cause: "a source that the caller may not read",
+  });
+}

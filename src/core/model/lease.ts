@@ -1,0 +1,139 @@
+// Leases end at a time, or earlier when revoked by an id that begins with the path that issued them. Tokens
+// are leases too. Leased secrets end with their token (`TokenLeaseRevoker`), with their mount and by time.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { JobService } from "./services.ts";
+import type { SystemWriteCall } from "./system-path.ts";
+
+export interface Lease {
+  /** `<path that issued it>/<name>` */
+  id: string;
+  issuedAtMs: number;
+  expiresAtMs: number;
+  /** 0: never renewed. */
+  lastRenewalAtMs: number;
+  renewable: boolean;
+  /** Why it cannot be revoked. */
+  revokeError?: string;
+  /** Name of the token that it ends with. */
+  token?: string;
+}
+
+/** A part of the core that manages leases of one kind. */
+export interface LeaseSource {
+  find(transaction: Transaction, namespace: string, id: string): Lease | undefined;
+  /**
+   * The next segments of lease ids below a prefix; folders end in `/`.
+   * @param prefix "", or with its slash
+   */
+  list(transaction: Transaction, namespace: string, prefix: string): Promise<Iterable<string>>;
+  /** All ids below a prefix, recursively and in order. Absent: these leases are listed elsewhere. */
+  scan?(
+    transaction: Transaction,
+    namespace: string,
+    range: { readonly prefix: string; readonly after: string; readonly limit: number },
+  ): Promise<readonly string[]>;
+  renew(
+    call: SystemWriteCall,
+    lease: Lease,
+    incrementSeconds: number,
+  ): MaybePromise<Effect | Reply | undefined>;
+  /** @returns how to wait for the revocation after the commit, if needed */
+  revoke(
+    transaction: Transaction,
+    namespace: string,
+    id: string,
+    options?: RevocationOptions,
+  ): Promise<Wait | undefined>;
+  /** Revokes every lease below a prefix that ends in a slash. */
+  revokeBelow(transaction: Transaction, namespace: string, range: RevokedRange): Wait;
+}
+
+export interface RevocationOptions {
+  /** Delete leases that cannot be revoked after one attempt. */
+  isForced: boolean;
+}
+
+export interface RevokedRange extends RevocationOptions {
+  /** With its slash. */
+  prefix: string;
+}
+
+/** True when the work is done, or false after `timeoutMs`. @throws VaultError when it has failed */
+export type Wait = (timeoutMs: number) => Promise<boolean>;
+
+/** Revokes the leases of a token when the token is revoked or expires. */
+export interface TokenLeaseRevoker {
+  /**
+   * Revokes some of the token's leases, or marks them as revoked. Idempotent, bounded.
+   * @returns whether none are left
+   */
+  revokeSome(transaction: Transaction, entry: TokenEntry): MaybePromise<boolean>;
+}
+
+/** The leases of a secrets engine, which end before their mount is removed or moved. */
+export interface MountLeases {
+  /**
+   * Revokes some leases below the mount's path. @param after where the last call stopped; "": the beginning
+   * @returns where to continue; `undefined`: none is left @throws JobPostponed while other servers revoke the
+   * last ones
+   */
+  endSome(
+    transaction: Transaction,
+    namespace: string,
+    of: { path: string; after: string },
+  ): Promise<string | undefined>;
+  /** A lease below a path that has not ended yet, preferably one that its server refuses to end. */
+  findLeft(transaction: Transaction, namespace: string, path: string): Promise<LeftLease | undefined>;
+  revokeBelow(transaction: Transaction, namespace: string, range: RevokedRange): Wait;
+}
+
+export interface LeftLease {
+  id: string;
+  /** What its server said. Absent: it has not refused. */
+  refusal?: string;
+}
+
+/** Something that belongs to a mount, such as tokens of logins or leases. */
+export interface MountDependents {
+  /** Removes some of it, within bounds. @returns whether nothing is left */
+  removeSome(transaction: Transaction, namespace: string, mountUuid: string): MaybePromise<boolean>;
+}
+
+/**
+ * TTL as answers show it, counted from the nearest full second like Vault's. 0 means that it never expires,
+ * so the last second is shown as 1.
+ */
+export function secondsLeft({ expiresAtMs }: { expiresAtMs: number }, nowMs: number): number {
+  if (expiresAtMs === 0) return 0;
+  return Math.max(1, Math.floor((expiresAtMs - Math.round(nowMs / 1000) * 1000) / 1000));
+}
+
+/** A failure of a request for which a lease was recorded. The audit log names the lease. */
+export class LeaseFailure extends VaultError {
+  readonly leaseId: string;
+
+  constructor(leaseId: string, { code, message, cause, data, warnings }: VaultError) {
+    super(code, message, { cause, data, warnings });
+    this.leaseId = leaseId;
+  }
+}
+
+/** Most clients time out after a minute. */
+const MAX_WAIT_MS = 50_000;
+
+/** Waits for revocation jobs. @returns undefined: done; after a time limit, a reply that they continue */
+export async function revocationWait(jobs: JobService, ids: readonly string[]): Promise<Reply | undefined> {
+  return waitForAll(ids.map((id) => (timeoutMs) => jobs.finished(id, timeoutMs)));
+}
+
+/** As `revocationWait`. */
+export async function waitForAll(waits: readonly Wait[]): Promise<Reply | undefined> {
+  const areDone = await Promise.all(waits.map((wait) => wait(MAX_WAIT_MS)));
+  if (areDone.every((isDone) => isDone)) return undefined;
+  return { status: 202, warnings: ["The revocation continues in the background."] };
+}

@@ -1,0 +1,55 @@
+// Allows only what both ACLs allow, so that omitting a policy never removes one of its restrictions.
+import type { Capability } from "#sdk/logical/operation.ts";
+import type { Acl, AclQuestion } from "./acl.ts";
+
+export class LimitedAcl implements Acl {
+  readonly limited: Acl;
+  readonly full: Acl;
+
+  constructor(limited: Acl, full: Acl) {
+    this.limited = limited;
+    this.full = full;
+  }
+
+  get isRoot(): boolean {
+    return this.limited.isRoot;
+  }
+
+  allows(question: AclQuestion): boolean {
+    return this.limited.allows(question) && this.full.allows(question);
+  }
+
+  grantingPolicies(path: string): readonly string[] {
+    return this.limited.grantingPolicies?.(path) ?? [];
+  }
+
+  capabilities(path: string): Capability[] {
+    const full = this.full.capabilities(path);
+    const shared = this.limited.capabilities(path).filter((one) => full.includes(one));
+    return shared.length > 0 ? shared : ["deny"];
+  }
+
+  maySubscribe(path: string, eventType: string): boolean | undefined {
+    return this.full.maySubscribe(path, eventType) && this.limited.maySubscribe(path, eventType);
+  }
+
+  get pathPrefixes(): readonly string[] {
+    return this.limited.pathPrefixes;
+  }
+
+  mayReachBelow(prefix: string): boolean {
+    return this.limited.mayReachBelow(prefix) && this.full.mayReachBelow(prefix);
+  }
+
+  restrictingPolicies(subset: readonly string[]): readonly string[] {
+    return [...new Set([this.limited, this.full].flatMap((acl) => acl.restrictingPolicies?.(subset) ?? []))];
+  }
+
+  otherCases(path: string): readonly string[] {
+    return [this.limited, this.full].flatMap((acl) => acl.otherCases?.(path) ?? []);
+  }
+
+  denies(path: string, allowed?: string): boolean {
+    return [this.limited, this.full].some((acl) => acl.denies?.(path, allowed));
+  }
+}

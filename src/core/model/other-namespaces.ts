@@ -1,0 +1,48 @@
+// Token accessors, lease IDs and migration IDs do not say which namespace they belong to.
+import { refuse } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { namespacesFrom } from "../state/namespace-record.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { RequestPlace } from "./services.ts";
+import type { SystemReadCall } from "./system-path.ts";
+
+type Call = Pick<SystemReadCall, "transaction" | "request" | "requests" | "token" | "caller">;
+
+/** The first namespace at or below `top` that has the record. */
+export async function findNamespace(
+  transaction: Transaction,
+  top: RequestPlace,
+  hasRecord: (namespace: string) => boolean,
+): Promise<Required<RequestPlace> | undefined> {
+  const pause = timeSlices();
+  for await (const place of namespacesFrom(transaction, top)) {
+    await pause();
+    if (hasRecord(place.namespace)) return place;
+  }
+  return undefined;
+}
+
+/** For a revocation that found nothing: searches all namespaces in which the caller's token is valid. */
+export async function requireInNoNamespace(
+  call: Call,
+  kind: "token" | "lease",
+  hasRecord: (namespace: string) => boolean,
+): Promise<void> {
+  const found = await findNamespace(call.transaction, call.token ?? call.request, hasRecord);
+  requireNotElsewhere(call, kind, found);
+}
+
+/** Success would suggest that it is revoked. Only a caller who may revoke it learns where it is. */
+export function requireNotElsewhere(
+  { request, requests, caller }: Call,
+  kind: "token" | "lease",
+  place: RequestPlace | undefined,
+): void {
+  if (!place || place.namespace === request.namespace) return;
+  const { namespace, namespacePath = "" } = place;
+  const there = { operation: "update", path: request.path, namespace: { namespace, namespacePath } } as const;
+  // The check fails in a locked namespace, even for root.
+  if (!caller?.isRoot && !requests.check(there)) return;
+  const name = namespacePath ? `the namespace ${namespacePath}` : "the root namespace";
+  refuse(`the ${kind} belongs to ${name}: revoke it there`);
+}

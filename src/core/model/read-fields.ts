@@ -1,0 +1,158 @@
+// Turns parameters into a path's typed fields. Values in the URL win over parameters of the same name.
+// Unknown ones are ignored with Vault's warnings, or refused if they may restrict something. Messages hold no
+// value.
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
+import { printableName } from "./printable-name.ts";
+import { isEmpty, refuseBound } from "./unknown-parameter.ts";
+
+interface ReadFields {
+  values: Record<string, unknown>;
+  /** There were parameters that the path does not declare, probably misspelled. */
+  hasUnknown: boolean;
+  warnings: string[];
+}
+
+/** Accepted by every path without declaration. node-vault repeats the mount's path in each request. */
+const UNIVERSAL = new Set(["list", "scan", "help", "after", "limit", "mount_point"]);
+/** Terraform's provider sends these as false or 0 if they are not set. */
+const UNSET = new Set(["external_policies", "token_max_ttl"]);
+
+export const NO_PARAMETERS: ReadonlyMap<string, Parameter> = new Map();
+
+interface GivenFields {
+  fields: Fields;
+  parameters: ReadonlyMap<string, Parameter>;
+  captured: ReadonlyMap<string, string>;
+  /** Null deletes a value. */
+  isPatch?: boolean;
+  /** Whether names are case-insensitive. */
+  anyCase?: true | undefined;
+  takesBounds?: boolean;
+  /** Names that follow the rule of the path if they come as parameters. */
+  printable?: readonly string[] | undefined;
+  /** Whether the path also accepts unknown parameters. */
+  keepsOthers?: ((values: Record<string, unknown>) => boolean) | undefined;
+}
+
+export function readFields(given: GivenFields): ReadFields {
+  const { fields, parameters, captured, isPatch, anyCase, takesBounds, keepsOthers } = given;
+  // Only declared names reach the fields.
+  const values: Record<string, unknown> = {};
+  const others = new Map<string, Parameter>();
+  const replaced: string[] = [];
+  for (const [written, parameter] of parameters) {
+    const name = anyCase ? written.toLowerCase() : written;
+    if (anyCase && Object.hasOwn(values, name)) refuse("a parameter occurs twice in the request");
+    if (captured.has(name)) replaced.push(name);
+    else if (!isPatch && isUnset(fields[name], parameter)) continue;
+    else if (isTaken(fields, name)) values[name] = parse(fields, name, parameter);
+    else if (!UNIVERSAL.has(name) && !hasNoEffect(name, parameter)) others.set(name, parameter);
+  }
+  const shortened = others.size > 0 ? takeShortened(others, fields, values) : [];
+  const unknown = keepsOthers?.(values) ? [] : [...others.keys()];
+  limitNames(unknown);
+  if (takesBounds) refuseBounds(unknown, fields);
+  normalizeNames(values, given.printable);
+  for (const [name, text] of captured) values[name] = parse(fields, name, text);
+  const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
+  return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
+}
+
+function normalizeNames(values: Record<string, unknown>, names: readonly string[] | undefined): void {
+  if (!names) return;
+  for (const name of names) {
+    const value = values[name];
+    if (typeof value === "string") values[name] = printableName(name, value);
+  }
+}
+
+/**
+ * Names that only lack their prefix.
+ * @param others without them afterwards
+ * @returns warnings. @throws VaultError invalid_request for two values of one setting
+ */
+function takeShortened(
+  others: Map<string, Parameter>,
+  fields: Fields,
+  values: Record<string, unknown>,
+): string[] {
+  const warnings: string[] = [];
+  for (const [name, parameter] of others) {
+    const whole = Object.hasOwn(fields, name) ? undefined : declaredName(fields, name);
+    if (whole === undefined) continue;
+    const value = parse(fields, whole, parameter);
+    if (values[whole] !== undefined && JSON.stringify(values[whole]) !== JSON.stringify(value))
+      refuse(`${name} and ${whole} are the same setting but have different values: omit ${name}`);
+    values[whole] = value;
+    others.delete(name);
+    warnings.push(`${name} was interpreted as ${whole}`);
+  }
+  return warnings;
+}
+
+const MAX_UNKNOWN = 100;
+/** The response repeats these names in a warning. */
+const MAX_UNKNOWN_CHARACTERS = 2 ** 20;
+
+function limitNames(unknown: readonly string[]): void {
+  if (unknown.reduce((sum, name) => sum + name.length, 0) > MAX_UNKNOWN_CHARACTERS)
+    refuse(`the names of unknown parameters exceed the limit of ${MAX_UNKNOWN_CHARACTERS} characters`);
+}
+
+/** Those that are declared as ignored are known. */
+function refuseBounds(untaken: readonly string[], fields: Fields): void {
+  const unknown = untaken.filter((name) => !Object.hasOwn(fields, name));
+  if (unknown.length > MAX_UNKNOWN) refuse(`more than ${MAX_UNKNOWN} unknown parameters`);
+  for (const name of unknown) refuseBound(name, Object.keys(fields));
+}
+
+function isTaken(fields: Fields, name: string): boolean {
+  return Object.hasOwn(fields, name) && !fields[name]?.isIgnored;
+}
+
+/** As in Vault, a duration of null counts as absent: some clients send every parameter that they know. */
+function isUnset(field: Field<unknown> | undefined, parameter: Parameter): boolean {
+  return field?.type === "duration" && parameter instanceof RawJson && parameter.isNull;
+}
+
+function hasNoEffect(name: string, parameter: Parameter): boolean {
+  if (!(parameter instanceof RawJson) || parameter.bytes.length > 8) return false;
+  const value = parameter.parse();
+  return isEmpty(value) || ((value === false || value === 0) && UNSET.has(name));
+}
+
+function parse(fields: Fields, name: string, parameter: Parameter): unknown {
+  const field = fields[name];
+  const value = field?.parse(parameter);
+  const isBlank = field?.narrows === true && !field.isAllowList && isBlankList(value, parameter);
+  if (value !== undefined && !isBlank) return value;
+  const isNegative = field?.type === "duration" && String(jsonOf(parameter)).startsWith("-");
+  const expected = isBlank
+    ? "non-blank strings: use an empty list to remove the constraint"
+    : field?.expected;
+  const reason = isNegative ? "cannot provide negative value" : `expected ${expected}`;
+  refuse(`Field validation failed: error converting input for field "${name}": ${reason}`);
+}
+
+/** `[""]`: a variable of a script or of Terraform has no value. */
+function isBlankList(value: unknown, parameter: Parameter): boolean {
+  if (!Array.isArray(value) || value.length > 0) return false;
+  const given = jsonOf(parameter);
+  return Array.isArray(given) && given.length > 0;
+}
+
+function warningsOf(unknown: readonly string[], replaced: readonly string[]): string[] {
+  const warnings: string[] = [];
+  if (unknown.length > 0)
+    warnings.push(`Endpoint ignored these unrecognized parameters: [${unknown.join(" ")}]`);
+  if (replaced.length > 0) {
+    warnings.push(
+      `Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [${replaced.join(" ")}]`,
+    );
+  }
+  return warnings;
+}

@@ -1,0 +1,55 @@
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { Engine } from "#sdk/logical/engine.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { EventNote } from "../state/event-note.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import type { Transaction } from "../state/transaction.ts";
+
+/** A mount's path has no more segments than this, `auth` included. */
+export const MAX_MOUNT_SEGMENTS = 12;
+
+/** A mount whose engine is open on this thread. */
+export interface OpenMount {
+  entry: MountEntry;
+  /** Key and version of the entry, which every write requires unchanged. */
+  stored: { key: string; version: number } | undefined;
+  engine: Engine;
+  instance: unknown;
+}
+
+/** The mount and the path that a request is for. */
+export interface Route {
+  mount: OpenMount;
+  /** The path below the mount. */
+  relative: string;
+  /** Undefined: the engine declares no such path. */
+  match:
+    | { path: AnyPath<unknown>; captured: ReadonlyMap<string, string>; normalizedPath?: string }
+    | undefined;
+  /** The handler reads this snapshot. Absent: live data. */
+  snapshot?: DataSource;
+}
+
+export interface MountRecovery {
+  /** Of the caller's token. */
+  readonly accessor: string | undefined;
+  /** For subscribers, once the mount is back. */
+  readonly event: EventNote;
+}
+
+/** The data and the mounts of a loaded snapshot. It has no tokens and decides nothing. */
+export interface DataSource {
+  readonly id: string;
+  readonly cache: StateCache;
+  findRoute(namespace: string, path: string): Route | undefined;
+  /** The live entry of one of its mounts, which may have moved. `undefined`: it was disabled. */
+  liveEntryOf(namespace: string, entry: MountEntry): MountEntry | undefined;
+  /** Its own entry of a live mount. `undefined`: that was enabled later. */
+  formerEntryOf(namespace: string, live: MountEntry): MountEntry | undefined;
+  /** For reading: it is never committed. */
+  transaction(): Transaction;
+  credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials;
+  /** Copies a mount with all of its data into the live cluster. @returns warnings @throws VaultError */
+  restoreMount(namespace: string, entry: MountEntry, by: MountRecovery): Promise<string[]>;
+}

@@ -1,0 +1,171 @@
+// Interfaces by which the pipeline uses other parts of the core. assemble.ts of the server connects them.
+import type { Connection } from "#lib/base/connection.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { NewAccount } from "#sdk/logical/effects/intent.ts";
+import type { Giver } from "#sdk/logical/giver.ts";
+import type { AuthGrant, SecretGrant } from "#sdk/logical/grants.ts";
+import type { Grantee } from "#sdk/logical/other-paths.ts";
+import type { Effect } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { TokenCreator } from "#sdk/logical/token-origin.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Answer, GrantedLease, MintedToken, StartedEffect } from "./answer.ts";
+import type { Delegation, GrantHolder, Reach } from "./delegation.ts";
+import type { Principal } from "./principal.ts";
+import type { OpenMount, Route } from "./route.ts";
+
+/** What decides whether a token is accepted, and what it may do. */
+export type Presented = Pick<Request, "token" | "connection" | "namespacePath">;
+
+/** The namespace of a request or token. */
+export type RequestPlace = Pick<Request, "namespace" | "namespacePath">;
+
+export interface DelegationService {
+  giverOf(principal: Principal): Giver;
+  /** @param delegation relative to the namespace `at` */
+  outlivesToken(
+    principal: Principal,
+    delegation: Pick<Delegation, "gives" | "within">,
+    at: RequestPlace,
+  ): boolean;
+  reachOf(delegation: Delegation, holder: GrantHolder): Reach;
+  /** Adds the token that a record of version 0.1.0 does not name, if it can be found. */
+  complete(giver: Giver): Promise<Giver>;
+  /** `user`, who may read what the giver may. @throws VaultError permission_denied if the giver is gone */
+  readerFor(user: Principal, giver: Giver, at: RequestPlace): Principal;
+  originOf(principal: Principal): readonly TokenCreator[];
+}
+
+export interface TokenService {
+  readonly delegations: DelegationService;
+  /** @throws VaultError permission_denied: unknown, expired, revoked, or bound to other addresses */
+  identify(request: Presented, nowMs: number): Principal;
+  /** Does not build an ACL. @returns "" for a token without an entity @throws VaultError as `identify` */
+  entityOf(request: Presented, nowMs: number): string;
+  /** The namespace of a token, for requests about the token itself. `undefined`: there is no such token. */
+  placeOf(token: Request["token"], nowMs: number): RequestPlace | undefined;
+  /**
+   * A caller without a token, whom an engine has authenticated. @param at the
+   * namespace of its mount, whose policies a grantee gets @throws VaultError permission_denied
+   */
+  identifyGrantee(grantee: Grantee, at: RequestPlace, nowMs: number): Principal;
+  /** Takes one use of a token with a limit, before anything else is decided. @throws VaultError */
+  spendUse(identified: Principal): MaybePromise<Principal>;
+  /**
+   * The current state of a principal whose request has been charged a use. Other requests may have used up
+   * the token since. @throws VaultError permission_denied
+   */
+  refresh(charged: Principal, at: Presented): Principal;
+  /** Called after the request that took the last use. */
+  retire(identified: Principal): MaybePromise<void>;
+  /** Issues a login's token in its transaction. May wait for a person to confirm it on their phone. */
+  issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin>;
+}
+
+/** Codes of second factors by id or name of their method. */
+export type FactorCodes = ReadonlyMap<string, string>;
+
+/** A refusal is returned after the commit, so that what it recorded, such as a wrong code, is kept. */
+export type IssuedLogin = { readonly minted: MintedToken } | { readonly refusal: VaultError };
+
+export interface LoginOrigin {
+  mount: MountEntry;
+  /** The client: the bound addresses of the new token must include it. */
+  connection: Connection;
+  requestPath: string;
+  namespace: string;
+  /** The same object for all runs of the request. */
+  request: Pick<Request, "remainingMs">;
+  /** Absent: the client sent none, and may send them later. */
+  codes?: FactorCodes | undefined;
+}
+
+/** Work that needs more than one log entry. */
+export interface NewJob<S extends JsonObject = JsonObject> {
+  /** There is at most one job with the same id. */
+  id: string;
+  /** The name of the JobKind that continues it. */
+  kind: string;
+  state: S;
+}
+
+export interface JobService {
+  /** Records the job in a transaction, such as one that disables an object. @returns false: it exists */
+  begin<S extends JsonObject>(transaction: Transaction, job: NewJob<S>): boolean;
+  /** Resolves when the job is done, or with false after `timeoutMs`. */
+  finished(id: string, timeoutMs: number): Promise<boolean>;
+}
+
+/** The request that gets a lease. */
+export interface LeaseOrigin {
+  mount: MountEntry;
+  namespace: string;
+  requestPath: string;
+  token: TokenEntry | undefined;
+}
+
+export interface LeaseService {
+  /** Leases a secret that the same transaction writes. @throws VaultError */
+  grant(transaction: Transaction, secret: SecretGrant, origin: LeaseOrigin): GrantedLease;
+  /**
+   * Revokes a lease that its client never got.
+   * @param options `isGone`: the account does not exist, and can no longer appear
+   */
+  abandon(namespace: string, id: string, options?: { isGone?: boolean }): Promise<void>;
+  isLive(namespace: string, id: string): Promise<boolean>;
+}
+
+/** Leases of accounts on other servers. They are recorded before the accounts are created. */
+export interface AccountLeases extends LeaseService {
+  /** @param wanted `dueAtMs`: when the account counts as abandoned @throws VaultError */
+  prepare(
+    transaction: Transaction,
+    wanted: { secret: string; account: NewAccount; dueAtMs: number },
+    origin: LeaseOrigin,
+  ): GrantedLease;
+  /** Called once the account exists. @throws VaultError when the lease was revoked in the meantime */
+  settle(transaction: Transaction, namespace: string, id: string): void;
+}
+
+export interface EffectOrigin extends LeaseOrigin {
+  openMount: OpenMount;
+  /** Milliseconds that the client still waits. */
+  clientWaitsMs: (() => number) | undefined;
+}
+
+/** Effects of requests on other servers. */
+export interface EffectService {
+  /** Records the intent in the transaction of the request. @throws VaultError */
+  begin(transaction: Transaction, effect: Effect, origin: EffectOrigin): StartedEffect;
+  /** The credentials of a mount, as a transaction sees them. */
+  credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials;
+}
+
+/** Failed logins, counted on this node and never replicated. */
+export interface LockoutService {
+  isLocked(mount: MountEntry, name: string): MaybePromise<boolean>;
+  /** @returns whether the name was locked already */
+  failed(mount: MountEntry, name: string): MaybePromise<boolean>;
+  /** @returns false: failures in the meantime have locked the name */
+  succeeded(mount: MountEntry, name: string): MaybePromise<boolean>;
+}
+
+export interface MeteredRequest {
+  readonly request: Request;
+  /** Undefined: no mount contains the path. */
+  readonly route: Route | undefined;
+}
+
+/** Measures requests in the pipeline. */
+export interface RequestMeter {
+  /** Measures `serve`, and returns its result or error. */
+  measure<M extends MeteredRequest>(
+    metered: M,
+    serve: (metered: M) => MaybePromise<Answer>,
+  ): MaybePromise<Answer>;
+}

@@ -1,0 +1,79 @@
+// The core's own paths. Their handlers get more than those of engines: transaction, token, ACL.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import {
+  definePath,
+  type Effect,
+  type OperationDeclaration,
+  type ReadCall,
+  type WriteCall,
+} from "#sdk/logical/path.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
+import type { Acl } from "./acl.ts";
+import type { Answer } from "./answer.ts";
+import type { Delegation, GrantHolder, Reach } from "./delegation.ts";
+import type { Requests } from "./dispatcher.ts";
+import type { Route } from "./route.ts";
+import type { RequestPlace } from "./services.ts";
+
+/** What only handlers of the core get. */
+export interface SystemAccess {
+  readonly transaction: Transaction;
+  /** Undefined on paths that need no token. */
+  readonly token: TokenEntry | undefined;
+  /** Only for the files that scripts/build/authorization-rules.ts lists. All others use `requests.check`. */
+  readonly acl: Acl | undefined;
+  /** The same without access grants, which the caller may not pass on. */
+  readonly ownAcl: Acl | undefined;
+  /** Whether the request's path requires `sudo`. */
+  readonly needsSudo: boolean;
+  /** Puts a new token into the answer. */
+  mint(token: NonNullable<Answer["auth"]>): void;
+  /** Puts a lease into the answer. */
+  showLease(lease: NonNullable<Answer["lease"]>): void;
+  /** Where a path leads. @param at default: the namespace of the request */
+  findRoute(path: string, at?: RequestPlace): Route | undefined;
+  /** How much of an access grant is in force now. */
+  reachOf(grant: Delegation, holder: GrantHolder): Reach;
+  /** Sub-requests as the caller. @throws VaultError permission_denied if there is no caller */
+  readonly requests: Requests;
+  /** Runs after the commit and before the response is sent. Its reply replaces the handler's. */
+  afterCommit(finish: NonNullable<Answer["afterCommit"]>): void;
+}
+
+export type SystemReadCall<F extends Fields = Fields> = ReadCall<F> & SystemAccess;
+export type SystemWriteCall<F extends Fields = Fields> = WriteCall<F> & SystemAccess;
+
+type SystemOptions = Pick<OperationDeclaration<unknown, Fields>, "summary" | "access" | "freesSpace">;
+
+export function systemReads<F extends Fields>(
+  run: (call: SystemReadCall<F>) => MaybePromise<Reply | undefined>,
+  options: SystemOptions = {},
+): OperationDeclaration<unknown, F> {
+  return { ...options, writes: false, run: (_engine, call) => run(call as SystemReadCall<F>) };
+}
+
+export function systemWrites<F extends Fields>(
+  run: (call: SystemWriteCall<F>) => MaybePromise<Reply | undefined>,
+  options: SystemOptions = {},
+): OperationDeclaration<unknown, F> {
+  return { ...options, writes: true, run: (_engine, call) => run(call as SystemWriteCall<F>) };
+}
+
+/** A write that may have to change another server first. */
+export function systemEffect<F extends Fields>(
+  run: (call: SystemWriteCall<F>) => MaybePromise<Effect | Reply | undefined>,
+  options: SystemOptions = {},
+): OperationDeclaration<unknown, F> {
+  return {
+    ...options,
+    writes: true,
+    isOutside: true,
+    run: (_engine, call) => run(call as SystemWriteCall<F>),
+  };
+}
+
+/** Declares a path whose handlers need no engine instance. */
+export const systemPath = definePath<unknown>();

@@ -1,0 +1,41 @@
+// Unknown parameters. Vault ignores them with a warning, and clients rely on that. But ignoring a restriction
+// would grant more than intended, so parameters that may be one are refused by name.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { distance, nearestWord } from "#lib/base/nearest-word.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+
+const MAX_SHOWN = 64;
+/** Words that occur in the names of restricting parameters in Vault, OpenBao and Coffer. */
+const BOUNDING =
+  /(^|_)(allow|allowed|deny|denied|disallow|disallowed|forbid|forbidden|permitted|excluded|only|bound|bind|max|min|limit|limits|require|required|enforce|restrict|restricted|constraints|cidr|cidrs|disable|disabled|expiration|control_group|mfa_methods)(_|$)/;
+
+export function mayRestrict(name: string): boolean {
+  return BOUNDING.test(name);
+}
+
+export function refuseBound(name: string, known: readonly string[]): void {
+  if (name.length > MAX_SHOWN) return;
+  const near = misspelled(name, known);
+  if (near === undefined && !BOUNDING.test(name)) return;
+  const advice = near === undefined ? "Coffer does not support it" : `did you mean ${near}?`;
+  refuse(
+    `unknown parameter ${JSON.stringify(name)}: nothing was written, since it may be a restriction; ${advice}`,
+  );
+}
+
+function misspelled(name: string, known: readonly string[]): string | undefined {
+  const near = nearestWord(name, known);
+  return near !== undefined && distance(near, name) * 3 <= near.length ? near : undefined;
+}
+
+/** Some clients, such as Terraform's provider, send all fields, with these values for unset ones. */
+export function isEmpty(value: unknown): boolean {
+  return value === null || value === "" || (typeof value === "object" && Object.keys(value).length === 0);
+}
+
+/** For the members of an object that is a parameter. @throws VaultError invalid_request */
+export function refuseBounds(given: JsonObject, known: readonly string[]): void {
+  for (const [name, value] of Object.entries(given)) {
+    if (!known.includes(name) && value !== false && !isEmpty(value)) refuseBound(name, known);
+  }
+}

@@ -1,0 +1,87 @@
+// The resources that all parts of a request thread share: storage, barrier, cache, and the way to commit.
+
+import type { Clock, Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { KeyWork, MountLimits, PasswordHasher } from "#sdk/logical/mount-context.ts";
+import type { Consensus, ProposalId } from "#storage/consensus.ts";
+import type { KvStore } from "#storage/kv-store.ts";
+import { ChangeRingReader } from "#storage/shared/change-ring.ts";
+import { logTimeNow } from "#storage/shared/log-time.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
+import { Barrier } from "../barrier/barrier.ts";
+import { KeyMemory } from "../barrier/key-memory.ts";
+import { KEYRING_KEY } from "../barrier/keyring.ts";
+import { DamagedRecordError } from "../barrier/sealed-record.ts";
+import type { FailureCounters } from "../lockout/failure-counters.ts";
+import type { DefaultLockouts } from "../lockout/lockout-rule.ts";
+import type { AskToken } from "../managed-keys/managed-keys.ts";
+import { EncryptionCounter } from "../sealing/encryption-counter.ts";
+import { Proposer } from "../state/proposer.ts";
+import { StateCache } from "../state/state-cache.ts";
+import { Transactor } from "../state/transactor.ts";
+
+/** The buffers that all threads of a node share, as far as the core uses them. */
+type SharedBuffer =
+  | "status"
+  | "keys"
+  | "changes"
+  | "events"
+  | "encryptions"
+  | "requestCounters"
+  | "connectionSlots";
+
+/** The parts from which the resources are made. */
+export interface ThreadDependencies {
+  memory: Readonly<Record<SharedBuffer, SharedArrayBuffer>>;
+  store: KvStore;
+  consensus: Consensus;
+  logger: Logger;
+  clock: Clock;
+  pause: Pause;
+  passwords: PasswordHasher;
+  keyWork: KeyWork;
+  loginFailures: FailureCounters;
+  askToken: AskToken;
+  lockouts: DefaultLockouts;
+  systemLimits: MountLimits;
+  /** Tells this thread's proposals from those of others. */
+  origin: number;
+  /** Called when the keyring is encrypted with a root key that this node cannot find. */
+  rootKeyLost(): void;
+}
+
+export type ThreadResources = ReturnType<typeof makeThreadResources>;
+
+export function makeThreadResources(dependencies: ThreadDependencies) {
+  const { memory, store, clock, consensus, logger, origin } = dependencies;
+  const status = new NodeStatus(memory.status);
+  const encryptions = new EncryptionCounter(memory.encryptions);
+  const barrier = new Barrier({
+    keys: new KeyMemory(memory.keys),
+    status,
+    store,
+    onEncrypted: () => encryptions.add(),
+  });
+  const cache = new StateCache({ store, barrier, ring: new ChangeRingReader(memory.changes), status });
+  cache.onChange("core", (key) => {
+    // An undefined key means that any record may have changed.
+    if ((key !== undefined && key !== KEYRING_KEY) || barrier.isSealed) return;
+    try {
+      barrier.reloadKeyring();
+    } catch (error) {
+      // Another thread has sealed it a moment ago.
+      if (error instanceof VaultError && error.code === "sealed") return;
+      if (!(error instanceof DamagedRecordError)) throw error;
+      dependencies.rootKeyLost();
+    }
+  });
+  const logTimeMs = (): number => logTimeNow(status, clock);
+  const monotonicMs = (): number => clock.monotonicMs();
+  let sequence = 0;
+  const nextId = (): ProposalId => ({ origin, sequence: ++sequence, sentAtMs: logTimeMs() });
+  const proposer = new Proposer({ consensus, logger, nextId, monotonicMs });
+  const hasOtherSites = (): boolean => status.get("otherSites") === 1;
+  const transactor = new Transactor({ store, barrier, cache, proposer, logTimeMs, hasOtherSites });
+  return { ...dependencies, status, barrier, cache, proposer, transactor, nextId, logTimeMs, monotonicMs };
+}

@@ -1,0 +1,169 @@
+// The argument of handlers. It has the same shape for every request, which is fastest in V8.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Grantee, Holder, OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { EventDetails, LoginAttempt, ReadCall, WriteCall } from "#sdk/logical/path.ts";
+import type { Caller, Request } from "#sdk/logical/request.ts";
+import type { MountViews, View } from "#sdk/logical/view.ts";
+import type { Acl } from "../model/acl.ts";
+import type { Answer } from "../model/answer.ts";
+import type { Delegation, GrantHolder, Reach } from "../model/delegation.ts";
+import type { Dispatcher, Requester, Requests } from "../model/dispatcher.ts";
+import type { Principal } from "../model/principal.ts";
+import type { DataSource, OpenMount, Route } from "../model/route.ts";
+import type { RequestPlace } from "../model/services.ts";
+import type { SystemAccess } from "../model/system-path.ts";
+import { accessOf } from "../model/tokenless-access.ts";
+import { eventOfRequest } from "../state/event-note.ts";
+import { beginMountJob } from "../state/mount-job.ts";
+import type { TokenEntry } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
+import { type ParentRequest, SubRequests } from "./sub-requests.ts";
+
+export interface HandlerCallParts {
+  /** Without the token and headers that the handler may not see. */
+  readonly request: Request;
+  readonly principal: Principal | undefined;
+  readonly mount: OpenMount;
+  /**
+   * The path in the mount as it is stored, if the request spelled it differently. Events are authorized by
+   * it.
+   */
+  readonly storedPath?: string | undefined;
+  readonly transaction: Transaction;
+  readonly views: MountViews;
+  readonly credentials: Credentials;
+  /** Absent: a dry run. */
+  readonly dispatcher: Dispatcher | undefined;
+  readonly attempt: Pick<Requester, "identifyAgain">;
+  readonly snapshot: DataSource | undefined;
+  /** The handler's warnings are added to it. */
+  readonly warnings: string[];
+}
+
+export class HandlerCall implements ReadCall, WriteCall {
+  readonly #parts: HandlerCallParts;
+  readonly request: Request;
+  readonly operation: Operation;
+  readonly fields: Record<string, never>;
+  readonly caller: Caller | undefined;
+  readonly nowMs: number;
+  readonly storage: View;
+  readonly settings: View;
+  readonly credentials: Credentials;
+  readonly login: LoginAttempt | undefined;
+  // Functions and not methods, because handlers take them out of the call and pass them on.
+  readonly warn: (warning: string) => void;
+  readonly announce: (type: string, details?: EventDetails) => void;
+
+  constructor(
+    parts: HandlerCallParts,
+    operation: Operation,
+    fields: Record<string, unknown>,
+    login: LoginAttempt | undefined,
+  ) {
+    const { request, principal, mount, transaction, views, warnings, storedPath } = parts;
+    this.#parts = parts;
+    this.request = request;
+    this.operation = operation;
+    this.fields = fields as Record<string, never>;
+    this.caller = principal?.caller;
+    this.nowMs = transaction.nowMs;
+    this.storage = views.storage;
+    this.settings = views.settings;
+    this.credentials = parts.credentials;
+    this.login = login;
+    this.warn = (warning) => {
+      warnings.push(warning);
+    };
+    this.announce = (type, details) =>
+      transaction.announce(
+        eventOfRequest(request, mount.entry, {
+          type,
+          ...(storedPath && { dataPath: storedPath }),
+          ...details,
+        }),
+      );
+  }
+
+  otherPaths(): OtherPaths {
+    return SubRequests.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
+  }
+
+  async otherPathsOf(client: Grantee | Holder): Promise<OtherPaths> {
+    return await SubRequests.ofClient(parentOf(this.#parts), client);
+  }
+
+  beginJob(name: string, state: JsonObject = {}): boolean {
+    const { transaction, request, mount } = this.#parts;
+    const owner = { namespace: request.namespace, accessor: mount.entry.accessor };
+    return beginMountJob(transaction, owner, name, state);
+  }
+}
+
+/** The argument of the core's own handlers. */
+export class CoreCall extends HandlerCall implements SystemAccess {
+  readonly #parts: HandlerCallParts;
+  readonly transaction: Transaction;
+  readonly token: TokenEntry | undefined;
+  readonly acl: Acl | undefined;
+  minted: Answer["auth"];
+  lease: Answer["lease"];
+  finish: Answer["afterCommit"];
+
+  constructor(
+    parts: HandlerCallParts,
+    operation: Operation,
+    fields: Record<string, unknown>,
+    login: LoginAttempt | undefined,
+  ) {
+    super(parts, operation, fields, login);
+    this.#parts = parts;
+    this.transaction = parts.transaction;
+    this.token = parts.principal?.entry;
+    this.acl = parts.principal?.acl;
+  }
+
+  get needsSudo(): boolean {
+    return accessOf(this.findRoute(this.request.path), this.request) === "sudo";
+  }
+
+  get ownAcl(): Acl | undefined {
+    return this.#parts.principal?.ownAcl;
+  }
+
+  findRoute(path: string, { namespace }: RequestPlace = this.request): Route | undefined {
+    return this.#parts.dispatcher?.findRoute(namespace, path);
+  }
+
+  reachOf(grant: Delegation, holder: GrantHolder): Reach {
+    return parentOf(this.#parts).dispatcher.delegations.reachOf(grant, holder);
+  }
+
+  get requests(): Requests {
+    return SubRequests.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
+  }
+
+  mint(token: NonNullable<Answer["auth"]>): void {
+    this.minted = token;
+  }
+
+  showLease(lease: NonNullable<Answer["lease"]>): void {
+    this.lease = lease;
+  }
+
+  afterCommit(finish: NonNullable<Answer["afterCommit"]>): void {
+    this.finish = finish;
+  }
+}
+
+function requesterOf({ principal, attempt }: HandlerCallParts): Requester | undefined {
+  return principal && { principal, identifyAgain: () => attempt.identifyAgain() };
+}
+
+function parentOf({ dispatcher, request, snapshot }: HandlerCallParts): ParentRequest {
+  if (!dispatcher) throw new VaultError("not_executed", "a dry run makes no sub-requests");
+  return { dispatcher, request, snapshot };
+}

@@ -1,0 +1,37 @@
+// Headers between a client and an engine: those that the mount's settings allow, and never the token.
+import type { Reply } from "#sdk/logical/reply.ts";
+import type { Request, RequestHeaders } from "#sdk/logical/request.ts";
+import type { MountConfig } from "../state/mount-entry.ts";
+
+const NO_HEADERS: RequestHeaders = { get: () => undefined, names: () => [] };
+
+/** The request as the engine sees it. */
+export function requestForEngine(
+  request: Request,
+  { passthroughRequestHeaders }: MountConfig,
+  ofPath: readonly string[] = [],
+): Request {
+  const names = ofPath.length === 0 ? passthroughRequestHeaders : [...passthroughRequestHeaders, ...ofPath];
+  const headers = names.length === 0 ? NO_HEADERS : pass(request, names);
+  return { ...request, token: undefined, headers };
+}
+
+function pass({ headers }: Request, names: readonly string[]): RequestHeaders {
+  const passed = new Set(names.map((name) => name.toLowerCase()));
+  return {
+    get: (name) => (passed.has(name) ? headers.get(name) : undefined),
+    names: () => headers.names().filter((name) => passed.has(name)),
+  };
+}
+
+/** The engine's reply without the headers that the mount's settings do not allow. */
+export function replyOfEngine(
+  reply: Reply | undefined,
+  config: MountConfig,
+  ofPath: readonly string[] = [],
+): Reply | undefined {
+  if (!reply?.headers) return reply;
+  const allowed = new Set([...config.allowedResponseHeaders, ...ofPath].map((name) => name.toLowerCase()));
+  const headers = Object.entries(reply.headers).filter(([name]) => allowed.has(name.toLowerCase()));
+  return { ...reply, headers: Object.fromEntries(headers) };
+}

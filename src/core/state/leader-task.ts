@@ -1,0 +1,63 @@
+// Work that runs only while this node is the leader, once or at an interval.
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { CoreThread } from "./core-thread.ts";
+
+/** Runs work on this thread while its node leads. Runs never overlap, however fast leadership changes. */
+export class LeaderTask {
+  readonly #work: (signal: AbortSignal) => Promise<void>;
+  #current: AbortController | undefined;
+  /** Settles when all earlier runs have ended. */
+  #ended: Promise<void> = Promise.resolve();
+
+  /** @param work ends soon after the signal; never rejects */
+  constructor(work: (signal: AbortSignal) => Promise<void>) {
+    this.#work = work;
+  }
+
+  /** Called when this node becomes the leader. */
+  start(): void {
+    if (this.#current) return;
+    this.#current = new AbortController();
+    const { signal } = this.#current;
+    this.#ended = this.#ended.then(() => (signal.aborted ? undefined : this.#work(signal)));
+  }
+
+  /** Resolves when the work has ended. */
+  stop(): Promise<void> {
+    this.#current?.abort();
+    this.#current = undefined;
+    return this.#ended;
+  }
+}
+
+export interface PeriodicLeaderTaskOptions extends Pick<CoreThread, "logger" | "pause"> {
+  /** Name for the log. */
+  name: string;
+  everyMs: number;
+  /** @param isFirst the first run since this node became the leader */
+  work(isFirst: boolean, signal: AbortSignal): Promise<void>;
+}
+
+/** Repeats work while this node leads, starting at once. Failures are logged and retried. */
+export class PeriodicLeaderTask extends LeaderTask {
+  constructor(options: PeriodicLeaderTaskOptions) {
+    super((signal) => repeat(options, signal));
+  }
+}
+
+async function repeat(options: PeriodicLeaderTaskOptions, signal: AbortSignal): Promise<void> {
+  const { name, pause, everyMs, logger } = options;
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    try {
+      await options.work(isFirst, signal);
+    } catch (error) {
+      if (isFailure(error, signal)) logger.warn(`${name} failed; will retry`, { error: String(error) });
+    }
+    await pause(everyMs, signal);
+  }
+}
+
+/** False if the node was sealed or stopped leading: another node then runs the task. */
+function isFailure(error: unknown, signal: AbortSignal): boolean {
+  return !signal.aborted && !(error instanceof VaultError && error.code === "sealed");
+}

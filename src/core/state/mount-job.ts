@@ -1,0 +1,30 @@
+// Durable jobs of engines. Each belongs to a mount, and is dropped with it. Handlers and periodic tasks start
+// them; `MountJobs` continues them.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { recordJob } from "./job-record.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** The name of their JobKind. */
+export const MOUNT_JOB = "mount-job";
+
+export interface MountJobState extends JsonObject {
+  readonly namespace: string;
+  /** Finds the mount after a move too. */
+  readonly accessor: string;
+  /** Which job of the engine it is. */
+  readonly name: string;
+  readonly state: JsonObject;
+}
+
+type JobOwner = Pick<MountJobState, "namespace" | "accessor">;
+
+/** A mount has at most one job of each name. @returns false: it is already running */
+export function beginMountJob(
+  transaction: Transaction,
+  { namespace, accessor }: JobOwner,
+  name: string,
+  state: JsonObject,
+): boolean {
+  const job: MountJobState = { namespace, accessor, name, state };
+  return recordJob(transaction, { id: `${accessor}-${name}`, kind: MOUNT_JOB, state: job });
+}

@@ -1,0 +1,116 @@
+// An engine's view of the storage: every key lies under the prefix of its mount.
+import type { RecordKind } from "#sdk/logical/record.ts";
+import type { ListOptions, MountViews, View } from "#sdk/logical/view.ts";
+import { storageKey } from "#storage/key-areas.ts";
+import type { StateCache } from "./state-cache.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** How many names are read at a time. */
+const LIST_PAGE = 10_000;
+
+/** A view whose reads go to storage. */
+export class TransactionView implements View {
+  protected readonly transaction: Transaction;
+  protected readonly prefix: string;
+
+  /** @param prefix with trailing slash */
+  constructor(transaction: Transaction, prefix: string) {
+    this.transaction = transaction;
+    this.prefix = prefix;
+  }
+
+  get nowMs(): number {
+    return this.transaction.nowMs;
+  }
+
+  get(key: string): Uint8Array | undefined {
+    return this.transaction.get(this.prefix + key);
+  }
+
+  has(key: string): boolean {
+    return this.transaction.has(this.prefix + key);
+  }
+
+  read<T>(kind: RecordKind<T>, key: string): T | undefined {
+    return this.transaction.read(kind, this.prefix + key);
+  }
+
+  put(key: string, value: Uint8Array): void {
+    this.transaction.put(this.prefix + key, value);
+  }
+
+  write<T>(kind: RecordKind<T>, key: string, value: T): void {
+    this.transaction.write(kind, this.prefix + key, value);
+  }
+
+  delete(key: string): void {
+    this.transaction.delete(this.prefix + key);
+  }
+
+  noteTarget(type: string, id: string): void {
+    this.transaction.note?.add(type, id);
+  }
+
+  /** All names, page by page, unless the caller gives a limit. */
+  async list(prefix: string, { after = "", limit: most = 0 }: ListOptions = {}): Promise<string[]> {
+    const names: string[] = [];
+    for (let last = after; ; last = names.at(-1) ?? "") {
+      const limit = most > 0 ? Math.min(LIST_PAGE, most - names.length) : LIST_PAGE;
+      if (limit === 0) return names;
+      const page = await this.transaction.children(this.prefix + prefix, {
+        limit,
+        ...(last && { after: last }),
+      });
+      names.push(...page);
+      if (page.length < limit) return names;
+    }
+  }
+
+  async scan(prefix: string, { after, limit }: { after: string; limit: number }): Promise<string[]> {
+    const folder = this.prefix + prefix;
+    const keys = await this.transaction.keys(folder, limit, folder + after);
+    return keys.map((key) => key.slice(folder.length));
+  }
+
+  below(prefix: string): View {
+    return new TransactionView(this.transaction, this.prefix + prefix);
+  }
+}
+
+/** A view whose `read` is answered from this thread's cache. */
+export class CachedView extends TransactionView {
+  readonly #cache: StateCache;
+
+  constructor(transaction: Transaction, prefix: string, cache: StateCache) {
+    super(transaction, prefix);
+    this.#cache = cache;
+  }
+
+  override read<T>(kind: RecordKind<T>, key: string): T | undefined {
+    const full = this.prefix + key;
+    if (this.transaction.hasWritten(full)) return this.transaction.read(kind, full);
+    const { value, version } = this.#cache.read(kind, full);
+    this.transaction.require(full, version);
+    return value;
+  }
+
+  override below(prefix: string): View {
+    return new CachedView(this.transaction, this.prefix + prefix, this.#cache);
+  }
+}
+
+/** A mount's storage in this transaction. @param cache of this thread; absent: storage has its settings */
+export function viewsOfMount(
+  transaction: Transaction,
+  { namespace, uuid }: { readonly namespace: string; readonly uuid: string },
+  cache?: StateCache,
+): MountViews {
+  const settings = storageKey("settings", namespace, `${uuid}/`);
+  return {
+    storage: new TransactionView(transaction, storageKey("logical", namespace, `${uuid}/`)),
+    settings: cache
+      ? new CachedView(transaction, settings, cache)
+      : new TransactionView(transaction, settings),
+    nowMs: transaction.nowMs,
+  };
+}

@@ -1,0 +1,23 @@
+// Commits data that is too large for one log entry in several parts, as long as its mount exists.
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { MountViews } from "#sdk/logical/view.ts";
+import type { CoreThread } from "./core-thread.ts";
+import { type MountEntry, mountKey, mountRecord } from "./mount-entry.ts";
+import { viewsOfMount } from "./mount-view.ts";
+
+interface PartWriterOptions extends Pick<CoreThread, "transactor" | "cache"> {
+  readonly namespace: string;
+}
+
+export function partWriter({ transactor, cache, namespace }: PartWriterOptions, { path, uuid }: MountEntry) {
+  return async (work: (views: MountViews) => void): Promise<void> => {
+    await transactor.run((transaction) => {
+      const key = mountKey(namespace, path);
+      const { value, version } = cache.read(mountRecord, key);
+      if (value?.uuid !== uuid)
+        throw new VaultError("not_executed", "not executed: the mount was moved or disabled");
+      transaction.require(key, version);
+      work(viewsOfMount(transaction, { namespace, uuid }, cache));
+    });
+  };
+}

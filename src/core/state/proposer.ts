@@ -1,0 +1,91 @@
+// Commits the writes of a request: proposes them, and after a conflict runs it again on the new state. Every
+// write ends as committed, not executed (503, may be retried) or unknown (409, the state must be checked).
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Consensus, Outcome, ProposalId } from "#storage/consensus.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** Limits on retries after conflicts, for a key that many requests write. */
+const MAX_TRIES = 64;
+const MAX_SECONDS = 10;
+
+/** One attempt: its writes and its result. */
+export interface Try<T> {
+  transaction: Transaction;
+  result: T;
+}
+
+/** The committed attempt. */
+export interface Committed<T> {
+  result: T;
+  /** Version of everything that was written; undefined when nothing was. */
+  version: number | undefined;
+}
+
+export interface ProposerOptions {
+  consensus: Consensus;
+  logger: Logger;
+  nextId(): ProposalId;
+  monotonicMs(): number;
+}
+
+export class Proposer {
+  readonly #options: ProposerOptions;
+
+  constructor(options: ProposerOptions) {
+    this.#options = options;
+  }
+
+  /** Makes the proposal without sending it. */
+  warmUp(transaction: Transaction): void {
+    transaction.proposal(this.#options.nextId());
+  }
+
+  /** Proposes an attempt. After each conflict `retry` makes the next one. @throws VaultError */
+  async commitTries<T>(first: Try<T>, again: () => Promise<Try<T>>): Promise<Committed<T>> {
+    const id = this.#options.nextId();
+    const deadlineMs = this.#options.monotonicMs() + MAX_SECONDS * 1000;
+    let attempt = first;
+    for (let tries = 1; attempt.transaction.hasWrites; tries++) {
+      let outcome: Outcome;
+      try {
+        outcome = await this.#options.consensus.propose(attempt.transaction.proposal(id));
+      } catch (error) {
+        throw withAdvice(error, attempt.transaction.sizeAdvice);
+      }
+      if (outcome.kind === "committed") return { result: attempt.result, version: outcome.version };
+      if (outcome.kind !== "conflict") throw refusalOf(outcome);
+      if (tries >= MAX_TRIES || this.#options.monotonicMs() > deadlineMs) {
+        throw tooManyConflicts(tries, outcome.key);
+      }
+      attempt = await again();
+    }
+    return { result: attempt.result, version: undefined };
+  }
+}
+
+function withAdvice(error: unknown, advice: string | undefined): unknown {
+  const applies = advice !== undefined && error instanceof VaultError && error.code === "too_large";
+  return applies ? new VaultError("too_large", `${error.message}: ${advice}`) : error;
+}
+
+function refusalOf(outcome: Exclude<Outcome, { kind: "committed" | "conflict" }>): VaultError {
+  switch (outcome.kind) {
+    case "not-leader":
+      return new VaultError("standby", "not executed: this node is no longer the leader");
+    case "busy":
+      return new VaultError("not_executed", `not executed: ${outcome.reason}`);
+    case "unknown":
+      return new VaultError("outcome_unknown", `write outcome unknown: ${outcome.reason}`);
+  }
+}
+
+function tooManyConflicts(tries: number, key: string): VaultError {
+  return new VaultError(
+    "not_executed",
+    `not executed: ${tries} attempts conflicted with other writes of the same data`,
+    {
+      cause: `conflict on ${key}`,
+    },
+  );
+}

@@ -1,0 +1,76 @@
+// Paths below `auth/` whose tokens were revoked together, by prefix or with their auth method. One record
+// invalidates them all with a single commit; a job deletes them afterward. Batch tokens are not stored, so
+// the record is all that revokes them, and it is never deleted.
+import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
+import { storageKey } from "#storage/key-areas.ts";
+import type { TokenEntry } from "./token-entry.ts";
+import type { Transaction } from "./transaction.ts";
+
+const AUTH = "auth/";
+const LOGIN = "/login/";
+const FOLDER = "revoked-path/";
+const revokedPathRecord = jsonRecord<{ readonly revokedAtMs: number }>("revoked-path", 1);
+
+export interface RecordReader {
+  read<T>(kind: RecordKind<T>, key: string): T | undefined;
+}
+
+type TokenPath = Pick<TokenEntry, "namespace" | "path">;
+
+/** Invalidates all tokens issued below `prefix` so far, and their descendants. @param prefix ends in `/` */
+export function revokePath(transaction: Transaction, namespace: string, prefix: string): void {
+  if (!prefix.startsWith(AUTH)) return;
+  const key = keyOf(namespace, prefix);
+  const before = transaction.read(revokedPathRecord, key)?.revokedAtMs ?? 0;
+  transaction.write(revokedPathRecord, key, { revokedAtMs: Math.max(transaction.nowMs, before + 1) });
+}
+
+/**
+ * A number that changes with every revocation that covers the path. A token stores it when it is issued.
+ * Comparing times instead would miss a login that started after the revocation but committed before it.
+ */
+export function revocationStamp(reader: RecordReader, token: TokenPath): number {
+  return revocationTimes(reader, token).reduce((sum, atMs) => sum + atMs, 0);
+}
+
+export function isRevokedByPath(
+  reader: RecordReader,
+  token: TokenPath & Pick<TokenEntry, "createdAtMs" | "revocationStamp">,
+): boolean {
+  if (token.revocationStamp !== undefined) return token.revocationStamp !== revocationStamp(reader, token);
+  // Imported tokens and those of version 0.1.0 have no stamp.
+  return revocationTimes(reader, token).some((atMs) => token.createdAtMs <= atMs);
+}
+
+/** When exactly this prefix was last revoked. */
+export function revokedAtMs(reader: RecordReader, namespace: string, prefix: string): number | undefined {
+  return reader.read(revokedPathRecord, keyOf(namespace, prefix))?.revokedAtMs;
+}
+
+/**
+ * A user chooses the spelling of the name in `auth/MOUNT/login/NAME`, so revocation compares that name
+ * without case.
+ */
+export function foldLoginName(path: string): string {
+  const at = path.startsWith(AUTH) ? path.indexOf(LOGIN, AUTH.length) : -1;
+  return at < 0 ? path : path.slice(0, at) + path.slice(at).normalize().toLowerCase();
+}
+
+export function isRevokedPathKey(key: string): boolean {
+  return key.includes(`/${FOLDER}`);
+}
+
+function revocationTimes(reader: RecordReader, { namespace, path }: TokenPath): number[] {
+  const times: number[] = [];
+  if (!path.startsWith(AUTH)) return times;
+  const whole = `${path}/`;
+  for (let end = AUTH.length; end > 0; end = whole.indexOf("/", end) + 1) {
+    const atMs = revokedAtMs(reader, namespace, whole.slice(0, end));
+    if (atMs !== undefined) times.push(atMs);
+  }
+  return times;
+}
+
+function keyOf(namespace: string, prefix: string): string {
+  return storageKey("guard", namespace, FOLDER + foldLoginName(prefix));
+}

@@ -1,0 +1,122 @@
+// This thread's cache of decoded records. They stay until the consensus thread announces a change. A record
+// is read and cached in one synchronous step, so it is never older than an announcement that was processed.
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { assert } from "#lib/base/assert.ts";
+import { PAUSE_ENDED, type Pause } from "#lib/base/clock.ts";
+import type { RecordKind } from "#sdk/logical/record.ts";
+import { isAnnounced, type KeyArea } from "#storage/key-areas.ts";
+import type { KvReader } from "#storage/kv-store.ts";
+import type { ChangeRingReader } from "#storage/shared/change-ring.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
+
+export interface CachedRecord<T> {
+  /** 0: there is no such record. */
+  version: number;
+  /** Shared between requests, so it must not be modified. */
+  value: T | undefined;
+}
+
+/** Absent records count too. The oldest entries are dropped first. */
+const MAX_RECORDS = 65_536;
+
+export interface StateCacheOptions {
+  store: KvReader;
+  barrier: Barrier;
+  ring: ChangeRingReader;
+  status: NodeStatus;
+}
+
+/** Counts for metrics. */
+interface CacheTally {
+  hits: number;
+  misses: number;
+  /** Records dropped because they changed. */
+  drops: number;
+  /** How often everything was dropped because changes were missed. */
+  overflows: number;
+}
+
+export class StateCache {
+  readonly tally: CacheTally = { hits: 0, misses: 0, drops: 0, overflows: 0 };
+  readonly #options: StateCacheOptions;
+  readonly #records = new Map<string, CachedRecord<unknown>>();
+  readonly #listeners: { area: string; changed: (key: string | undefined) => void }[] = [];
+  #generation: number;
+
+  constructor(options: StateCacheOptions) {
+    this.#options = options;
+    this.#generation = options.status.get("generation");
+  }
+
+  /** Calls back with each changed key of an area; `undefined`: any key may have changed. */
+  onChange(area: KeyArea, changed: (key: string | undefined) => void): void {
+    this.#listeners.push({ area: `${area}/`, changed });
+  }
+
+  /** Settles when there are changes for `refresh`, or `signal` aborts. */
+  changed(signal: AbortSignal): Promise<void> {
+    return this.#options.ring.changed(signal);
+  }
+
+  /** The same, for `ms` at most. */
+  async changedWithin(ms: number, pause: Pause, signal: AbortSignal): Promise<void> {
+    const over = new AbortController();
+    const end = (): void => over.abort(PAUSE_ENDED);
+    signal.addEventListener("abort", end);
+    await Promise.race([pause(ms, over.signal), this.changed(over.signal)]);
+    signal.removeEventListener("abort", end);
+    end();
+  }
+
+  /** Drops what has changed since the last call. Called before each request is served. */
+  refresh(): void {
+    const generation = this.#options.status.get("generation");
+    // All entries go before the first listener is called, so that a failing one leaves none stale.
+    let changed: string[] | undefined;
+    const isComplete = this.#options.ring.drain((key) => {
+      if (this.#records.delete(key)) this.tally.drops++;
+      changed ??= [];
+      changed.push(key);
+    });
+    for (const key of changed ?? []) this.#notify(key);
+    if (isComplete && generation === this.#generation) return;
+    if (!isComplete) this.tally.overflows++;
+    this.#generation = generation;
+    this.clear();
+  }
+
+  /** The record at `key`, decoded once. @throws UnknownRecordError, DamagedRecordError, VaultError sealed */
+  read<T>(kind: RecordKind<T>, key: string): CachedRecord<T> {
+    const cached = this.#records.get(key);
+    if (cached) {
+      this.tally.hits++;
+      return cached as CachedRecord<T>;
+    }
+    this.tally.misses++;
+    assert(isAnnounced(key), "changes of this key are not announced, so it cannot be cached");
+    const { store, barrier } = this.#options;
+    const stored = store.get(key);
+    const record: CachedRecord<T> = stored
+      ? { version: stored.version, value: kind.decode(barrier.decrypt(key, stored.value)) }
+      : { version: 0, value: undefined };
+    this.#keep(key, record);
+    return record;
+  }
+
+  /** Drops everything: the barrier was sealed, or changes were missed. */
+  clear(): void {
+    this.#records.clear();
+    for (const { changed } of this.#listeners) changed(undefined);
+  }
+
+  #keep(key: string, record: CachedRecord<unknown>): void {
+    this.#records.set(key, record);
+    if (this.#records.size <= MAX_RECORDS) return;
+    const oldest = this.#records.keys().next();
+    if (!oldest.done) this.#records.delete(oldest.value);
+  }
+
+  #notify(key: string): void {
+    for (const { area, changed } of this.#listeners) if (key.startsWith(area)) changed(key);
+  }
+}

@@ -1,0 +1,69 @@
+// A token. Service tokens are stored under the keyed hash of their id; the id itself is never stored.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import type { TokenCreator } from "#sdk/logical/token-origin.ts";
+import { clusterKey } from "#storage/key-areas.ts";
+
+export type RevocationMode = "tree" | "orphans";
+
+export interface TokenEntry {
+  /** Keyed hash of the token's id. */
+  name: string;
+  accessor: string;
+  policies: readonly string[];
+  /** Path of the request that created it. */
+  path: string;
+  metadata: Readonly<Record<string, string>> | null;
+  displayName: string;
+  /** 0: unlimited. During the last use it is still 1, with `isLastUse`. */
+  usesLeft: number;
+  /** Keyed hash of the parent's id; undefined for an orphan. */
+  parent?: string;
+  /**
+   * For a batch token, which is valid only while its parent is. The accessor distinguishes the parent from a
+   * later token with the same custom id.
+   */
+  parentAccessor?: string;
+  /** For an orphan: the tokens from which it descends. Absent in logins and in tokens of version 0.1.0. */
+  origin?: readonly TokenCreator[];
+  /** The token is revoked once its path has another stamp (revoked-paths.ts). */
+  revocationStamp?: number;
+  createdAtMs: number;
+  /** As issued; 0 never expires. */
+  creationTtlSeconds: number;
+  /** 0: never. */
+  expiresAtMs: number;
+  lastRenewalAtMs: number;
+  explicitMaxTtlSeconds: number;
+  periodSeconds: number;
+  renewable: boolean;
+  /** The token role, which also applies to renewals. */
+  role?: string;
+  boundCidrs: readonly string[];
+  entityId: string;
+  /** The only policies that it inherits from its entity and groups; it gets no grants. Absent: all. */
+  identityLimit?: readonly string[];
+  cubbyholeId: string;
+  /** Id of the namespace whose policies it has. */
+  namespace: string;
+  /** Path of that namespace, with trailing slash. Absent: the root. */
+  namespacePath?: string;
+  type: "service" | "batch";
+  /** The auth mount whose login created it, and the data that it needs for renewals. */
+  login?: { mountAccessor: string; mountUuid: string; internal: JsonObject };
+  /** The last use is taken: no further requests are accepted, and the token is revoked after this one. */
+  isLastUse?: boolean;
+  /** Imported from another server, which may still renew it. */
+  isImported?: true;
+  /** For a wrapping token: the display name of who asked for it. Missing in those of earlier releases. */
+  wrappedBy?: string;
+  /** A job is revoking it, either with its children or leaving them as orphans. */
+  revoking?: RevocationMode;
+}
+
+export const tokenRecord = jsonRecord<TokenEntry>("token", 1);
+
+/** All namespaces together, since the children of a token may belong to others than their parent. */
+export function tokenKey(name: string): string {
+  return clusterKey("token", name);
+}

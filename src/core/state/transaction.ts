@@ -1,0 +1,223 @@
+// The storage as one attempt sees it. Reads decrypt, writes are collected. The versions of all records that
+// were read become conditions of the proposal, so an engine forgets none. The pipeline adds what decided.
+import type { Barrier } from "#core/barrier/barrier.ts";
+import { assert } from "#lib/base/assert.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import type { RecordKind } from "#sdk/logical/record.ts";
+import type { Check, Proposal, ProposalId } from "#storage/consensus.ts";
+import { isOutsideKeyring } from "#storage/key-areas.ts";
+import type { KvReader, Write } from "#storage/kv-store.ts";
+import { type EventNote, encodeEvents } from "./event-note.ts";
+import { REQUEST_NOTE, WriteNote, type WriteOrigin } from "./write-note.ts";
+
+export interface TransactionOptions {
+  store: KvReader;
+  barrier: Barrier;
+  /** The log time of this attempt. */
+  nowMs: number;
+  isRetry?: boolean;
+  /** Set if the log entry is to record where it came from. */
+  writtenBy?: WriteOrigin | undefined;
+}
+
+/** Page size of `allKeys` and `allChildren`. The thread can serve other requests between two pages. */
+const PAGE = 500;
+/** A version that no record ever has. */
+const NO_VERSION = Number.MAX_SAFE_INTEGER;
+
+export class Transaction {
+  readonly nowMs: number;
+  readonly epoch: number;
+  /** An earlier attempt had a conflict, so its records may be written very often. */
+  readonly isRetry: boolean;
+  readonly note: WriteNote | undefined;
+  /** Tells the caller how to split the request if it turns out too large for one log entry. */
+  sizeAdvice: string | undefined;
+  extraBytes: Proposal["extraBytes"];
+  readonly #store: KvReader;
+  readonly #barrier: Barrier;
+  readonly #versions = new Map<string, number>();
+  // Made with the first write: most requests only read.
+  #writes: Map<string, Uint8Array | undefined> | undefined;
+  /** Writes that are not encrypted here: plain ones, and those under the root key. */
+  #sealed: Map<string, Uint8Array> | undefined;
+  #events: EventNote[] | undefined;
+  #reads = 0;
+  /** The record that was read last, because an existence check and its handler read the same one. */
+  #lastKey: string | undefined;
+  #lastValue: Uint8Array | undefined;
+
+  constructor(options: TransactionOptions) {
+    this.#store = options.store;
+    this.#barrier = options.barrier;
+    this.nowMs = options.nowMs;
+    this.epoch = options.barrier.epoch;
+    this.isRetry = options.isRetry ?? false;
+    this.note = options.writtenBy && new WriteNote(options.writtenBy);
+  }
+
+  /** How many records were read. If there are several, they must come from the same applied state. */
+  get reads(): number {
+    return this.#reads;
+  }
+
+  /** The conditions so far: each record that was read, with its version. */
+  get checks(): Check[] {
+    const checks: Check[] = [];
+    for (const [key, version] of this.#versions) checks.push({ key, version });
+    return checks;
+  }
+
+  get hasWrites(): boolean {
+    return this.#writes !== undefined || this.#sealed !== undefined;
+  }
+
+  get readKeys(): string[] {
+    return [...this.#versions.keys()];
+  }
+
+  get writtenKeys(): string[] {
+    return [...(this.#writes?.keys() ?? []), ...(this.#sealed?.keys() ?? [])];
+  }
+
+  hasWritten(key: string): boolean {
+    return this.#writes?.has(key) === true;
+  }
+
+  /** The decrypted record, including a write of this transaction. */
+  get(key: string): Uint8Array | undefined {
+    if (this.#writes?.has(key)) return this.#writes.get(key);
+    if (key === this.#lastKey) return this.#lastValue;
+    const stored = this.#store.get(key);
+    this.#reads++;
+    this.#depend(key, stored?.version ?? 0);
+    const value = stored && this.#barrier.decrypt(key, stored.value);
+    this.#lastKey = key;
+    this.#lastValue = value;
+    return value;
+  }
+
+  /** Whether the record exists, which becomes a condition of the writes. */
+  has(key: string): boolean {
+    if (this.#writes?.has(key)) return this.#writes.get(key) !== undefined;
+    this.#reads++;
+    this.requireUnchanged(key);
+    return this.#versions.get(key) !== 0;
+  }
+
+  read<T>(kind: RecordKind<T>, key: string): T | undefined {
+    const bytes = this.get(key);
+    return bytes && kind.decode(bytes);
+  }
+
+  /** As `read`, but keeps no copy, so that the caller can wipe the decrypted bytes. */
+  readOnce<T>(kind: RecordKind<T>, key: string): T | undefined {
+    const stored = this.#store.get(key);
+    this.#reads++;
+    this.#depend(key, stored?.version ?? 0);
+    return stored && kind.decode(this.#barrier.decrypt(key, stored.value));
+  }
+
+  /** Reads without a condition, for values that are only shown or are only a hint. */
+  peek<T>(kind: RecordKind<T>, key: string): T | undefined {
+    const stored = this.#store.get(key);
+    return stored && kind.decode(this.#barrier.decrypt(key, stored.value));
+  }
+
+  /** Adds a condition for a record that was read from a cache: `key` is at `version`. */
+  require(key: string, version: number): void {
+    this.#reads++;
+    this.#depend(key, version);
+  }
+
+  /** Adds a condition: `key` does not change from now on. */
+  requireUnchanged(key: string): void {
+    if (!this.#versions.has(key)) this.#versions.set(key, this.#store.get(key)?.version ?? 0);
+  }
+
+  /** A record that was read in two versions causes a conflict, because no single state contains both. */
+  #depend(key: string, version: number): void {
+    const seen = this.#versions.get(key);
+    this.#versions.set(key, seen === undefined || seen === version ? version : NO_VERSION);
+  }
+
+  /** `undefined` deletes. */
+  put(key: string, value: Uint8Array | undefined): void {
+    this.#writes ??= new Map();
+    this.#writes.set(key, value);
+  }
+
+  write<T>(kind: RecordKind<T>, key: string, value: T): void {
+    this.put(key, kind.encode(value));
+  }
+
+  /** Only for the keyring, which cannot be encrypted with its own keys. */
+  writeUnderRootKey(key: string, value: Uint8Array): void {
+    this.putPlain(key, this.#barrier.encryptUnderRootKey(key, value));
+  }
+
+  /** A record that must be readable while sealed (docs/internals/storage-layout.md lists them). */
+  putPlain(key: string, value: Uint8Array): void {
+    assert(isOutsideKeyring(key), "key-areas.ts lists every record that the keyring does not encrypt");
+    this.#sealed ??= new Map();
+    this.#sealed.set(key, value);
+  }
+
+  delete(key: string): void {
+    this.put(key, undefined);
+  }
+
+  /** Sends an event to subscribers once the writes are committed. Without writes it is dropped. */
+  announce(event: EventNote): void {
+    this.#events ??= [];
+    this.#events.push(event);
+  }
+
+  /** Keys under a prefix in applied state. */
+  keys(prefix: string, limit: number, after?: string): Promise<string[]> {
+    this.#reads += 2;
+    return this.#store.keys({ prefix, limit, after });
+  }
+
+  /** All keys under a prefix in applied state, page by page. */
+  allKeys(prefix: string): AsyncIterable<readonly string[]> {
+    return pages((after) => this.keys(prefix, PAGE, after));
+  }
+
+  /** Names below a prefix in applied state, without this transaction's own writes. */
+  children(prefix: string, options: { after?: string | undefined; limit: number }): Promise<string[]> {
+    this.#reads += 2;
+    return this.#store.children({ prefix, ...options });
+  }
+
+  /** All names below a prefix in applied state, page by page. */
+  allChildren(prefix: string): AsyncIterable<readonly string[]> {
+    return pages((after) => this.children(prefix, { limit: PAGE, after }));
+  }
+
+  /** Encrypts what was written. @throws VaultError sealed */
+  proposal(id: ProposalId): Proposal {
+    const { checks } = this;
+    const writes: Write[] = [];
+    for (const [key, value] of this.#writes ?? [])
+      writes.push({ key, value: value && this.#barrier.encrypt(key, value) });
+    for (const [key, value] of this.#sealed ?? []) writes.push({ key, value });
+    const events = this.#events && encodeEvents(this.#events);
+    const note = this.note?.of({ after: this.#writes ?? new Map(), before: (key) => this.#stored(key) });
+    const request = note && this.#barrier.encrypt(REQUEST_NOTE, utf8(JSON.stringify(note)));
+    return { epoch: this.epoch, checks, writes, id, events, request, extraBytes: this.extraBytes };
+  }
+
+  #stored(key: string): Uint8Array | undefined {
+    const stored = this.#store.get(key);
+    return stored && this.#barrier.decrypt(key, stored.value);
+  }
+}
+
+async function* pages(read: (after: string | undefined) => Promise<string[]>): AsyncIterable<string[]> {
+  for (let page: string[] = []; ; ) {
+    page = await read(page.at(-1));
+    yield page;
+    if (page.length < PAGE) return;
+  }
+}

@@ -1,0 +1,16 @@
+import type { RawBody } from "#sdk/logical/path.ts";
+
+/** A path as it was requested. */
+export interface RequestedPath {
+  readonly path: string;
+  readonly askedNamespace?: string | undefined;
+}
+
+/** The traits of paths that must be known before a request is complete. */
+export interface PathLookup {
+  answersHead(requested: RequestedPath): boolean;
+  /** Whether slashes side by side are a part of a value. */
+  endsWithBase64(requested: RequestedPath): boolean;
+  /** Undefined: the body is JSON or a form. */
+  rawBodyOf(requested: RequestedPath, contentType: string | undefined): RawBody | undefined;
+}

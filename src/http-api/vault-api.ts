@@ -1,0 +1,115 @@
+// Vault's HTTP API on one listener: an exchange becomes a Request, and its outcome an HTTP answer.
+import type { Http2ServerRequest } from "node:http2";
+import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { type App, type AppOptions, buildApp } from "#lib/http/app.ts";
+import { type ConnectionRules, Connections } from "#lib/http/client-connection.ts";
+import { Deadlines } from "#lib/http/deadlines.ts";
+import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { RequestLog } from "#lib/http/request-log.ts";
+import { isReadOperation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { RequestLimits } from "./limits.ts";
+import type { PathLookup } from "./path-lookup.ts";
+import { OutsideApiError, type ReadRequestOptions, readRequest } from "./read-request.ts";
+import type { LargeBodyRules } from "./request-body.ts";
+import { type Outcome, writeError, writeOutcome } from "./write-answer.ts";
+
+export interface VaultApiOptions extends ConnectionRules {
+  limits: RequestLimits;
+  /** How long a body may take to arrive. */
+  bodyTimeoutMs: number;
+  /** Serves the request, on this node or on the leader. */
+  handle(request: Request): MaybePromise<Outcome>;
+  requestLog?: RequestLog;
+  /** Absent: all bodies are JSON, and no path answers HEAD. */
+  paths?: PathLookup;
+  /** Absent: they are read as others are. */
+  largeBodies?: LargeBodyRules;
+}
+
+/** A client that ends its side has left, unless right after its request, as `nc -N` and socat do. */
+const HALF_CLOSED_MS = 2000;
+
+export class VaultApi {
+  readonly #options: VaultApiOptions;
+  readonly #reading: ReadRequestOptions;
+  readonly #deadlines: Deadlines;
+
+  constructor(options: VaultApiOptions) {
+    const { limits, bodyTimeoutMs } = options;
+    this.#options = options;
+    this.#reading = {
+      limits,
+      most: { bytes: limits.maxBodyBytes },
+      connections: new Connections(options),
+      bodyDeadlines: new Deadlines(bodyTimeoutMs),
+      ...(options.paths && { paths: options.paths }),
+      ...(options.largeBodies && { largeBodies: options.largeBodies }),
+    };
+    this.#deadlines = new Deadlines(limits.maxDurationSeconds * 1000);
+  }
+
+  /**
+   * @param path for a route outside `/v1/`: the API's path that it stands for
+   * @param handle where it differs from the listener's
+   * @throws VaultError
+   */
+  answer(exchange: Exchange, path?: string, handle = this.#options.handle): MaybePromise<HttpAnswer> {
+    return andThen(readRequest(exchange, this.#reading, path), (request) => {
+      request.remainingMs = this.#remainingTimeOf(exchange, request);
+      this.#options.requestLog?.read(exchange.incoming, request);
+      const outcome = handle(request);
+      // Most outcomes are at hand and need no deadline. An upload may take as long as it takes.
+      if (!isPromise(outcome)) return writeOutcome(outcome, exchange.incoming.url);
+      const inTime = request.rawBody
+        ? outcome
+        : this.#deadlines.within(outcome, () => this.#timedOut(request));
+      return inTime.then((given) => writeOutcome(given, exchange.incoming.url));
+    });
+  }
+
+  #remainingTimeOf({ incoming }: Exchange, { rawBody }: Request): () => number {
+    // All requests share the socket of HTTP/2, so its stream tells whether the client is still there.
+    const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
+    const { socket } = incoming;
+    const channel = stream ?? socket;
+    const lengthMs = rawBody ? Number.POSITIVE_INFINITY : this.#options.limits.maxDurationSeconds * 1000;
+    const startedAtMs = performance.now();
+    return () => {
+      if (channel.destroyed) return 0;
+      const mayHaveLeft = stream === undefined && socket.readableEnded;
+      const mostMs = mayHaveLeft ? Math.min(HALF_CLOSED_MS, lengthMs) : lengthMs;
+      return Math.max(0, startedAtMs + mostMs - performance.now());
+    };
+  }
+
+  /** After the deadline nobody knows whether a write was done: a client that repeats it might do it twice. */
+  #timedOut({ operation }: Request): VaultError {
+    const reason = `the request took longer than ${this.#options.limits.maxDurationSeconds} seconds`;
+    if (isReadOperation(operation)) return new VaultError("timed_out", reason);
+    return new VaultError("outcome_unknown", `write outcome unknown: ${reason}`);
+  }
+}
+
+interface VaultAppOptions extends Omit<AppOptions, "answer" | "refusal"> {
+  /** Where browsers and health checks are sent that ask for `/` and the like. Absent: they get 404. */
+  startPage?: string | undefined;
+}
+
+/** The app of a listener that serves Vault's API and, with `routes`, other pages beside it. */
+export function buildVaultApp(api: VaultApi, { startPage, ...options }: VaultAppOptions): App {
+  return buildApp({
+    ...options,
+    headers: { ...options.headers, repeated: "X-Vault-Namespace" },
+    answer: (exchange) => api.answer(exchange),
+    refusal(error, target) {
+      const page = error instanceof OutsideApiError && error.isLook ? startPage : undefined;
+      return page === undefined ? writeError(error, target) : redirectTo(page);
+    },
+  });
+}
+
+export function redirectTo(location: string): HttpAnswer {
+  return { status: 307, contentType: undefined, body: undefined, headers: { Location: location } };
+}

@@ -1,0 +1,85 @@
+// Sources of credentials for Alibaba Cloud: keys of a block, or those of its own tools.
+import type { AliCloudCredentialSettings } from "#integrations/clouds/alicloud/alicloud-settings.ts";
+import { filledByForeign, type KeyTable, overriddenByForeign, used } from "#lib/config-reader/key-table.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
+import { readSecretSource, readServiceUrl } from "./secret-source.ts";
+
+/** Address of the instance metadata service. */
+const INSTANCE = "http://100.100.100.200";
+
+export const ALICLOUD_CREDENTIAL_KEYS = {
+  access_key: used("Access key ID, `file://…` or `env://…`.", {
+    secret: true,
+    ...overriddenByForeign("ALICLOUD_ACCESS_KEY", "ALIBABA_CLOUD_ACCESS_KEY_ID"),
+  }),
+  secret_key: used("Secret key, in the same formats.", {
+    secret: true,
+    ...overriddenByForeign("ALICLOUD_SECRET_KEY", "ALIBABA_CLOUD_ACCESS_KEY_SECRET"),
+  }),
+  security_token: used("Session token, in the same formats.", {
+    secret: true,
+    ...overriddenByForeign("ALICLOUD_SECURITY_TOKEN", "ALIBABA_CLOUD_SECURITY_TOKEN"),
+  }),
+  role_arn: used(
+    "RAM role to assume with `oidc_token_file` (RRSA).",
+    filledByForeign("ALIBABA_CLOUD_ROLE_ARN"),
+  ),
+  oidc_provider_arn: used("ARN of the OIDC provider.", filledByForeign("ALIBABA_CLOUD_OIDC_PROVIDER_ARN")),
+  oidc_token_file: used(
+    "Service account token file. Reloaded on change.",
+    filledByForeign("ALIBABA_CLOUD_OIDC_TOKEN_FILE"),
+  ),
+  role_session_name: used("Session name shown in ActionTrail.", {
+    defaultValue: '"coffer-seal"',
+    ...filledByForeign("ALIBABA_CLOUD_ROLE_SESSION_NAME"),
+  }),
+  metadata_endpoint: used("Instance metadata URL, the fallback for credentials; `off` disables it.", {
+    defaultValue: `"${INSTANCE}"`,
+  }),
+  sts_endpoint: used("STS endpoint.", { defaultValue: "`https://sts.<region>.aliyuncs.com`" }),
+} satisfies KeyTable;
+
+type Key = keyof typeof ALICLOUD_CREDENTIAL_KEYS;
+
+/** @param sts URL of the STS without sts_endpoint @param sessionName that without role_session_name */
+export function readAliCloudCredentials(
+  stanza: Stanza<Key>,
+  sts: string,
+  sessionName: string,
+): AliCloudCredentialSettings {
+  const stsEndpoint = readServiceUrl(stanza, "sts_endpoint") ?? sts;
+  const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
+  return {
+    keys: readKeys(stanza),
+    oidc: readOidcRole(stanza, sessionName),
+    metadataAddress: isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE),
+    stsEndpoint,
+  };
+}
+
+function readKeys(stanza: Stanza<Key>): AliCloudCredentialSettings["keys"] {
+  const id = readSecretSource(stanza, "access_key", undefined);
+  const secret = readSecretSource(stanza, "secret_key", undefined);
+  const securityToken = readSecretSource(stanza, "security_token", undefined);
+  if (id !== undefined && secret !== undefined) return { id, secret, securityToken };
+  if (id !== undefined) stanza.error("secret_key", "is required together with access_key");
+  if (secret !== undefined) stanza.error("access_key", "is required together with secret_key");
+  return undefined;
+}
+
+function readOidcRole(stanza: Stanza<Key>, defaultName: string): AliCloudCredentialSettings["oidc"] {
+  const roleArn = stanza.word("role_arn");
+  const providerArn = stanza.word("oidc_provider_arn");
+  const tokenFile = stanza.word("oidc_token_file");
+  const sessionName = stanza.word("role_session_name") ?? defaultName;
+  if (roleArn !== undefined && providerArn !== undefined && tokenFile !== undefined) {
+    return { roleArn, providerArn, tokenFile, sessionName };
+  }
+  const missing = (["role_arn", "oidc_provider_arn", "oidc_token_file"] as const).filter(
+    (key) => !stanza.has(key),
+  );
+  const [first] = missing;
+  if (first !== undefined && missing.length < 3)
+    stanza.error(first, "is required: role_arn, oidc_provider_arn and oidc_token_file must be set together");
+  return undefined;
+}

@@ -1,0 +1,155 @@
+// Access keys as credentials of an engine: those of users who exist already, and the one with which the
+// engine itself works.
+import { refuse } from "#lib/base/vault-error.ts";
+import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import type { Credential } from "#sdk/logical/effects/credentials.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import { dueWish, newWish, nextChangeMs, overlapOf, requireIdle, rotationTime } from "./key-changes.ts";
+import { ringOf, secretOf, wishOf } from "./key-ring.ts";
+import { changeKeys, type UserKeys } from "./key-rotation.ts";
+import { STATIC, staticRoles } from "./static-user-record.ts";
+
+export interface KeyedMount {
+  readonly context: MountContext;
+}
+
+interface Change {
+  readonly credential: Credential;
+  readonly rotation: RotationSchedule | undefined;
+  readonly overlapMs: number;
+  readonly sparesOthers?: boolean;
+}
+
+async function apply(
+  { context }: KeyedMount,
+  keys: UserKeys,
+  { credential, rotation, overlapMs, sparesOthers = false }: Change,
+  act: Act,
+) {
+  const { next, current } = credential;
+  if (!next) return undefined;
+  const ring = ringOf(current);
+  const wish = dueWish(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
+  return secretOf(
+    await changeKeys(keys, { ring, wish, sparesOthers }, rotationTime(context, act, overlapMs)),
+  );
+}
+
+/** Those of static roles, by the role's name. */
+export function staticUserCredential<M extends KeyedMount>(
+  keysOf: (mount: M, username: string, act: Act) => UserKeys,
+): CredentialKind<M> {
+  return {
+    name: STATIC,
+    describedAt: (name) => [`static-roles/${name}`, `static-creds/${name}`],
+    async apply(mount, name, credential, act) {
+      const role = staticRoles.find(act.settings, name);
+      if (!role) throw new RefusedAct("refused", `there is no static role ${JSON.stringify(name)}`);
+      const { rotation, username } = role;
+      const overlapMs = overlapOf(ringOf(credential.current), rotation);
+      return await apply(mount, keysOf(mount, username, act), { credential, rotation, overlapMs }, act);
+    },
+    makeNext: ({ context }) => newWish(context, "tend"),
+    nextChange(_mount, name, { settings, current, wallMs }) {
+      const { rotation } = staticRoles.find(settings, name) ?? {};
+      const ring = ringOf(current);
+      return (
+        rotation && nextChangeMs(ring, { rotation, overlapMs: overlapOf(ring, rotation), nowMs: wallMs })
+      );
+    },
+  };
+}
+
+/** Kind and name of the credential with which an engine works. */
+export const ROOT = "root";
+
+/** What Vault shows of automatic rotation, for mounts that have none. */
+export const NO_AUTOMATIC_ROTATION = {
+  rotation_period: 0,
+  rotation_schedule: "",
+  rotation_window: 0,
+  rotation_policy: "",
+  disable_automated_rotation: false,
+};
+/** Requests that are under way still use the old key. */
+const ROOT_OVERLAP_MS = 60_000;
+
+/** @param rotationOf when the key is replaced by itself; `undefined`: never */
+export function rootKeyCredential<M extends KeyedMount>(
+  keysOf: (mount: M, act: Act) => Promise<UserKeys>,
+  rotationOf: (settings: ReadView) => RotationSchedule | undefined,
+): CredentialKind<M> {
+  return {
+    name: ROOT,
+    isOwnLogin: true,
+    // Each engine has one of these.
+    describedAt: () => ["config", "config/root", "config/client"],
+    async apply(mount, _name, credential, act) {
+      const change = {
+        credential,
+        rotation: rotationOf(act.settings),
+        overlapMs: ROOT_OVERLAP_MS,
+        sparesOthers: true,
+      };
+      return await apply(mount, await keysOf(mount, act), change, act);
+    },
+    makeNext: ({ context }) => newWish(context, "tend"),
+    nextChange: (_mount, _name, { settings, current, wallMs }) =>
+      nextChangeMs(ringOf(current), {
+        rotation: rotationOf(settings),
+        overlapMs: ROOT_OVERLAP_MS,
+        nowMs: wallMs,
+      }),
+  };
+}
+
+/** Vault's sentence. */
+const NO_KEY = "Cannot call config/rotate-root when either access_key or secret_key is empty";
+
+interface RootRotation<M> {
+  /** The name of the cloud's queue. */
+  readonly connection: string;
+  readonly pattern?: string;
+  /** Member of the answer that tells the id of the new key; "": it is not told. */
+  readonly idMember?: string;
+  /** Makes a credential of a key that lies elsewhere. */
+  readonly adopt?: (mount: M, call: Pick<WriteCall, "storage" | "settings" | "credentials">) => void;
+}
+
+export function rotateRootPath<M extends KeyedMount>(
+  credential: CredentialKind<M>,
+  { connection, pattern = "config/rotate-root", idMember = "access_key", adopt }: RootRotation<M>,
+): AnyPath<M> {
+  type None = Record<never, never>;
+  return definePath<M>()({
+    pattern,
+    summary: "Rotate the root credentials.",
+    operations: {
+      update: changesCredential<M, None>(
+        credential,
+        {
+          prepare(mount, call: WriteCall<None>) {
+            adopt?.(mount, call);
+            const { credentials } = call;
+            const root = credentials.find(ROOT, ROOT);
+            if (!ringOf(root?.current).current) {
+              refuse(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
+            }
+            requireIdle(root);
+            return { name: ROOT, connection, next: newWish(mount.context, "rotate") };
+          },
+          settle(_mount, { credentials, warn }) {
+            const { current, candidate } = ringOf(credentials.find(ROOT, ROOT)?.current);
+            if (candidate) warn(`the new key ${candidate.id} is used as soon as the cloud accepts it`);
+            return idMember === "" ? undefined : { data: { [idMember]: current?.id ?? "" } };
+          },
+        },
+        { summary: "Replace the credentials that the mount uses. The new secret cannot be read." },
+      ),
+    },
+  });
+}

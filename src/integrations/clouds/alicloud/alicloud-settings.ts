@@ -1,0 +1,26 @@
+// Where credentials for Alibaba Cloud come from.
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
+
+/** The sources of credentials. The first that is set is used, in the order of these members. */
+export interface AliCloudCredentialSettings {
+  readonly keys: AliCloudKeyLocations | undefined;
+  readonly oidc: OidcRole | undefined;
+  /** URL of the instance metadata service; `undefined`: it is never asked. */
+  readonly metadataAddress: string | undefined;
+  /** URL of the token service. */
+  readonly stsEndpoint: string;
+}
+
+export interface AliCloudKeyLocations {
+  readonly id: SecretLocation;
+  readonly secret: SecretLocation;
+  readonly securityToken: SecretLocation | undefined;
+}
+
+/** A role for whoever presents the token, such as the pod's service account (RRSA). */
+export interface OidcRole {
+  readonly roleArn: string;
+  readonly providerArn: string;
+  readonly tokenFile: string;
+  readonly sessionName: string;
+}

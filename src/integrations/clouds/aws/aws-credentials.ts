@@ -1,0 +1,171 @@
+// Credentials for AWS, from the first source that has any. The machine's own metadata service is asked last.
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import {
+  CredentialError,
+  pathsOf,
+  readCredentialText,
+  type SecretLocation,
+} from "#sdk/framework/secret-location.ts";
+import type { OutsideExchange } from "#sdk/logical/outside.ts";
+import type { CredentialSource, Granted } from "../cloud-account.ts";
+import { askNearby, jsonObjectOf, openMetadata } from "../metadata-service.ts";
+import { type CloudContext, callService, type ServiceCall, type ServiceRefusal } from "../service-call.ts";
+import { type AwsCredentials, awsRefusal, endpointOf } from "./aws-request.ts";
+import type {
+  AwsCredentialSettings,
+  AwsKeyLocations,
+  ContainerCredentials,
+  WebIdentity,
+} from "./aws-settings.ts";
+import { readSharedCredentials } from "./shared-file.ts";
+import { stsCredentials } from "./sts-credentials.ts";
+
+const ABOUT_CREDENTIALS = [
+  "AuthFailure",
+  "ExpiredToken",
+  "ExpiredTokenException",
+  "InvalidAccessKeyId",
+  "InvalidClientTokenId",
+  "InvalidSignatureException",
+  "InvalidToken",
+  "SignatureDoesNotMatch",
+  "UnrecognizedClientException",
+];
+
+/** Whether other credentials may help against a refusal. */
+export const isAboutAwsCredentials = ({ code }: ServiceRefusal): boolean => ABOUT_CREDENTIALS.includes(code);
+
+type Found = Granted<AwsCredentials> | undefined;
+
+/** @param region of the token service. `obtain` throws CredentialError, ServiceRefusal and OutsideError */
+export function awsCredentialSource(
+  settings: AwsCredentialSettings,
+  region: () => string,
+  context: CloudContext,
+): CredentialSource<AwsCredentials> {
+  return {
+    obtain: () => findCredentials(settings, region, context),
+    files: credentialFiles(settings),
+    isAboutCredentials: isAboutAwsCredentials,
+  };
+}
+
+async function findCredentials(
+  settings: AwsCredentialSettings,
+  region: () => string,
+  context: CloudContext,
+): Promise<Granted<AwsCredentials>> {
+  const { keys, webIdentity, container, metadataAddress } = settings;
+  if (keys) return lasting(readKeys(keys));
+  if (webIdentity) {
+    const url = settings.stsEndpoint ?? endpointOf({ service: "sts", region: region() });
+    const { tokenFile, ...role } = webIdentity;
+    return await assumeByToken({ ...role, token: { kind: "file", path: tokenFile } }, url, context);
+  }
+  const shared = readSharedCredentials(settings.sharedFile);
+  if (shared) return lasting(shared);
+  let found: Found;
+  if (container) found = await askContainer(container, context.outside);
+  else if (metadataAddress !== undefined) found = await askInstance(metadataAddress, context.outside);
+  if (found) return found;
+  throw new CredentialError(
+    "there are no credentials for AWS: no access key, role, shared file or instance provides any",
+  );
+}
+
+function credentialFiles({ keys, webIdentity, sharedFile, container }: AwsCredentialSettings): string[] {
+  if (keys) return pathsOf([keys.id, keys.secret, keys.sessionToken]);
+  const paths = [webIdentity?.tokenFile, sharedFile.credentialsPath, ...pathsOf([container?.token])];
+  return paths.filter((path) => path !== undefined);
+}
+
+function lasting(value: AwsCredentials): Granted<AwsCredentials> {
+  return { value, endsAtMs: undefined };
+}
+
+function readKeys({ id, secret, sessionToken }: AwsKeyLocations): AwsCredentials {
+  return {
+    accessKeyId: readCredentialText(id, "access key"),
+    secretAccessKey: readCredentialText(secret, "secret key"),
+    sessionToken: sessionToken && readCredentialText(sessionToken, "session token"),
+  };
+}
+
+export interface TokenRole extends Omit<WebIdentity, "tokenFile"> {
+  readonly token: SecretLocation;
+}
+
+/** @param url of the token service. @throws CredentialError, ServiceRefusal, OutsideError */
+export async function assumeByToken(
+  { roleArn, token, sessionName }: TokenRole,
+  url: string,
+  context: CloudContext,
+): Promise<Granted<AwsCredentials>> {
+  const call: ServiceCall = {
+    request: async () => ({
+      method: "POST",
+      url,
+      headers: { "Content-Type": "application/x-www-form-urlencoded", Accept: "text/xml" },
+      body: utf8(
+        new URLSearchParams({
+          Action: "AssumeRoleWithWebIdentity",
+          Version: "2011-06-15",
+          RoleArn: roleArn,
+          RoleSessionName: sessionName,
+          WebIdentityToken: readCredentialText(token, "web identity token"),
+        }).toString(),
+      ),
+    }),
+    refusalOf: (answer) => awsRefusal(`STS at ${new URL(url).host}`, answer),
+    isRepeatable: true,
+    // STS could not reach who has issued the token
+    // (https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRoleWithWebIdentity.html).
+    mayPass: ({ code }) => code === "IDPCommunicationError",
+  };
+  const { bytes } = await callService(call, context);
+  const xml = utf8Text(bytes);
+  bytes.fill(0);
+  return stsCredentials(xml);
+}
+
+async function askContainer({ url, token }: ContainerCredentials, outside: OutsideExchange): Promise<Found> {
+  const headers = token && { Authorization: readCredentialText(token, "container authorization token") };
+  const answer = await askNearby(outside, { method: "GET", url, ...(headers && { headers }) });
+  return granted("the container's credential service", jsonObjectOf(answer));
+}
+
+/** `undefined`: the instance has no role. */
+async function askInstance(address: string, outside: OutsideExchange): Promise<Found> {
+  const base = `${withoutLastSlashes(address)}/latest`;
+  const read = await openMetadata(outside, { header: "X-aws-ec2-metadata-token", base });
+  const roles = "meta-data/iam/security-credentials/";
+  const role = (await read(roles))?.split("\n")[0]?.trim();
+  if (!role) return undefined;
+  const answer = await read(`${roles}${encodeURIComponent(role)}`);
+  const { value, endsAtMs } = granted("the instance", jsonObjectOf(answer));
+  const region = (await read("meta-data/placement/region"))?.trim();
+  return { value: { ...value, ...(region && { region }) }, endsAtMs };
+}
+
+/** @throws CredentialError when the answer holds no keys */
+function granted(source: string, given: Record<string, unknown>): Granted<AwsCredentials> {
+  const { AccessKeyId, SecretAccessKey, Token, Expiration } = given;
+  if (
+    typeof AccessKeyId !== "string" ||
+    typeof SecretAccessKey !== "string" ||
+    !AccessKeyId ||
+    !SecretAccessKey
+  ) {
+    throw new CredentialError(`${source} returns no credentials`);
+  }
+  const endsAtMs = Date.parse(String(Expiration));
+  return {
+    value: {
+      accessKeyId: AccessKeyId,
+      secretAccessKey: SecretAccessKey,
+      sessionToken: typeof Token === "string" && Token !== "" ? Token : undefined,
+    },
+    endsAtMs: Number.isNaN(endsAtMs) ? undefined : endsAtMs,
+  };
+}

@@ -1,0 +1,119 @@
+// IAM, STS, EC2 and ElastiCache: calls with parameters in a form, answered in XML
+// (https://docs.aws.amazon.com/IAM/latest/APIReference/).
+import { partitionOf } from "#lib/base/aws-partitions.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { addressOf } from "#sdk/framework/web-address.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+import type { CloudAccount } from "../cloud-account.ts";
+import type { ServiceCall } from "../service-call.ts";
+import { xmlText } from "../xml-text.ts";
+import { type AwsCredentials, awsRefusal, endpointOf, signedRequest } from "./aws-request.ts";
+
+export interface AwsApi {
+  readonly service: "iam" | "sts" | "ec2" | "elasticache";
+  /** For signatures. */
+  readonly region: string;
+  readonly url: string;
+}
+
+const VERSIONS = { iam: "2010-05-08", sts: "2011-06-15", ec2: "2016-11-15", elasticache: "2015-02-02" };
+/** It says nothing about what AWS has done. */
+const PAGE = /^\s*<(?:!doctype )?html/i;
+const DEFAULT_REGION = "us-east-1";
+
+/** @param region any one of the partition. @param endpoint "": the partition's own */
+export function iamApi(region: string, endpoint: string): AwsApi {
+  const { home } = partitionOf(region);
+  return { service: "iam", region: home, url: endpoint ? addressOf(endpoint) : iamAddress(home) };
+}
+
+function iamAddress(home: string): string {
+  if (home === DEFAULT_REGION) return "https://iam.amazonaws.com/";
+  if (home === "us-gov-west-1") return "https://iam.us-gov.amazonaws.com/";
+  return endpointOf({ service: "iam", region: home });
+}
+
+/** @param endpoint "": that of the region */
+export function stsApi(region: string, endpoint: string): AwsApi {
+  const used = region || DEFAULT_REGION;
+  const url = endpoint ? addressOf(endpoint) : endpointOf({ service: "sts", region: used });
+  return { service: "sts", region: used, url };
+}
+
+export function elasticacheApi(region: string): AwsApi {
+  return { service: "elasticache", region, url: endpointOf({ service: "elasticache", region }) };
+}
+
+export interface AwsQuery {
+  readonly action: string;
+  /** Absent and empty ones are not sent, except for the values of tags. */
+  readonly parameters?: Readonly<Record<string, string | undefined>>;
+  /** Sent twice, it changes nothing more than once. */
+  readonly isRepeatable: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** @returns the answer's XML. @throws ServiceRefusal, OutsideError, CredentialError */
+export async function queryAws(
+  account: CloudAccount<AwsCredentials>,
+  { service, region, url }: AwsApi,
+  { action, parameters = {}, isRepeatable, signal }: AwsQuery,
+): Promise<string> {
+  const sent = Object.entries(parameters).filter(
+    (entry): entry is [string, string] =>
+      Boolean(entry[1]) || (entry[1] === "" && entry[0].endsWith(".Value")),
+  );
+  const form = formOf([["Action", action], ["Version", VERSIONS[service]], ...sent]);
+  const place = `${service.toUpperCase()} at ${new URL(url).host}`;
+  const { bytes } = await account.call(
+    (credentials): ServiceCall => ({
+      request(nowMs) {
+        const headers = { "Content-Type": "application/x-www-form-urlencoded; charset=utf-8" };
+        const request = { method: "POST", url, headers, body: utf8(form), signal } as const;
+        return signedRequest(request, { service, region }, credentials, nowMs);
+      },
+      refusalOf: (answer) => awsRefusal(place, answer),
+      isRepeatable,
+    }),
+  );
+  const xml = utf8Text(bytes);
+  bytes.fill(0);
+  if (PAGE.test(xml))
+    throw new OutsideError("unusable answer", `${place} returned an HTML page: check for a proxy in between`);
+  return xml;
+}
+
+/** Encoded as the vendor's clients do it: some servers beside AWS verify signatures over what those send. */
+function formOf(entries: readonly (readonly [string, string])[]): string {
+  const encoded = (text: string) =>
+    encodeURIComponent(text)
+      .replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`)
+      .replaceAll("%20", "+");
+  return entries.map(([name, value]) => `${encoded(name)}=${encoded(value)}`).join("&");
+}
+
+/** Asks for page after page. @returns the `member` elements of all. @throws as `queryAws` */
+export async function listAws(ask: (marker: string | undefined) => Promise<string>): Promise<string[]> {
+  const found: string[] = [];
+  let marker: string | undefined;
+  do {
+    const xml = await ask(marker);
+    for (const [, member = ""] of xml.matchAll(/<member>([\s\S]*?)<\/member>/g)) found.push(member);
+    marker = xmlText(xml, "IsTruncated") === "true" ? xmlText(xml, "Marker") : undefined;
+  } while (marker);
+  return found;
+}
+
+/** Lists as this protocol sends them: `Tags.member.1.Key=…`. */
+export function numbered(
+  name: string,
+  items: readonly Readonly<Record<string, string>>[],
+): Record<string, string> {
+  const entries = items.flatMap((item, at) =>
+    Object.entries(item).map(([member, value]) => [
+      `${name}.member.${at + 1}${member && "."}${member}`,
+      value,
+    ]),
+  );
+  return Object.fromEntries(entries);
+}

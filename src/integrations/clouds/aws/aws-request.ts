@@ -1,0 +1,71 @@
+// Requests that AWS accepts: signed by Signature Version 4, refused in JSON or XML.
+import { AwsV4Signer } from "aws4fetch";
+import { partitionOf } from "#lib/base/aws-partitions.ts";
+import type { OutsideExchangeAnswer, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import { ServiceRefusal } from "../service-call.ts";
+import { xmlText } from "../xml-text.ts";
+
+export interface AwsCredentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken: string | undefined;
+  /** The region of the instance that they belong to, if they came from one. */
+  readonly region?: string;
+}
+
+/** What a signature is valid for. */
+export interface AwsScope {
+  /** Such as `kms`. */
+  readonly service: string;
+  readonly region: string;
+}
+
+/** The signer derives a key a day, region and service, by calls that wait in Node's thread pool. */
+const derivedKeys = new WeakMap<AwsCredentials, Map<string, ArrayBuffer>>();
+
+/** What is signed of a request. */
+interface Signable extends Pick<OutsideExchangeRequest, "url" | "headers" | "body"> {
+  readonly method: string;
+}
+
+export async function signedRequest<Request extends Signable>(
+  request: Request,
+  { service, region }: AwsScope,
+  credentials: AwsCredentials,
+  nowMs: number,
+): Promise<Request & { readonly headers: Readonly<Record<string, string>> }> {
+  const { accessKeyId, secretAccessKey, sessionToken } = credentials;
+  const cache = derivedKeys.getOrInsertComputed(credentials, () => new Map());
+  const { method, url, headers = {}, body } = request;
+  const signer = new AwsV4Signer({
+    method,
+    url,
+    headers: { ...headers },
+    ...(body && { body }),
+    accessKeyId,
+    secretAccessKey,
+    ...(sessionToken !== undefined && { sessionToken }),
+    service,
+    region,
+    cache,
+    datetime: new Date(nowMs).toISOString().replace(/[:-]|\.\d{3}/g, ""),
+  });
+  const signed = await signer.sign();
+  return { ...request, headers: Object.fromEntries(signed.headers) };
+}
+
+export function endpointOf({ service, region }: AwsScope): string {
+  return `https://${service}.${region}.${partitionOf(region).domain}/`;
+}
+
+/** Some services refuse in JSON, `{"__type": "…#NotFoundException", "message": …}`, others in XML. */
+export function awsRefusal(
+  place: string,
+  { status, bytes }: OutsideExchangeAnswer,
+): ServiceRefusal | undefined {
+  if (status >= 200 && status < 300) return undefined;
+  const text = new TextDecoder().decode(bytes);
+  const code = /"__type"\s*:\s*"(?:[^"#]*#)?([\w.]+)"/.exec(text)?.[1] ?? xmlText(text, "Code") ?? "";
+  const said = /"[Mm]essage"\s*:\s*"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? xmlText(text, "Message") ?? "";
+  return new ServiceRefusal(place, { status, code, said });
+}

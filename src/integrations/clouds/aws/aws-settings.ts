@@ -1,0 +1,41 @@
+// Where credentials for AWS come from.
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
+
+/** The sources of credentials. The first that has any is used, in the order of these members. */
+export interface AwsCredentialSettings {
+  readonly keys: AwsKeyLocations | undefined;
+  readonly webIdentity: WebIdentity | undefined;
+  readonly sharedFile: SharedFile;
+  readonly container: ContainerCredentials | undefined;
+  /** URL of the instance metadata service; `undefined`: it is never asked. */
+  readonly metadataAddress: string | undefined;
+  /** URL of the token service; `undefined`: that of the region. */
+  readonly stsEndpoint: string | undefined;
+}
+
+export interface AwsKeyLocations {
+  readonly id: SecretLocation;
+  readonly secret: SecretLocation;
+  readonly sessionToken: SecretLocation | undefined;
+}
+
+/** A role for whoever presents the token, such as the pod's service account. */
+export interface WebIdentity {
+  readonly roleArn: string;
+  readonly tokenFile: string;
+  readonly sessionName: string;
+}
+
+export interface SharedFile {
+  /** `undefined`: there is no home directory to look in. */
+  readonly credentialsPath: string | undefined;
+  readonly configPath: string | undefined;
+  readonly profile: string;
+  /** The profile was named: its absence is an error. */
+  readonly isRequired: boolean;
+}
+
+export interface ContainerCredentials {
+  readonly url: string;
+  readonly token: SecretLocation | undefined;
+}

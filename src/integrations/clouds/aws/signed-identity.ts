@@ -1,0 +1,36 @@
+// A signed question for who has signed it. Whoever gets it can have STS answer it, and so know the caller
+// (https://docs.aws.amazon.com/STS/latest/APIReference/API_GetCallerIdentity.html).
+import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { type AwsCredentials, endpointOf, signedRequest } from "./aws-request.ts";
+
+export interface IdentityQuestion {
+  /** "": the service for all regions. */
+  readonly region: string;
+  /** Signed along, so that only that server can use it; "": every server can. */
+  readonly serverId: string;
+}
+
+const QUESTION = "Action=GetCallerIdentity&Version=2011-06-15";
+
+/** @returns the parameters of a login, as Vault's method "aws" has them */
+export async function signedIdentity(
+  credentials: AwsCredentials,
+  { region, serverId }: IdentityQuestion,
+  nowMs: number,
+): Promise<Record<string, string>> {
+  const scope = { service: "sts", region: region || "us-east-1" };
+  const url = region === "" ? "https://sts.amazonaws.com/" : endpointOf(scope);
+  const headers = {
+    "Content-Type": "application/x-www-form-urlencoded; charset=utf-8",
+    ...(serverId !== "" && { "X-Vault-AWS-IAM-Server-ID": serverId }),
+  };
+  const request = { method: "POST", url, headers, body: utf8(QUESTION) } as const;
+  const signed = await signedRequest(request, scope, credentials, nowMs);
+  const base64 = (text: string) => encodeBase64(utf8(text));
+  return {
+    iam_http_request_method: "POST",
+    iam_request_url: base64(url),
+    iam_request_body: base64(QUESTION),
+    iam_request_headers: base64(JSON.stringify({ ...signed.headers, Host: new URL(url).host })),
+  };
+}

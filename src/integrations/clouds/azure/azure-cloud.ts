@@ -1,0 +1,39 @@
+// The separate clouds of Azure
+// (https://learn.microsoft.com/azure/azure-government/documentation-government-developer-guide).
+import { refuse } from "#lib/base/vault-error.ts";
+
+export interface AzureCloud {
+  /** Gives tokens, and publishes the keys that sign them. */
+  readonly authority: string;
+  /** Azure Resource Manager. */
+  readonly manager: string;
+  /** Microsoft Graph, for applications and groups. */
+  readonly graph: string;
+}
+
+const PUBLIC: AzureCloud = {
+  authority: "https://login.microsoftonline.com",
+  manager: "https://management.azure.com",
+  graph: "https://graph.microsoft.com",
+};
+const CLOUDS: Readonly<Record<string, AzureCloud>> = {
+  azurepubliccloud: PUBLIC,
+  azureusgovernmentcloud: {
+    authority: "https://login.microsoftonline.us",
+    manager: "https://management.usgovcloudapi.net",
+    graph: "https://graph.microsoft.us",
+  },
+  azurechinacloud: {
+    authority: "https://login.chinacloudapi.cn",
+    manager: "https://management.chinacloudapi.cn",
+    graph: "https://microsoftgraph.chinacloudapi.cn",
+  },
+};
+
+/** @param environment such as `AzurePublicCloud`; "": that one. @throws VaultError invalid_request */
+export function azureCloud(environment: string): AzureCloud {
+  const name = environment.toLowerCase().replace("azuregovernmentcloud", "azureusgovernmentcloud");
+  if (name === "") return PUBLIC;
+  const known = Object.hasOwn(CLOUDS, name) ? CLOUDS[name] : undefined;
+  return known ?? refuse("environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud");
+}

@@ -1,0 +1,122 @@
+// The credentials for a cloud, and calls of its services with them. They are fetched once for all calls,
+// renewed before their end, read again when one of their files changes, and replaced when refused.
+import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
+import { CredentialError } from "#sdk/framework/secret-location.ts";
+import { OutsideError, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import {
+  type CloudContext,
+  callService,
+  type ServiceCall,
+  type ServiceClock,
+  ServiceRefusal,
+} from "./service-call.ts";
+
+export interface Granted<C> {
+  readonly value: C;
+  /** In wall-clock time; `undefined`: it does not end. */
+  readonly endsAtMs: number | undefined;
+}
+
+export interface CredentialSource<C> {
+  obtain(): Promise<Granted<C>>;
+  /** Files that the credentials come from. */
+  readonly files: readonly string[];
+  /** Whether other credentials may help against a refusal. */
+  isAboutCredentials(refusal: ServiceRefusal): boolean;
+}
+
+/** Credentials are renewed this long before their end, or after three quarters of a short life. */
+const EARLY_MS = 5 * 60_000;
+/** After a renewal failed, the old ones are used for this long before the next attempt. */
+const RETRY_MS = 10_000;
+
+interface Held<C> extends Granted<C> {
+  readonly fingerprint: string;
+  renewAtMs: number;
+}
+
+export class CloudAccount<C> {
+  readonly #context: CloudContext;
+  readonly #clock: ServiceClock = { skewMs: 0 };
+  #source: CredentialSource<C>;
+  #held: Held<C> | undefined;
+  #obtaining: Promise<C> | undefined;
+  #isClosed = false;
+
+  constructor(source: CredentialSource<C>, context: CloudContext) {
+    this.#source = source;
+    this.#context = context;
+  }
+
+  /** @returns the answer; the caller wipes its secrets. @throws as `callService`, and CredentialError */
+  call(callWith: (credentials: C) => ServiceCall): Promise<OutsideExchangeAnswer> {
+    return this.use((credentials) => callService(callWith(credentials), this.#context, this.#clock));
+  }
+
+  /** Repeats refused work once with new credentials. @throws as `work`; CredentialError, OutsideError */
+  async use<T>(work: (credentials: C) => Promise<T>): Promise<T> {
+    const credentials = await this.#credentialsForUse();
+    try {
+      return await work(credentials);
+    } catch (error) {
+      if (!(error instanceof ServiceRefusal && this.#source.isAboutCredentials(error))) throw error;
+      if (this.#held?.value === credentials) this.#held = undefined;
+      return await work(await this.#credentialsForUse());
+    }
+  }
+
+  /** Credentials come from another service than the called one, to which nothing was sent then. */
+  async #credentialsForUse(): Promise<C> {
+    try {
+      return await this.credentials();
+    } catch (error) {
+      if (error instanceof ServiceRefusal && error.isFinal) throw new CredentialError(error.message);
+      if (error instanceof ServiceRefusal || error instanceof OutsideError)
+        throw new OutsideError("unreachable", error.message, { cause: error });
+      throw error;
+    }
+  }
+
+  /** @throws as `obtain`, unless the old ones are still good */
+  async credentials(): Promise<C> {
+    const held = this.#held;
+    const nowMs = this.#context.wallMs();
+    if (held && nowMs < held.renewAtMs && held.fingerprint === fileFingerprint(this.#source.files))
+      return held.value;
+    const obtaining = this.#obtaining ?? this.#obtain(this.#source);
+    this.#obtaining = obtaining;
+    try {
+      return await obtaining;
+    } catch (error) {
+      if (!held || held !== this.#held || (held.endsAtMs ?? Infinity) <= nowMs) throw error;
+      held.renewAtMs = nowMs + RETRY_MS;
+      return held.value;
+    } finally {
+      if (this.#obtaining === obtaining) this.#obtaining = undefined;
+    }
+  }
+
+  /** Adopts other credentials. */
+  reload(source: CredentialSource<C>): void {
+    this.#source = source;
+    this.#held = undefined;
+    this.#obtaining = undefined;
+  }
+
+  /** Forgets the credentials. Those that are being fetched still reach their callers. */
+  close(): void {
+    this.#isClosed = true;
+    this.#held = undefined;
+  }
+
+  async #obtain(source: CredentialSource<C>): Promise<C> {
+    // Taken first: a file that changes while it is read is read again.
+    const fingerprint = fileFingerprint(source.files);
+    const { value, endsAtMs } = await source.obtain();
+    if (this.#isClosed || source !== this.#source) return value;
+    const nowMs = this.#context.wallMs();
+    const lifeMs = (endsAtMs ?? Infinity) - nowMs;
+    this.#held = { value, endsAtMs, fingerprint, renewAtMs: nowMs + lifeMs - Math.min(EARLY_MS, lifeMs / 4) };
+    return value;
+  }
+}

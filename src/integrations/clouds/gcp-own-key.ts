@@ -1,0 +1,50 @@
+// The key of the service account as which a mount works, as an access key that can be replaced.
+import { Secret } from "#lib/base/secret.ts";
+import type { AccessKey } from "./access-keys/key-ring.ts";
+import type { UserKeys } from "./access-keys/key-rotation.ts";
+import { accountKeyFacts } from "./gcp/account-key.ts";
+import { gcpTokenSource } from "./gcp/gcp-token.ts";
+import { type GoogleApi, SCOPE } from "./gcp/google-api.ts";
+import { createKey, deleteKey } from "./gcp/service-accounts.ts";
+import { explained } from "./refused-call.ts";
+import { type CloudContext, ServiceRefusal } from "./service-call.ts";
+
+/** @param keyFile its JSON. @throws VaultError invalid_request when it is none */
+export function givenKey(keyFile: string, nowMs: number, warn?: (warning: string) => void): AccessKey {
+  const { private_key_id: id } = accountKeyFacts("credentials", keyFile, warn);
+  return { id, secret: keyFile, madeAtMs: nowMs };
+}
+
+/** @param google as that account, by the key file that it has now */
+export function ownKeys(
+  google: GoogleApi,
+  keyFile: string,
+  { context, signal }: { context: CloudContext; signal: AbortSignal },
+): UserKeys {
+  const { client_email: account } = accountKeyFacts("credentials", keyFile);
+  return {
+    // Programs of others may use further keys of it, so none but Coffer's own is deleted.
+    list: async () => undefined,
+    async create() {
+      const { id, data } = await explained("creating a key", createKey(google, account, { signal }));
+      return { id, secret: Buffer.from(data, "base64").toString() };
+    },
+    disable: async () => {},
+    async delete(id) {
+      await explained("deleting a key", deleteKey(google, { account, id }, signal));
+    },
+    works: ({ secret }) => isAccepted(secret, context),
+  };
+}
+
+/** A token is all that is asked for: the account may have no rights on itself. */
+async function isAccepted(keyFile: string, context: CloudContext): Promise<boolean> {
+  const accountKey = { kind: "value", secret: Secret.ofText(keyFile) } as const;
+  try {
+    await gcpTokenSource({ accountKey, metadataAddress: undefined }, SCOPE, context).obtain();
+    return true;
+  } catch (error) {
+    if (error instanceof ServiceRefusal && error.isFinal) return false;
+    throw error;
+  }
+}

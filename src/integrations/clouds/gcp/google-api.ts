@@ -1,0 +1,89 @@
+// Calls of Google Cloud's APIs: by the key file of a service account, as an account that trusts identity
+// tokens, or as the server itself.
+import { utf8 } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
+import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
+import type { OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import { bearerCall, isAboutToken } from "../bearer-token.ts";
+import { CloudAccount, type CredentialSource } from "../cloud-account.ts";
+import { answeredObject } from "../metadata-service.ts";
+import { serverIdentity } from "../server-identity.ts";
+import type { CloudContext } from "../service-call.ts";
+import { tokenForAccount } from "./gcp-federation.ts";
+import { gcpTokenSource } from "./gcp-token.ts";
+import { type GoogleEndpoints, urlAt } from "./google-endpoints.ts";
+
+/** All services; what an account may do there is up to its roles. */
+export const SCOPE = "https://www.googleapis.com/auth/cloud-platform";
+
+export interface GoogleCall {
+  readonly method: OutsideExchangeRequest["method"];
+  readonly url: string;
+  readonly body?: object;
+  /** Sent twice, it changes nothing more than once. Default: reads are. */
+  readonly isRepeatable?: boolean;
+  readonly signal?: AbortSignal;
+}
+
+/** With what a mount works. */
+export interface GoogleCredentials {
+  /** JSON of a service account's key; "": there is none. */
+  readonly keyFile: string;
+  readonly federated?: FederatedAccount | undefined;
+  readonly endpoints?: GoogleEndpoints | undefined;
+}
+
+/** A service account that may be used by whoever shows an identity token. */
+export interface FederatedAccount extends IdentityTokenRequest {
+  readonly email: string;
+}
+
+export class GoogleApi {
+  readonly #account: CloudAccount<string>;
+  readonly #endpoints: GoogleEndpoints;
+
+  private constructor(source: CredentialSource<string>, context: CloudContext, endpoints: GoogleEndpoints) {
+    this.#account = new CloudAccount(source, context);
+    this.#endpoints = endpoints;
+  }
+
+  /** @param keyFile its JSON */
+  static byKey(keyFile: string, context: CloudContext, endpoints: GoogleEndpoints = {}): GoogleApi {
+    const accountKey = { kind: "value", secret: Secret.ofText(keyFile) } as const;
+    const source = gcpTokenSource({ accountKey, metadataAddress: undefined }, SCOPE, context);
+    return new GoogleApi(source, context, endpoints);
+  }
+
+  /** Without credentials: as the server itself. @throws VaultError invalid_request when that cannot be */
+  static forMount(credentials: GoogleCredentials, context: MountContext): GoogleApi {
+    const { keyFile, federated, endpoints = {} } = credentials;
+    if (keyFile !== "") return GoogleApi.byKey(keyFile, context, endpoints);
+    const isAboutCredentials = isAboutToken;
+    if (federated) {
+      const makeToken = identityTokens(context, federated);
+      const { audience, email } = federated;
+      const obtain = async () =>
+        tokenForAccount({ audience, email, token: await makeToken() }, SCOPE, context);
+      return new GoogleApi({ files: [], isAboutCredentials, obtain }, context, endpoints);
+    }
+    const missing = "config has no credentials";
+    const obtain = context.ownIdentity.googleToken ?? refuse(missing);
+    return new GoogleApi(serverIdentity(missing, { obtain, isAboutCredentials }), context, endpoints);
+  }
+
+  /** @returns the answer's JSON. @throws ServiceRefusal, OutsideError, CredentialError */
+  async call({ body, isRepeatable, ...request }: GoogleCall): Promise<Record<string, unknown>> {
+    const { bytes } = await this.#account.call((token) =>
+      bearerCall(token, {
+        ...request,
+        url: urlAt(this.#endpoints, request.url),
+        service: "Google Cloud",
+        isRepeatable: isRepeatable ?? request.method === "GET",
+        ...(body && { body: () => utf8(JSON.stringify(body)) }),
+      }),
+    );
+    return answeredObject("Google Cloud", bytes);
+  }
+}

@@ -1,0 +1,74 @@
+// The metadata service of a cloud's machine: it gives the machine's role to whoever asks from there, after a
+// session was opened where the cloud knows sessions.
+import { utf8Text } from "#lib/base/bytes.ts";
+import { isJsonObject, parseJson } from "#lib/client/json-text.ts";
+import { OutsideError, type OutsideExchange, type OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import { ServiceRefusal } from "./service-call.ts";
+
+export interface MetadataSession {
+  /** Header of the session; that of its life has `-ttl-seconds` behind it. */
+  readonly header: string;
+  /** URL with the path that all others begin with. */
+  readonly base: string;
+}
+
+export type ReadMetadata = (path: string) => Promise<string | undefined>;
+
+/** @returns reads the text at a path; `undefined` for none. @throws OutsideError, ServiceRefusal */
+export async function openMetadata(
+  outside: OutsideExchange,
+  { header, base }: MetadataSession,
+): Promise<ReadMetadata> {
+  const asked = outside.exchange({
+    method: "PUT",
+    url: `${base}/api/token`,
+    isNearby: true,
+    headers: { [`${header}-ttl-seconds`]: "300" },
+  });
+  // The answer may not reach a container, since it is not forwarded beyond the machine by default.
+  const session = await asked.catch((error: unknown) => {
+    if (error instanceof OutsideError && error.failure === "timed out") return undefined;
+    throw error;
+  });
+  // Machines that were not told to demand sessions may not know them.
+  const headers = session?.status === 200 ? { [header]: utf8Text(session.bytes).trim() } : {};
+  return (path) => askNearby(outside, { method: "GET", url: `${base}/${path}`, headers });
+}
+
+/** `undefined`: there is nothing at this address. @throws OutsideError, ServiceRefusal */
+export async function askNearby(
+  outside: OutsideExchange,
+  request: OutsideExchangeRequest,
+): Promise<string | undefined> {
+  const { status, bytes } = await outside.exchange({ ...request, isNearby: true });
+  if (status === 404) return undefined;
+  if (status === 200) return utf8Text(bytes);
+  throw new ServiceRefusal(`the service at ${new URL(request.url).host}`, { status, code: "", said: "" });
+}
+
+/** An object without members for anything else. */
+export function jsonObjectOf(text: string | undefined): Record<string, unknown> {
+  try {
+    const value = parseJson(text ?? "");
+    return isJsonObject(value) ? value : {};
+  } catch {
+    return {};
+  }
+}
+
+/**
+ * The JSON of a service's answer, whose bytes are wiped. Some answers are empty.
+ * @throws OutsideError for anything else, such as a proxy's page: it says nothing about what the service did
+ */
+export function answeredObject(service: string, bytes: Uint8Array): Record<string, unknown> {
+  if (bytes.length === 0) return {};
+  try {
+    const value = parseJson(utf8Text(bytes));
+    if (isJsonObject(value)) return value;
+  } catch {
+    // Refused below.
+  } finally {
+    bytes.fill(0);
+  }
+  throw new OutsideError("unusable answer", `${service} did not return JSON: check for a proxy in between`);
+}

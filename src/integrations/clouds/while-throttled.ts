@@ -1,0 +1,38 @@
+// Repeats a request while a cloud has too much to do. It has not executed it then. The waits grow, as in the
+// clouds' own clients.
+import type { Pause } from "#lib/base/clock.ts";
+import { ServiceRefusal } from "./service-call.ts";
+
+export interface Repetition {
+  readonly pause: Pause;
+  readonly patienceMs: number;
+  readonly isClosed: () => boolean;
+}
+
+export const PATIENCE_MS = {
+  /** For what the leader waits for: later, its lease would have expired. */
+  short: 2000,
+  /** For work in the background. */
+  long: 60_000,
+};
+const FIRST_WAIT_MS = 50;
+const LONGEST_WAIT_MS = 1000;
+
+/** @throws as `send` */
+export async function whileThrottled<T>(
+  { pause, patienceMs, isClosed }: Repetition,
+  send: () => Promise<T>,
+): Promise<T> {
+  let waitedMs = 0;
+  for (let nextMs = FIRST_WAIT_MS; ; nextMs = Math.min(nextMs * 2, LONGEST_WAIT_MS)) {
+    try {
+      return await send();
+    } catch (error) {
+      const isThrottled = error instanceof ServiceRefusal && error.isThrottled;
+      if (!isThrottled || waitedMs >= patienceMs || isClosed()) throw error;
+    }
+    const waitMs = nextMs * (0.5 + Math.random() / 2);
+    await pause(waitMs);
+    waitedMs += waitMs;
+  }
+}

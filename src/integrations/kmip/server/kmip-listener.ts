@@ -1,0 +1,129 @@
+// One port for KMIP clients: TLS with certificates on both sides, and one message after the other. What a
+// message means is not known here.
+import { createServer, type SecureContextOptions, type Server, type TLSSocket } from "node:tls";
+import type { Connection } from "#lib/base/connection.ts";
+import { peerOf } from "#lib/http/client-connection.ts";
+import { listen } from "#lib/http/listen.ts";
+import { MessageReader } from "../message/message-reader.ts";
+import { writeRefusal } from "../message/messages.ts";
+import { KmipRefusal } from "../message/refusal.ts";
+
+export interface KmipListenerOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly tls: SecureContextOptions;
+  readonly limits?: Partial<KmipLimits>;
+  /** `undefined`: nobody knows what has become of the request. The connection ends without an answer. */
+  answer(message: Uint8Array, client: Connection): Promise<Uint8Array | undefined>;
+  /** A client was not let in. */
+  refused(reason: string, client: Connection): void;
+}
+
+export interface KmipLimits {
+  readonly connections: number;
+  readonly messageBytes: number;
+  readonly handshakeMs: number;
+  /** For the rest of a message that has begun, and for the client to read an answer. */
+  readonly messageMs: number;
+  /** Between two messages. */
+  readonly idleMs: number;
+}
+
+const LIMITS: KmipLimits = {
+  connections: 4096,
+  // A log entry holds it, encoded once more.
+  messageBytes: 512 * 1024,
+  handshakeMs: 10_000,
+  messageMs: 30_000,
+  idleMs: 600_000,
+};
+
+export class KmipListener {
+  readonly #options: KmipListenerOptions;
+  readonly #limits: KmipLimits;
+  readonly #server: Server;
+  /** Whether each is busy with a message. */
+  readonly #open = new Map<TLSSocket, boolean>();
+
+  constructor(options: KmipListenerOptions) {
+    this.#options = options;
+    this.#limits = { ...LIMITS, ...options.limits };
+    this.#server = createServer({
+      ...options.tls,
+      requestCert: true,
+      rejectUnauthorized: true,
+      handshakeTimeout: this.#limits.handshakeMs,
+      noDelay: true,
+      keepAlive: true,
+    });
+    this.#server.maxConnections = this.#limits.connections;
+    this.#server.on("secureConnection", (socket) => {
+      // Its handshake may end when nobody is let in any more.
+      if (this.#server.listening) void this.#serve(socket);
+      else socket.destroy();
+    });
+    this.#server.on("tlsClientError", (error, socket) => options.refused(reasonOf(error), peerOf(socket)));
+  }
+
+  /** Nodes on one machine share the port. @returns it. @throws the system's error when it is taken */
+  listen(): Promise<number> {
+    const { host, port } = this.#options;
+    return listen(this.#server, { ...(host !== "" && { host }), port, reusePort: true });
+  }
+
+  /** Takes no connection more. Messages under way are answered until the deadline. */
+  async close(deadlineMs: number): Promise<void> {
+    const closed = new Promise((resolve) => this.#server.close(resolve));
+    for (const [socket, isBusy] of this.#open) if (!isBusy) socket.destroy();
+    const deadline = setTimeout(() => {
+      for (const socket of this.#open.keys()) socket.destroy();
+    }, deadlineMs);
+    await closed;
+    clearTimeout(deadline);
+  }
+
+  async #serve(socket: TLSSocket): Promise<void> {
+    const client = peerOf(socket);
+    const endMs = socket.getPeerX509Certificate()?.validToDate.getTime() ?? 0;
+    const reader = new MessageReader(this.#limits.messageBytes);
+    this.#open.set(socket, false);
+    // What went wrong on the way only ends the connection.
+    socket.on("error", () => socket.destroy());
+    socket.once("close", () => this.#open.delete(socket));
+    socket.setTimeout(this.#limits.idleMs, () => socket.destroy());
+    let late: NodeJS.Timeout | undefined;
+    try {
+      // The last answer is still to be sent when the loop ends.
+      for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+        reader.add(chunk);
+        for (let message = reader.next(); message; message = reader.next()) {
+          clearTimeout(late);
+          late = undefined;
+          if (Date.now() > endMs || !(await this.#answer(socket, message, client))) return;
+        }
+        if (reader.isWaiting) late ??= setTimeout(() => socket.destroy(), this.#limits.messageMs);
+      }
+    } catch (error) {
+      if (error instanceof KmipRefusal) socket.write(writeRefusal(error, Math.floor(Date.now() / 1000)));
+    } finally {
+      clearTimeout(late);
+      socket.destroySoon();
+    }
+  }
+
+  /** @returns whether the connection goes on */
+  async #answer(socket: TLSSocket, message: Uint8Array, client: Connection): Promise<boolean> {
+    this.#open.set(socket, true);
+    const answer = await this.#options.answer(message, client);
+    if (!answer || socket.destroyed) return false;
+    const late = setTimeout(() => socket.destroy(), this.#limits.messageMs);
+    await new Promise((written) => socket.write(answer, written));
+    clearTimeout(late);
+    if (this.#open.has(socket)) this.#open.set(socket, false);
+    return this.#server.listening;
+  }
+}
+
+function reasonOf(error: Error & { readonly code?: string }): string {
+  return error.code ?? error.message;
+}

@@ -1,0 +1,224 @@
+// Sessions of a module, one a token. One that was lost is opened again, once; a PIN that was refused is not
+// sent again, since tokens lock after a few tries.
+import { encodeHex } from "#lib/base/bytes.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { type TokenAccess, type TokenAddress, TokenError } from "../token-work.ts";
+import { CODES, type Cryptoki, CryptokiError, hasCode, ulongAt, ulongs } from "./cryptoki.ts";
+
+/** A logged-in session. */
+export interface OpenToken {
+  readonly cryptoki: Cryptoki;
+  readonly session: number;
+  /** Handles of keys, as long as the session lasts. */
+  readonly handles: Map<string, number>;
+}
+
+export class RefusedPinError extends TokenError {
+  /** Names token and PIN. */
+  readonly pinName: string;
+
+  constructor(token: string, pinName: string) {
+    super(
+      "PIN refused",
+      `the token ${token} rejected the PIN: Coffer does not send it again until it changes`,
+    );
+    this.pinName = pinName;
+  }
+}
+
+interface TokenInfo {
+  readonly slot: number;
+  readonly label: string;
+  readonly serial: string;
+  readonly flags: number;
+}
+
+const LOST: readonly number[] = [
+  CODES.SESSION_HANDLE_INVALID,
+  CODES.SESSION_CLOSED,
+  CODES.USER_NOT_LOGGED_IN,
+  CODES.KEY_HANDLE_INVALID,
+  CODES.OBJECT_HANDLE_INVALID,
+  CODES.DEVICE_REMOVED,
+  CODES.TOKEN_NOT_PRESENT,
+  CODES.DEVICE_ERROR,
+  CODES.CRYPTOKI_NOT_INITIALIZED,
+];
+const PIN_REFUSALS: readonly number[] = [
+  CODES.PIN_INCORRECT,
+  CODES.PIN_INVALID,
+  CODES.PIN_LEN_RANGE,
+  CODES.PIN_EXPIRED,
+  CODES.PIN_LOCKED,
+];
+const OS_LOCKING = 2;
+const SERIAL_SESSION = 4;
+const READ_WRITE = 2;
+const USER = 1;
+const TOKEN_INFO_BYTES = 256;
+/** A wrong PIN would lock the token now. */
+const FINAL_TRY = 0x20000;
+
+/** Whether another session, or another process, may help. */
+export function isLost(error: unknown): boolean {
+  return error instanceof CryptokiError && LOST.includes(error.code);
+}
+
+/**
+ * Libraries such as OpenSC report a lost connection with a general code. From C_Decrypt that code may mean
+ * invalid ciphertext, with which any caller could force logins, and from C_Login a wrong PIN.
+ */
+function mayBeLost(error: unknown): boolean {
+  return (
+    isLost(error) ||
+    (hasCode(error, CODES.GENERAL_ERROR, CODES.FUNCTION_FAILED) &&
+      !["C_Decrypt", "C_Login"].includes(error.what))
+  );
+}
+
+export class TokenSessions {
+  readonly #cryptoki: Cryptoki;
+  #isReady = false;
+  /** By slot. */
+  readonly #open = new Map<number, OpenToken & { readonly pinName: string }>();
+  /** By address. */
+  readonly #tokens = new Map<string, TokenInfo>();
+
+  constructor(cryptoki: Cryptoki) {
+    this.#cryptoki = cryptoki;
+  }
+
+  /**
+   * @param refusedPins names of PINs
+   * @throws TokenError, CryptokiError
+   */
+  run<T>(access: TokenAccess, refusedPins: readonly string[], work: (token: OpenToken) => T): T {
+    const attempt = (): T => {
+      try {
+        return work(this.#sessionOf(access, refusedPins));
+      } finally {
+        this.#cryptoki.release();
+      }
+    };
+    try {
+      return attempt();
+    } catch (error) {
+      if (!mayBeLost(error)) throw error;
+      // Some libraries see a token that has returned only after a new beginning.
+      this.close();
+      return attempt();
+    }
+  }
+
+  close(): void {
+    this.#open.clear();
+    this.#tokens.clear();
+    if (!this.#isReady) return;
+    this.#isReady = false;
+    try {
+      this.#cryptoki.call("C_Finalize", null);
+    } catch (error) {
+      if (!(error instanceof CryptokiError)) throw error;
+    }
+  }
+
+  #sessionOf({ token: address, pin }: TokenAccess, refusedPins: readonly string[]): OpenToken {
+    this.#initialize();
+    const token = this.#tokenAt(address);
+    const pinName = encodeHex(sha256(Buffer.concat([Buffer.from(`${token.serial}\0`), pin])));
+    if (refusedPins.includes(pinName)) throw new RefusedPinError(token.label, pinName);
+    const known = this.#open.get(token.slot);
+    if (known?.pinName === pinName) return known;
+    // A login counts for all sessions of a process, so whoever has another PIN must show it to the token.
+    if (known) this.#cryptoki.call("C_CloseAllSessions", token.slot);
+    this.#open.delete(token.slot);
+    const handle = ulongs(0);
+    this.#cryptoki.call("C_OpenSession", token.slot, SERIAL_SESSION | READ_WRITE, null, null, handle);
+    const opened = { cryptoki: this.#cryptoki, session: ulongAt(handle), handles: new Map(), pinName };
+    this.#login(token, opened.session, pin, pinName);
+    this.#open.set(token.slot, opened);
+    return opened;
+  }
+
+  #initialize(): void {
+    if (this.#isReady) return;
+    try {
+      this.#cryptoki.call("C_Initialize", ulongs(0, 0, 0, 0, OS_LOCKING, 0));
+    } catch (error) {
+      const isDone = error instanceof CryptokiError && error.code === CODES.CRYPTOKI_ALREADY_INITIALIZED;
+      if (!isDone) throw error;
+    }
+    this.#isReady = true;
+  }
+
+  #login({ slot, label }: TokenInfo, session: number, pin: Uint8Array, pinName: string): void {
+    const { flags } = this.#infoOf(slot);
+    try {
+      if ((flags & FINAL_TRY) !== 0)
+        throw new TokenError(
+          "PIN refused",
+          `the token ${label} locks after one more wrong PIN: log in with the vendor's tool first`,
+        );
+      const bytes = Buffer.from(pin);
+      try {
+        this.#cryptoki.call("C_Login", session, USER, bytes, bytes.length);
+      } catch (error) {
+        if (!hasCode(error, CODES.USER_ALREADY_LOGGED_IN)) throw error;
+        // The token has not checked this PIN, so the existing login does not count.
+        this.#cryptoki.call("C_Logout", session);
+        this.#cryptoki.call("C_Login", session, USER, bytes, bytes.length);
+      } finally {
+        bytes.fill(0);
+      }
+    } catch (error) {
+      this.#cryptoki.call("C_CloseAllSessions", slot);
+      if (error instanceof CryptokiError && PIN_REFUSALS.includes(error.code))
+        throw new RefusedPinError(label, pinName);
+      throw error;
+    }
+  }
+
+  #tokenAt(address: TokenAddress): TokenInfo {
+    const key = JSON.stringify(address);
+    const known = this.#tokens.get(key);
+    if (known) return known;
+    const { slot, label, serial } = address;
+    const found = this.#slots().find(
+      (token) =>
+        (slot ?? token.slot) === token.slot &&
+        (label ?? token.label) === token.label &&
+        (serial ?? token.serial) === token.serial,
+    );
+    const name = Object.entries(address)
+      .filter(([, value]) => value !== undefined)
+      .map((pair) => pair.join(" "));
+    if (!found)
+      throw new CryptokiError(`the library has no token with ${name.join(", ")}`, CODES.TOKEN_NOT_PRESENT);
+    this.#tokens.set(key, found);
+    return found;
+  }
+
+  #slots(): TokenInfo[] {
+    const count = ulongs(0);
+    this.#cryptoki.call("C_GetSlotList", 1, null, count);
+    const slots = Buffer.alloc(8 * ulongAt(count));
+    if (slots.length > 0) this.#cryptoki.call("C_GetSlotList", 1, slots, count);
+    return Array.from({ length: ulongAt(count) }, (_, at) => ulongAt(slots, 8 * at)).flatMap((slot) => {
+      try {
+        return [this.#infoOf(slot)];
+      } catch (error) {
+        // An unreadable card in another slot must not hide the configured token.
+        if (error instanceof CryptokiError) return [];
+        throw error;
+      }
+    });
+  }
+
+  /** CK_TOKEN_INFO: texts are padded with blanks. */
+  #infoOf(slot: number): TokenInfo {
+    const info = Buffer.alloc(TOKEN_INFO_BYTES);
+    this.#cryptoki.call("C_GetTokenInfo", slot, info);
+    const text = (start: number, end: number) => info.toString("utf8", start, end).trimEnd();
+    return { slot, label: text(0, 32), serial: text(80, 96), flags: ulongAt(info, 96) };
+  }
+}

@@ -1,0 +1,60 @@
+// Limits how many different PINs API users can try on a library. Every wrong PIN is a guess at the PIN of a
+// token that others share, and counts toward that token's lockout.
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { type TokenAccess, TokenError } from "./token-work.ts";
+
+const MAX_FAILURES = 3;
+const WINDOW_MINUTES = 60;
+const MAX_WAITING = 1000;
+
+export class PinAttempts {
+  readonly #monotonicMs: () => number;
+  /** Digests of token and PIN. They are exempt, so that guesses cannot block keys that are in use. */
+  readonly #accepted = new Set<string>();
+  /** When each wrong PIN was first sent. */
+  readonly #rejected = new Map<string, number>();
+  /** Unproven PINs are tried one at a time, so that concurrent guesses cannot exceed the limit. */
+  #last: Promise<unknown> = Promise.resolve();
+  #waiting = 0;
+
+  constructor(monotonicMs: () => number) {
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** @throws TokenError */
+  async run<T>({ token, pin }: TokenAccess, call: () => Promise<T>): Promise<T> {
+    const digest = sha256(JSON.stringify([token, pin.toHex()])).toHex();
+    if (this.#accepted.has(digest)) return await this.#attempt(digest, call);
+    if (this.#waiting >= MAX_WAITING)
+      throw new TokenError("away", `${MAX_WAITING} calls are already waiting for the PKCS#11 library`);
+    this.#waiting++;
+    const result = this.#last.then(() => this.#attempt(digest, call)).finally(() => this.#waiting--);
+    this.#last = result.catch(() => undefined);
+    return await result;
+  }
+
+  async #attempt<T>(digest: string, call: () => Promise<T>): Promise<T> {
+    if (!this.#accepted.has(digest)) this.#requireBudget(digest);
+    try {
+      const result = await call();
+      this.#accepted.add(digest);
+      return result;
+    } catch (error) {
+      if (error instanceof TokenError && error.failure === "PIN refused") {
+        this.#accepted.delete(digest);
+        this.#rejected.set(digest, this.#rejected.get(digest) ?? this.#monotonicMs());
+      }
+      throw error;
+    }
+  }
+
+  #requireBudget(digest: string): void {
+    const oldestMs = this.#monotonicMs() - WINDOW_MINUTES * 60_000;
+    for (const [one, sentMs] of this.#rejected) if (sentMs <= oldestMs) this.#rejected.delete(one);
+    if (this.#rejected.size < MAX_FAILURES || this.#rejected.has(digest)) return;
+    throw new TokenError(
+      "PIN refused",
+      `too many PIN attempts: at most ${MAX_FAILURES} wrong PINs are tried in ${WINDOW_MINUTES} minutes`,
+    );
+  }
+}

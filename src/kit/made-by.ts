@@ -1,9 +1,0 @@
-// Callers cannot approve their own requests, either with their own token or with one that they created.
-import type { OtherPaths } from "#contract/other-paths.ts";
-import { MAX_ORIGIN, type TokenCreator } from "#contract/token-origin.ts";
-
-/** Whether the caller's token matches, or may descend from a token that does. */
-export function isMadeBy(own: OtherPaths, matches: (token: TokenCreator) => boolean): boolean {
-  const origin = own.origin();
-  return origin.length > MAX_ORIGIN || origin.some(matches);
-}

@@ -1,0 +1,33 @@
+// The versions that the server reports. Clients branch on the Vault version (no `+ent`: they would expect the
+// Enterprise features).
+
+/** As in package.json (a test compares them). */
+export const COFFER_VERSION = "0.2.0";
+
+/** The Vault version whose API is implemented. */
+export const VAULT_VERSION = "1.21.4";
+
+/** Reported as the build date of that version. */
+export const BUILD_DATE = "2026-11-23T00:00:00Z";
+
+/** Set by scripts/build/bundle.ts when it builds the program. */
+declare const BUILT_FROM_COMMIT: string | undefined;
+
+/**
+ * Tells builds of one version apart during an upgrade. `unknown`: the sources run unbundled, or came without
+ * their git history.
+ */
+export const COFFER_COMMIT: string = typeof BUILT_FROM_COMMIT === "string" ? BUILT_FROM_COMMIT : "unknown";
+
+/** What `version` prints. Other programs parse "Vault v1.2.3" to find out which features are available. */
+export function versionLine(program: string, commit = COFFER_COMMIT): string {
+  const coffer = `Coffer v${COFFER_VERSION}`;
+  const built = commit === "unknown" ? "" : `, commit ${commit}`;
+  return /\bvault$/.test(program)
+    ? `Vault v${VAULT_VERSION} (${coffer}${built})`
+    : `${coffer} (compatible with Vault v${VAULT_VERSION}${built})`;
+}
+
+/** Version and commit as one semantic version: members show it for each other. */
+export const COFFER_BUILD =
+  COFFER_COMMIT === "unknown" ? COFFER_VERSION : `${COFFER_VERSION}+${COFFER_COMMIT}`;

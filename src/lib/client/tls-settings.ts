@@ -1,0 +1,134 @@
+// Certificates that the client trusts and shows. Files are read at the first connection and after changes.
+import { readdirSync } from "node:fs";
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { getCACertificates, type SecureContextOptions } from "node:tls";
+import { utf8 } from "#lib/base/bytes.ts";
+import { cleanPem, pemBlocks, pemFault } from "#lib/base/pem.ts";
+import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import { checkServerIdentity } from "./server-identity.ts";
+
+export interface TlsSettings {
+  /**
+   * A PEM bundle. It takes precedence over `caBytes`, and that over `caDirectory`. Without any, the roots of
+   * the system and of Node are trusted.
+   */
+  readonly caFile?: string | undefined;
+  readonly caBytes?: Uint8Array | undefined;
+  /** A directory that holds only PEM files. */
+  readonly caDirectory?: string | undefined;
+  readonly certificateFile?: string | undefined;
+  readonly keyFile?: string | undefined;
+  /** PEM. Both together replace the files. */
+  readonly certificateBytes?: Uint8Array | undefined;
+  readonly keyBytes?: Uint8Array | undefined;
+  readonly serverName?: string | undefined;
+  readonly skipVerify?: boolean | undefined;
+}
+
+/** All files that the settings name, with those of the directory. */
+export function tlsFiles({ caFile, caDirectory, certificateFile, keyFile }: TlsSettings): string[] {
+  const named = [caFile, certificateFile, keyFile, caDirectory].filter((path) => path !== undefined);
+  return caDirectory === undefined ? named : [...named, ...filesIn(caDirectory)];
+}
+
+function filesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory).map((name) => join(directory, name));
+  } catch {
+    // Reading the certificates reports the reason.
+    return [];
+  }
+}
+
+export type SecureOptions = Pick<
+  SecureContextOptions,
+  "allowPartialTrustChain" | "ca" | "cert" | "key" | "minVersion"
+> & {
+  rejectUnauthorized: boolean;
+  checkServerIdentity: typeof checkServerIdentity;
+  servername?: string;
+};
+
+/**
+ * The same settings with the client certificate that the files hold now, for servers that know a client by
+ * the one that it has shown first. CAs are still read again when they change. @throws Error that names the
+ * setting and the file
+ */
+export async function withPresentIdentity(settings: TlsSettings): Promise<TlsSettings> {
+  const { cert, key } = await clientIdentity(settings);
+  if (cert === undefined || key === undefined) return settings;
+  const [certificateBytes, keyBytes] = [utf8(cert), utf8(key)];
+  return { ...settings, certificateFile: undefined, keyFile: undefined, certificateBytes, keyBytes };
+}
+
+/** @throws Error that names the setting and the file */
+export async function loadTlsSettings(settings: TlsSettings): Promise<SecureOptions> {
+  const ca = settings.skipVerify === true ? undefined : await trustedRoots(settings);
+  const identity = await clientIdentity(settings);
+  return {
+    minVersion: "TLSv1.2",
+    rejectUnauthorized: settings.skipVerify !== true,
+    checkServerIdentity,
+    // As Go's programs, it also trusts the server's own certificate.
+    ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
+    ...identity,
+    ...(settings.serverName === undefined ? {} : { servername: settings.serverName }),
+  };
+}
+
+async function trustedRoots(settings: TlsSettings): Promise<string[]> {
+  if (settings.caFile !== undefined) return [trustAnchors(await readPem("CA certificate", settings.caFile))];
+  if (settings.caBytes !== undefined) return [trustAnchors(settings.caBytes)];
+  if (settings.caDirectory !== undefined) return await readDirectory(settings.caDirectory);
+  return systemAuthorities();
+}
+
+/** PEM: the roots of the system and of Node. */
+export function systemAuthorities(): string[] {
+  // Most are in both lists, with lines of other lengths, and some systems list theirs twice. Each one takes
+  // time to load.
+  const all = [...getCACertificates("default"), ...getCACertificates("system")];
+  return [...new Map(all.map((pem) => [pem.replace(/\s+/g, ""), pem])).values()];
+}
+
+async function readDirectory(directory: string): Promise<string[]> {
+  const names = await readdir(directory).catch((error: unknown) => {
+    throw new Error(`cannot read the CA directory ${directory}: ${reasonOf(error)}`, { cause: error });
+  });
+  if (names.length === 0) throw new Error(`the CA directory ${directory} is empty`);
+  const read = names.sort().map((name) => readPem("CA certificate", join(directory, name)));
+  return (await Promise.all(read)).map(trustAnchors);
+}
+
+async function clientIdentity({
+  certificateFile,
+  keyFile,
+  certificateBytes,
+  keyBytes,
+}: TlsSettings): Promise<{ cert?: string; key?: string }> {
+  if (certificateBytes !== undefined && keyBytes !== undefined) {
+    return { cert: cleanPem(certificateBytes), key: cleanPem(keyBytes) };
+  }
+  if (certificateFile === undefined && keyFile === undefined) return {};
+  if (certificateFile === undefined || keyFile === undefined) {
+    throw new Error("both client cert and client key must be provided");
+  }
+  const [cert, key] = await Promise.all([
+    readPem("client certificate", certificateFile),
+    readPem("client key", keyFile),
+  ]);
+  return { cert, key };
+}
+
+async function readPem(what: string, path: string): Promise<string> {
+  const bytes = await readFile(path).catch((error: unknown) => {
+    throw new Error(`cannot read the ${what} ${path}: ${reasonOf(error)}`, { cause: error });
+  });
+  if (pemBlocks(bytes).length === 0) throw new Error(`the ${what} ${path} ${pemFault(bytes)}`);
+  return cleanPem(bytes);
+}
+
+function reasonOf(error: unknown): string {
+  return error instanceof Error && "code" in error ? String(error.code) : String(error);
+}

@@ -1,0 +1,74 @@
+// Converts HCL values to the types of settings: durations, sizes, enumerations, lists.
+import { describeByteSizeFault, parseByteSize } from "#lib/base/byte-size.ts";
+import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toInteger, toText, toTexts, unfit } from "#lib/base/hcl/convert-hcl.ts";
+
+export interface Bounds {
+  readonly min?: number;
+  readonly max?: number;
+}
+
+/** @throws HclError of kind `value` */
+export function toDurationMs(value: HclValue): number {
+  const duration = parseDurationMs(value.kind === "number" ? value.value : toText(value));
+  if (typeof duration === "string") throw unfit(value, describeDurationFault(duration));
+  return duration;
+}
+
+/** @throws HclError of kind `value` */
+export function toByteSize(value: HclValue): number {
+  const size = parseByteSize(value.kind === "number" ? value.value : toText(value));
+  if (typeof size === "string") throw unfit(value, describeByteSizeFault(size));
+  return size;
+}
+
+/** `0640` or `"0640"`. JSON has no octal numbers: there it is a string or a decimal number. */
+export function toFileMode(value: HclValue): number {
+  const isOctalText = value.kind === "string" && /^(0o)?[0-7]{1,4}$/.test(value.value);
+  const mode = isOctalText ? Number.parseInt(value.value.replace("0o", ""), 8) : toInteger(value);
+  if (mode < 0 || mode > 0o777) throw unfit(value, "must be a file mode such as 0640");
+  return mode;
+}
+
+/** Takes a list, or one text with commas between the words. @throws HclError of kind `value` */
+export function toWords(value: HclValue): readonly string[] {
+  const words = value.kind === "list" ? toTexts(value) : toText(value).split(",");
+  return words.map((word) => word.trim()).filter((word) => word !== "");
+}
+
+/** @throws HclError of kind `value` */
+export function toBoundedInteger(value: HclValue, bounds: Bounds): number {
+  return withinBounds(value, toInteger(value), bounds);
+}
+
+/** @param show formats a bound for the error. @throws HclError of kind `value` */
+export function withinBounds(
+  value: HclValue,
+  number: number,
+  { min, max }: Bounds,
+  show: (bound: number) => string = String,
+): number {
+  const tooSmall = min !== undefined && number < min;
+  const tooLarge = max !== undefined && number > max;
+  if (!tooSmall && !tooLarge) return number;
+  if (min === undefined) throw unfit(value, `must be at most ${show(max ?? number)}`);
+  throw unfit(
+    value,
+    max === undefined ? `must be at least ${show(min)}` : `must be between ${show(min)} and ${show(max)}`,
+  );
+}
+
+/** One of `words`, in upper or lower case. @throws HclError of kind `value` */
+export function toWordOf<Word extends string>(value: HclValue, words: readonly Word[]): Word {
+  const text = toText(value).toLowerCase();
+  const found = words.find((word) => word === text);
+  if (found === undefined) throw unfit(value, `must be ${alternatives(words)}`);
+  return found;
+}
+
+function alternatives(words: readonly string[]): string {
+  const quoted = words.map((word) => JSON.stringify(word));
+  const last = quoted.pop() ?? "";
+  return quoted.length === 0 ? last : `${quoted.join(", ")} or ${last}`;
+}

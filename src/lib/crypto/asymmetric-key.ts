@@ -1,0 +1,218 @@
+// Asymmetric keys: generated, read and written in standard forms (RFC 5208, RFC 5280 §4.1.2.7, RFC 8017
+// appendix A, RFC 5915). Callers hold an `AsymmetricKey` and never see its content.
+import {
+  createPrivateKey,
+  createPublicKey,
+  diffieHellman,
+  generateKeyPair,
+  type KeyObject,
+  type X509Certificate,
+} from "node:crypto";
+import { promisify } from "node:util";
+import { sameBytes } from "#lib/base/bytes.ts";
+import { onePem, pemOf } from "#lib/base/pem.ts";
+import {
+  type EllipticNumbers,
+  ellipticNumbers,
+  ellipticPublicDer,
+  ellipticSecretDer,
+  newEllipticNumbers,
+} from "./elliptic-key-der.ts";
+import { generateRsaOnPool, type RsaGenerator } from "./rsa-generation.ts";
+
+export type CurveName = "P-256" | "P-384" | "P-521";
+
+export type KeyKind =
+  | { type: "rsa"; bits: number }
+  | { type: "ec"; curve: CurveName }
+  | { type: "ed25519" }
+  | { type: "other" };
+
+/** Both halves as DER. */
+export interface KeyPairBytes {
+  /** PKCS #8. */
+  secret: Uint8Array;
+  /** SubjectPublicKeyInfo. */
+  publicKey: Uint8Array;
+}
+
+/** The public half, and the private one where it is known. */
+export class AsymmetricKey {
+  #publicHalf: KeyObject | undefined;
+  #privateHalf: KeyObject | undefined;
+  /** Of a new key: most are issued, and never used here. */
+  readonly #numbers: EllipticNumbers | undefined;
+  /** Names the private half where a hardware module has it. */
+  readonly managedKeyId: string | undefined;
+
+  private constructor(
+    publicHalf: KeyObject | undefined,
+    privateHalf: KeyObject | undefined,
+    numbers?: EllipticNumbers,
+    managedKeyId?: string,
+  ) {
+    this.managedKeyId = managedKeyId;
+    this.#publicHalf = publicHalf;
+    this.#privateHalf = privateHalf;
+    this.#numbers = numbers;
+  }
+
+  /** @throws TypeError or OpenSSL's error when `der` is no private key */
+  static ofSecret(der: Uint8Array): AsymmetricKey {
+    const secret = createPrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" });
+    return new AsymmetricKey(createPublicKey(secret), secret);
+  }
+
+  /** Both halves as node:crypto has made them. */
+  static ofPair({ publicKey, privateKey }: { publicKey: KeyObject; privateKey: KeyObject }): AsymmetricKey {
+    return new AsymmetricKey(publicKey, privateKey);
+  }
+
+  /** A new key. @param curve in OpenSSL's words; `undefined`: none of the common ones */
+  static ofCurve(curve: string): AsymmetricKey | undefined {
+    const numbers = newEllipticNumbers(curve);
+    return numbers && new AsymmetricKey(undefined, undefined, numbers);
+  }
+
+  static ofCertificate({ publicKey }: X509Certificate): AsymmetricKey {
+    return new AsymmetricKey(publicKey, undefined);
+  }
+
+  /** Any unencrypted form. @throws TypeError or OpenSSL's error unless `pem` holds one private key */
+  static ofSecretPem(pem: string | Uint8Array): AsymmetricKey {
+    const secret = createPrivateKey({ key: onePem(pem, /PRIVATE KEY$/), format: "pem" });
+    return new AsymmetricKey(createPublicKey(secret), secret);
+  }
+
+  /** @throws TypeError or OpenSSL's error when `der` is no public key */
+  static ofPublic(der: Uint8Array): AsymmetricKey {
+    return new AsymmetricKey(
+      createPublicKey({ key: Buffer.from(der), format: "der", type: "spki" }),
+      undefined,
+    );
+  }
+
+  /** @param publicDer SubjectPublicKeyInfo */
+  static ofManaged(publicDer: Uint8Array, managedKeyId: string): AsymmetricKey {
+    const { publicHalf } = AsymmetricKey.ofPublic(publicDer);
+    return new AsymmetricKey(publicHalf, undefined, undefined, managedKeyId);
+  }
+
+  /** A public key, or that of a certificate. @throws TypeError or OpenSSL's error unless `pem` holds one */
+  static ofPublicPem(pem: string): AsymmetricKey {
+    const key = onePem(pem, /KEY$|CERTIFICATE$/);
+    return new AsymmetricKey(createPublicKey({ key, format: "pem" }), undefined);
+  }
+
+  /** @throws TypeError or OpenSSL's error when `jwk` is no public key */
+  static ofPublicJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
+    return new AsymmetricKey(createPublicKey({ key: jwk, format: "jwk" }), undefined);
+  }
+
+  /** @throws TypeError or OpenSSL's error when `jwk` is no private key */
+  static ofSecretJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
+    const secret = createPrivateKey({ key: jwk, format: "jwk" });
+    return new AsymmetricKey(createPublicKey(secret), secret);
+  }
+
+  get isPrivate(): boolean {
+    return (this.#privateHalf ?? this.#numbers) !== undefined;
+  }
+
+  get publicHalf(): KeyObject {
+    this.#publicHalf ??= createPublicKey(this.privateHalf);
+    return this.#publicHalf;
+  }
+
+  /** @throws TypeError when only the public half is known */
+  get privateHalf(): KeyObject {
+    if (this.#numbers)
+      this.#privateHalf ??= createPrivateKey({
+        key: Buffer.from(ellipticSecretDer(this.#numbers)),
+        format: "der",
+        type: "sec1",
+      });
+    if (!this.#privateHalf) throw new TypeError("the private half of this key is not known");
+    return this.#privateHalf;
+  }
+
+  get kind(): KeyKind {
+    const { asymmetricKeyType: type, asymmetricKeyDetails: details } = this.publicHalf;
+    if (type === "rsa") return { type, bits: details?.modulusLength ?? 0 };
+    if (type === "ed25519") return { type };
+    const curve = CURVES.get(details?.namedCurve ?? "");
+    return type === "ec" && curve ? { type, curve } : { type: "other" };
+  }
+
+  /** In a canonical form, whatever form it was read from. */
+  toBytes(): KeyPairBytes {
+    const publicKey = this.publicHalf.export({ format: "der", type: "spki" });
+    if (!this.isPrivate) return { secret: new Uint8Array(0), publicKey };
+    return { secret: this.privateHalf.export({ format: "der", type: "pkcs8" }), publicKey };
+  }
+
+  /** SubjectPublicKeyInfo as DER. */
+  publicDer(): Uint8Array {
+    const numbers = this.#numbers ?? ellipticNumbers(this.publicHalf);
+    return numbers ? ellipticPublicDer(numbers) : this.publicHalf.export({ format: "der", type: "spki" });
+  }
+
+  publicPem(): string {
+    return String(this.publicHalf.export({ format: "pem", type: "spki" }));
+  }
+
+  /** The public half as a JSON Web Key (RFC 7517). */
+  publicJwk(): Readonly<Record<string, string>> {
+    return this.publicHalf.export({ format: "jwk" }) as Record<string, string>;
+  }
+
+  /** The traditional form of the key type: PKCS #1 or SEC 1. @throws for other types */
+  traditionalPem(): string {
+    const numbers = this.#numbers ?? ellipticNumbers(this.privateHalf);
+    if (numbers) return `${pemOf("EC PRIVATE KEY", ellipticSecretDer(numbers))}\n`;
+    const type = this.publicHalf.asymmetricKeyType === "rsa" ? "pkcs1" : "sec1";
+    return String(this.privateHalf.export({ format: "pem", type }));
+  }
+
+  /**
+   * Whether both have the same public half. `KeyObject.equals` is not asked: for keys of two types it leaves
+   * an error behind, with which OpenSSL then refuses the next key.
+   */
+  matches(other: AsymmetricKey): boolean {
+    return sameBytes(this.publicDer(), other.publicDer());
+  }
+}
+
+const OPENSSL_CURVES = { "P-256": "prime256v1", "P-384": "secp384r1", "P-521": "secp521r1" } as const;
+const CURVES = new Map(
+  Object.entries(OPENSSL_CURVES).map(([name, openssl]) => [openssl as string, name as CurveName]),
+);
+
+export function opensslCurve(curve: CurveName): string {
+  return OPENSSL_CURVES[curve];
+}
+
+const generate = promisify(generateKeyPair);
+const DER = {
+  publicKeyEncoding: { format: "der", type: "spki" },
+  privateKeyEncoding: { format: "der", type: "pkcs8" },
+} as const;
+
+/** A new key, made on another thread. */
+export async function generateKeyBytes(
+  kind: Exclude<KeyKind, { type: "other" }>,
+  generateRsa: RsaGenerator = generateRsaOnPool,
+): Promise<KeyPairBytes> {
+  if (kind.type === "rsa") return AsymmetricKey.ofSecret(await generateRsa(kind.bits)).toBytes();
+  const { privateKey: secret, publicKey } = await (kind.type === "ec"
+    ? generate("ec", { namedCurve: opensslCurve(kind.curve), ...DER })
+    : generate("ed25519", DER));
+  return { secret, publicKey };
+}
+
+/** The x coordinate of the shared point (SP 800-56A §5.7.1.2); `undefined` for keys of different curves. */
+export function sharedSecret(own: AsymmetricKey, peer: AsymmetricKey): Uint8Array | undefined {
+  const { kind } = own;
+  if (kind.type !== "ec" || peer.kind.type !== "ec" || kind.curve !== peer.kind.curve) return undefined;
+  return diffieHellman({ privateKey: own.privateHalf, publicKey: peer.publicHalf });
+}

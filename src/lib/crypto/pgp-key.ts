@@ -1,0 +1,59 @@
+// A public OpenPGP key (RFC 9580) that new shares are encrypted to, so that the operator who runs the
+// operation does not see them. The package is loaded when a key is used: other servers do not pay for it.
+import type { PublicKey } from "openpgp";
+import { decodeBase64 } from "#lib/base/bytes.ts";
+
+/** The largest keys in use are a few tens of kilobytes, most of it signatures of other people. */
+const MAX_KEY_BYTES = 512 * 1024;
+
+/** The reason why a text is no key that can be encrypted to. */
+export class PgpKeyError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = "PgpKeyError";
+  }
+}
+
+export class PgpKey {
+  /** Lower-case hexadecimal. */
+  readonly fingerprint: string;
+  readonly #key: PublicKey;
+
+  private constructor(key: PublicKey) {
+    this.#key = key;
+    this.fingerprint = key.getFingerprint();
+  }
+
+  /** @param text base64 of the binary form. @throws PgpKeyError for no key, or one that cannot encrypt */
+  static async parse(text: string): Promise<PgpKey> {
+    const binaryKey = decodeBase64(text.replace(/\s+/g, ""));
+    if (!binaryKey || binaryKey.length === 0) throw new PgpKeyError("it is not base64");
+    if (binaryKey.length > MAX_KEY_BYTES) throw new PgpKeyError(`it is longer than ${MAX_KEY_BYTES} bytes`);
+    const { readKeys } = await import("openpgp");
+    const [key, ...others] = await readKeys({ binaryKeys: binaryKey }).catch((error: unknown) => {
+      throw new PgpKeyError(reasonOf(error));
+    });
+    if (!key) throw new PgpKeyError("it contains no key");
+    if (others.length > 0) {
+      const advice = "export only the holder's key, as in gpg --export ann@example.org";
+      throw new PgpKeyError(`more than one key found (${others.length + 1}): ${advice}`);
+    }
+    if (key.isPrivate()) throw new PgpKeyError("it is a private key");
+    await key.getEncryptionKey().catch((error: unknown) => {
+      throw new PgpKeyError(reasonOf(error));
+    });
+    return new PgpKey(key);
+  }
+
+  /** @returns an OpenPGP message, binary */
+  async encrypt(plaintext: Uint8Array): Promise<Uint8Array> {
+    const { createMessage, encrypt } = await import("openpgp");
+    const message = await createMessage({ binary: plaintext.slice() });
+    return await encrypt({ message, encryptionKeys: this.#key, format: "binary" });
+  }
+}
+
+function reasonOf(error: unknown): string {
+  const text = error instanceof Error ? error.message : String(error);
+  return text.replace(/[^\x20-\x7e]+/g, " ").slice(0, 200);
+}

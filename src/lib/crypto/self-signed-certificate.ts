@@ -1,0 +1,77 @@
+// A self-signed certificate: for -dev-tls, and for nodes, whose peers pin it.
+import { pemOf } from "#lib/base/pem.ts";
+import type { AsymmetricKey } from "./asymmetric-key.ts";
+import { secureRandom } from "./secure-random.ts";
+import {
+  basicConstraintsExtension,
+  extendedKeyUsageExtension,
+  keyUsageExtension,
+  subjectNamesExtension,
+} from "./x509/extensions.ts";
+import { NO_NAMES } from "./x509/general-names.ts";
+import { addressBytes } from "./x509/ip-address.ts";
+import { ATTRIBUTES, writeName } from "./x509/name.ts";
+import { makeKey } from "./x509/new-key.ts";
+import { signCertificate } from "./x509/sign-certificate.ts";
+import { signerOf } from "./x509/signer.ts";
+
+export interface CertificateOptions {
+  names: readonly string[];
+  addresses: readonly string[];
+  /** Defaults to a year. */
+  validDays?: number;
+  commonName?: string;
+}
+
+export interface MadeCertificate {
+  certificatePem: string;
+  /** PKCS #8. */
+  keyPem: string;
+  /** The certificate's own bytes. */
+  der: Uint8Array;
+}
+
+export const DAY_MS = 86_400_000;
+export const SERIAL_BYTES = 16;
+/** Servers and clients of TLS. */
+export const TLS_PURPOSES = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
+
+/** ECDSA P-256. Valid from a day ago on: clocks differ (vault#11150). */
+export async function makeSelfSignedCertificate(options: CertificateOptions): Promise<MadeCertificate> {
+  const { names, validDays = 365, commonName = names[0] ?? "coffer" } = options;
+  const key = await makeKey({ type: "ec", bits: 256 });
+  const subject = writeName([{ type: ATTRIBUTES.common_name, value: commonName }]);
+  const nowMs = Date.now();
+  const der = await signCertificate(
+    {
+      serialNumber: secureRandom.bytes(SERIAL_BYTES),
+      issuer: subject,
+      subject,
+      notBeforeMs: nowMs - DAY_MS,
+      notAfterMs: nowMs + validDays * DAY_MS,
+      publicKey: key.publicDer(),
+      extensions: [
+        basicConstraintsExtension(true, 0),
+        keyUsageExtension(["digitalsignature", "certsign"]),
+        extendedKeyUsageExtension(TLS_PURPOSES),
+        ...alternativeNames(options),
+      ],
+    },
+    signerOf(key),
+  );
+  return madeCertificate(der, key);
+}
+
+export function alternativeNames({ names, addresses }: CertificateOptions): readonly Uint8Array[] {
+  const bytes = addresses.flatMap((address) => addressBytes(address) ?? []);
+  const extension = subjectNamesExtension({ ...NO_NAMES, dns: names, addresses: bytes }, false);
+  return extension ? [extension] : [];
+}
+
+export function madeCertificate(der: Uint8Array, key: AsymmetricKey): MadeCertificate {
+  return {
+    certificatePem: `${pemOf("CERTIFICATE", der)}\n`,
+    keyPem: `${pemOf("PRIVATE KEY", key.toBytes().secret)}\n`,
+    der,
+  };
+}

@@ -1,0 +1,133 @@
+// The Hono app of a listener. Its routes are found by the path as it came, so that no reading of a URL can
+// differ from the one that is decided on.
+import type { HttpBindings } from "@hono/node-server";
+import { Hono } from "hono";
+import type { Logger } from "#lib/base/logger.ts";
+import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { type CrossOriginRules, evaluateOrigin } from "./cross-origin.ts";
+import type { AnswerExchange, Exchange, HttpAnswer } from "./exchange.ts";
+import { checkFraming, FramingError } from "./framing.ts";
+import type { RequestLog } from "./request-log.ts";
+import { rawPathOf } from "./request-target.ts";
+import { type ResponseHeaderOptions, ResponseHeaders } from "./response-headers.ts";
+import { closeAfterwards, leaveUnread } from "./streamed-body.ts";
+
+export interface AppOptions {
+  /** Answers every request that no route takes. It checks the framing itself. */
+  answer: AnswerExchange;
+  /** By Hono's patterns, the first that fits wins. One with `/*` also takes the path of the folder itself. */
+  routes?: ReadonlyMap<string, AnswerExchange>;
+  /** Writes a refusal. @param target of the request line */
+  refusal(error: unknown, target: string | undefined): HttpAnswer;
+  headers: ResponseHeaderOptions;
+  logger: Logger;
+  /** Rules for the origin that a browser names; `undefined` while CORS is off. */
+  crossOrigin?(origin: string): CrossOriginRules | undefined;
+  /** Waits until `crossOrigin` reflects every acknowledged change. Never rejects. */
+  refreshCrossOrigin?: (() => MaybePromise<unknown>) | undefined;
+  requestLog?: RequestLog;
+  /** Called with the status of every answer. */
+  answered?(status: number, url: string | undefined): void;
+}
+
+type ResponseBody = ConstructorParameters<typeof Response>[0];
+type Bindings = { Bindings: HttpBindings };
+export type App = Hono<Bindings>;
+
+export function buildApp(options: AppOptions): App {
+  const responder = new Responder(options);
+  const app = new Hono<Bindings>({
+    getPath: (_request, given) => rawPathOf(given?.env?.incoming.url ?? "/"),
+  });
+  const serve = (path: string, answer: AnswerExchange) =>
+    app.all(path, ({ env }) => responder.respond(env as unknown as Exchange, answer));
+  for (const [path, answer] of options.routes ?? []) serve(path, (exchange) => answer(wellFramed(exchange)));
+  serve("*", options.answer);
+  return app;
+}
+
+class Responder {
+  readonly #options: AppOptions;
+  readonly #headers: ResponseHeaders;
+
+  constructor(options: AppOptions) {
+    this.#options = options;
+    this.#headers = new ResponseHeaders(options.headers);
+  }
+
+  respond(exchange: Exchange, route: AnswerExchange): MaybePromise<Response> {
+    const { requestLog } = this.#options;
+    return requestLog
+      ? requestLog.follow(exchange.incoming, () => this.#respond(exchange, route))
+      : this.#respond(exchange, route);
+  }
+
+  #respond(exchange: Exchange, route: AnswerExchange): MaybePromise<Response> {
+    try {
+      const refreshed = exchange.incoming.headers.origin ? this.#options.refreshCrossOrigin?.() : undefined;
+      const answer = isPromise(refreshed)
+        ? refreshed.then(() => this.#preflight(exchange) ?? route(exchange))
+        : (this.#preflight(exchange) ?? route(exchange));
+      if (!isPromise(answer)) return this.#responseOf(exchange, answer);
+      return answer.then(
+        (given) => this.#responseOf(exchange, given),
+        (error: unknown) => this.#refuse(exchange, error),
+      );
+    } catch (error) {
+      return this.#refuse(exchange, error);
+    }
+  }
+
+  #preflight(exchange: Exchange): HttpAnswer | undefined {
+    const { crossOrigin } = this.#options;
+    // Only browsers name an origin: for all others nothing is looked up.
+    const { origin } = exchange.incoming.headers;
+    const rules = origin ? crossOrigin?.(origin) : undefined;
+    return rules && evaluateOrigin(exchange, rules);
+  }
+
+  #refuse(exchange: Exchange, error: unknown): Response {
+    const { incoming, outgoing } = exchange;
+    logRefusal(error, incoming.method, this.#options.logger);
+    if (error instanceof FramingError) closeAfterwards(incoming, outgoing);
+    // The client's next connection may lead to another node, as through a Service of Kubernetes.
+    if (error instanceof VaultError && error.code === "sealed") outgoing.shouldKeepAlive = false;
+    return this.#responseOf(exchange, this.#options.refusal(error, incoming.url));
+  }
+
+  #responseOf({ incoming, outgoing }: Exchange, answer: HttpAnswer): Response {
+    if (!incoming.complete) leaveUnread(incoming, outgoing);
+    const { status } = answer;
+    this.#options.answered?.(status, incoming.url);
+    const headers = this.#headers.of(answer, incoming.headers);
+    const body = incoming.method === "HEAD" ? null : ((answer.body ?? null) as ResponseBody);
+    const response = new Response(body, { status, headers: headers as Record<string, string> });
+    if (answer.cookies) for (const cookie of answer.cookies) response.headers.append("set-cookie", cookie);
+    return response;
+  }
+}
+
+/** @throws FramingError */
+function wellFramed(exchange: Exchange): Exchange {
+  const { host, "transfer-encoding": transferEncoding } = exchange.incoming.headers;
+  checkFraming(exchange.incoming, { host, transferEncoding });
+  return exchange;
+}
+
+/** A refusal is the client's business. Any other error is a bug or damage, and the operator must see it. */
+function logRefusal(error: unknown, method: string | undefined, logger: Logger): void {
+  if (error instanceof VaultError) {
+    if (error.cause !== undefined)
+      logger.debug("request rejected", { code: error.code, reason: String(error.cause) });
+    return;
+  }
+  logger.error("request failed", { method, error: faultText(error) });
+}
+
+/** The message of a SyntaxError quotes what could not be parsed, so it is left out. */
+export function faultText(error: unknown): string {
+  if (!(error instanceof Error)) return `thrown: ${typeof error}`;
+  const stack = error.stack ?? `${error.name}: ${error.message}`;
+  return error instanceof SyntaxError ? stack.replace(error.message, "[redacted]") : stack;
+}

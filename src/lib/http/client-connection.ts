@@ -1,0 +1,145 @@
+// The client of a request, with its certificate: as the connection shows them, or a trusted proxy's headers.
+import type { IncomingMessage } from "node:http";
+import type { Http2ServerRequest } from "node:http2";
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import type { Connection } from "#lib/base/connection.ts";
+import { readPem } from "#lib/base/pem.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { plainAddress } from "./address-list.ts";
+import { ForwardedFor, type ForwardedForRules, type Forwarding } from "./forwarded-for.ts";
+import { clientOf } from "./proxy-protocol.ts";
+import { percentDecode } from "./request-target.ts";
+
+export interface ConnectionRules {
+  forwardedFor: ForwardedForRules | undefined;
+  certificateHeader: CertificateHeaderRules | undefined;
+}
+
+const NOBODY: ForwardedForRules = {
+  authorizedCidrs: [],
+  hopSkips: 0,
+  rejectsNotAuthorized: true,
+  rejectsNotPresent: true,
+};
+
+/** Each socket is asked for its peer only once: over TLS this takes as much time as a whole read. */
+export class Connections {
+  readonly #forwardedFor: ForwardedFor;
+  readonly #certificateHeader: CertificateHeaderRules | undefined;
+  /** By socket, or by HTTP/2 session. */
+  readonly #peers = new WeakMap<object, Connection>();
+
+  constructor(rules: ConnectionRules) {
+    this.#forwardedFor = new ForwardedFor(rules.forwardedFor ?? NOBODY);
+    this.#certificateHeader = rules.certificateHeader;
+  }
+
+  of(incoming: IncomingMessage, forwardedFor: readonly string[]): Connection {
+    const peer = this.#peerOf(incoming);
+    if (!this.#forwardedFor.isTrusted && !this.#certificateHeader) return peer;
+    const {
+      address,
+      port = peer.remotePort,
+      forwarding,
+    } = this.#forwardedFor.clientOf(peer.remoteAddress, forwardedFor);
+    const header = this.#certificateHeader;
+    if (!header || !isBelieved(header, forwarding))
+      return { ...peer, remoteAddress: address, remotePort: port };
+    // The connection's certificate is the proxy's, not the client's.
+    const value = incoming.headers[header.name];
+    if (value === undefined || value === "") return { remoteAddress: address, remotePort: port };
+    const clientCertificate = decodeCertificate(String(value), header.decoders);
+    return { remoteAddress: address, remotePort: port, clientCertificate };
+  }
+
+  #peerOf(incoming: IncomingMessage): Connection {
+    // The socket of HTTP/2's compatibility layer is a slow proxy object, and a new one each time.
+    const session = (incoming as unknown as Http2ServerRequest).stream?.session;
+    const key = session ?? incoming.socket;
+    const known = this.#peers.get(key);
+    if (known) return known;
+    const peer = peerOf(session?.socket ?? incoming.socket);
+    this.#peers.set(key, peer);
+    return peer;
+  }
+}
+
+/** The peer of a connection, with the certificate that it has shown. */
+export function peerOf(socket: Socket | TLSSocket): Connection {
+  // Not by `in`: the socket that HTTP/2 shows is a proxy object, which has no member until it is read.
+  const certificate = (socket as Partial<TLSSocket>).getPeerX509Certificate?.();
+  const { address: remoteAddress, port: remotePort } = clientOf(socket);
+  const address = { remoteAddress: plainAddress(remoteAddress), remotePort };
+  if (!certificate) return address;
+  const clientIntermediates = issuersOf(certificate);
+  return {
+    ...address,
+    clientCertificate: certificate.raw,
+    ...(clientIntermediates.length > 0 && { clientIntermediates }),
+  };
+}
+
+const MAX_INTERMEDIATES = 8;
+type PeerCertificate = NonNullable<ReturnType<TLSSocket["getPeerX509Certificate"]>>;
+
+/** The CA certificates that the client sent with its own. */
+function issuersOf(certificate: PeerCertificate): Uint8Array[] {
+  const issuers: Uint8Array[] = [];
+  let { issuerCertificate: issuer } = certificate;
+  // A self-signed certificate may be its own issuer.
+  while (issuer && issuers.length < MAX_INTERMEDIATES && issuer !== issuer.issuerCertificate) {
+    issuers.push(issuer.raw);
+    issuer = issuer.issuerCertificate;
+  }
+  return issuers;
+}
+
+type CertificateDecoder = "URL" | "PEM" | "RFC9440";
+
+interface CertificateHeaderRules {
+  /** In lower case. */
+  name: string;
+  /** Applied in this order; the result is DER in base64. */
+  decoders: readonly CertificateDecoder[];
+  /** Whether the header counts in requests that were not forwarded, or not by a trusted proxy. */
+  keptWhenNotForwarded: boolean;
+  keptWhenUnauthorized: boolean;
+}
+
+const WHAT = "the client certificate header";
+
+/** Whether the certificate in the header counts, instead of the connection's own. */
+function isBelieved(rules: CertificateHeaderRules, forwarding: Forwarding): boolean {
+  if (forwarding === "forwarded") return true;
+  return forwarding === "direct" ? rules.keptWhenNotForwarded : rules.keptWhenUnauthorized;
+}
+
+/** DER. @throws VaultError invalid_request */
+function decodeCertificate(header: string, decoders: readonly CertificateDecoder[]): Uint8Array {
+  let text = header;
+  for (const decoder of decoders) text = DECODERS[decoder](text);
+  const der = decodeBase64(text.trim());
+  if (!der || der.length === 0) throw malformed();
+  return der;
+}
+
+const DECODERS: Readonly<Record<CertificateDecoder, (text: string) => string>> = {
+  URL: (text) => percentDecode(text, WHAT),
+  PEM(text) {
+    const [own] = readPem(text);
+    if (own?.label !== "CERTIFICATE" || !own.der) throw malformed();
+    return encodeBase64(own.der);
+  },
+  // A byte sequence of structured fields (RFC 9440 §2.2, RFC 8941 §3.3.5).
+  RFC9440(text) {
+    const inner = /^:([A-Za-z0-9+/=]*):$/.exec(text.trim())?.[1];
+    if (inner === undefined) throw malformed();
+    return inner;
+  },
+};
+
+function malformed(): VaultError {
+  return new VaultError("invalid_request", `${WHAT} contains no certificate in the configured format`);
+}

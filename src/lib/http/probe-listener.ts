@@ -1,0 +1,38 @@
+// The port of a program that has no other: it answers the probes of its pod.
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { buildApp } from "./app.ts";
+import type { AnswerExchange } from "./exchange.ts";
+import { Listener } from "./listener.ts";
+import { NO_HEADER_RULES } from "./response-headers.ts";
+
+const READ_MS = 10_000;
+const IDLE_MS = 120_000;
+
+export interface ProbeOptions {
+  readonly host: string;
+  readonly port: number;
+  /** Whether the program does its work. */
+  readonly isReady: () => boolean;
+  readonly logger: Logger;
+}
+
+export function probeListener({ host, port, isReady, logger }: ProbeOptions): Listener {
+  const answer =
+    (isFit: () => boolean): AnswerExchange =>
+    () => ({ status: isFit() ? 204 : 503, contentType: undefined, body: undefined });
+  const app = buildApp({
+    answer: () => {
+      throw new VaultError("not_found", "404 page not found");
+    },
+    routes: new Map([
+      ["/health/live", answer(() => true)],
+      ["/health/ready", answer(isReady)],
+    ]),
+    refusal: () => ({ status: 404, contentType: undefined, body: undefined }),
+    headers: { rules: () => NO_HEADER_RULES, node: {} },
+    logger,
+  });
+  const times = { readHeaderTimeoutMs: READ_MS, readTimeoutMs: READ_MS, idleTimeoutMs: IDLE_MS };
+  return new Listener(app, { host, port, tls: undefined, ...times });
+}

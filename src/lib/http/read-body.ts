@@ -1,0 +1,177 @@
+// Reads a request's body within a limit. A body that is too long is refused by its declared length, or else
+// as soon as the limit is passed. Nothing of a refused body is kept.
+import type { IncomingMessage } from "node:http";
+import type { Http2ServerRequest } from "node:http2";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { FramingError } from "./framing.ts";
+import type { HttpSocket } from "./node-internals.ts";
+
+/**
+ * The declared size of a chunked body's first chunk. Node does not tell it, so one above the limit would be
+ * waited for until the timeout. While the request is announced, the parser's packet still shows it.
+ * @returns undefined: it comes in a later packet; then limit and timeouts hold
+ */
+function firstChunkSize(incoming: IncomingMessage): number | undefined {
+  const packet = (incoming.socket as HttpSocket).parser?.getCurrentBuffer?.()?.toString("latin1") ?? "";
+  const head = packet.lastIndexOf(`${incoming.method} ${incoming.url} HTTP/1.`);
+  const headEnd = head < 0 ? -1 : packet.indexOf("\r\n\r\n", head);
+  if (headEnd < 0) return undefined;
+  const size = /^[0-9A-Fa-f]{1,16}(?=[;\r])/.exec(packet.slice(headEnd + 4, headEnd + 24))?.[0];
+  return size === undefined ? undefined : Number.parseInt(size, 16);
+}
+
+const NOTHING = new Uint8Array(0);
+const MIN_BUFFER_BYTES = 16_384;
+
+/**
+ * Joins the chunks of a body. A single chunk, as most bodies have, is kept as it is. More are copied into one
+ * buffer, because millions of tiny chunks would need a hundred times the memory of their bytes.
+ */
+class GatheredBytes {
+  #buffer: Uint8Array;
+  #length = 0;
+
+  /** @param expected how many there will be; 0: not known */
+  constructor(expected: number) {
+    this.#buffer = expected > 0 ? new Uint8Array(expected) : NOTHING;
+  }
+
+  get length(): number {
+    return this.#length;
+  }
+
+  get bytes(): Uint8Array {
+    return this.#buffer.subarray(0, this.#length);
+  }
+
+  add(chunk: Uint8Array): void {
+    const before = this.#length;
+    this.#length = before + chunk.length;
+    if (before === 0 && this.#buffer.length === 0) {
+      this.#buffer = chunk;
+      return;
+    }
+    if (this.#length > this.#buffer.length) {
+      const larger = new Uint8Array(Math.max(this.#length, this.#buffer.length * 2, MIN_BUFFER_BYTES));
+      larger.set(this.#buffer.subarray(0, before));
+      this.#buffer = larger;
+    }
+    this.#buffer.set(chunk, before);
+  }
+
+  forget(): void {
+    this.#buffer = NOTHING;
+    this.#length = 0;
+  }
+}
+
+/** What a connection needs anyway. More is only read when the caller of `readBody` has agreed to it. */
+export const SMALL_BODY_BYTES = 65_536;
+
+/** The most bytes that a body may have. */
+export interface BodyLimit {
+  readonly bytes: number;
+  /** Follows the number in the refusal. */
+  readonly reason?: string;
+}
+
+export interface BodyReading<T> {
+  readonly limit: BodyLimit;
+  /** Gets the whole body. */
+  readonly parse: (body: Uint8Array) => MaybePromise<T>;
+  /**
+   * Called when a body without a length is more than small. Nothing more is read until it agrees.
+   * @returns the limit from then on
+   */
+  readonly grown?: () => MaybePromise<BodyLimit>;
+}
+
+/** @throws VaultError too_large, invalid_request (the client broke off), and those of `grown` and `parse` */
+export function readBody<T>(incoming: IncomingMessage, reading: BodyReading<T>): MaybePromise<T> {
+  const whole = wholeBody(incoming);
+  if (!whole) return gatherBody(incoming, reading);
+  if (whole.length > reading.limit.bytes) throw bodyTooLarge(reading.limit);
+  return reading.parse(whole);
+}
+
+/** A short body usually arrives together with the headers, and need not be waited for. */
+function wholeBody(incoming: IncomingMessage): Uint8Array | undefined {
+  const isThere = incoming.httpVersionMajor === 1 && incoming.complete && incoming.readableLength > 0;
+  // Without the length, `read` would return the first chunk alone.
+  return isThere ? (incoming.read(incoming.readableLength) ?? undefined) : undefined;
+}
+
+function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyReading<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    let most = limit;
+    const declared = declaredLength(incoming) ?? 0;
+    const body = new GatheredBytes(declared > SMALL_BODY_BYTES && declared <= most.bytes ? declared : 0);
+    let isRefused = false;
+    const refuse = (error: unknown): void => {
+      isRefused = true;
+      body.forget();
+      // A client that still sends would not read the answer.
+      incoming.resume();
+      reject(error);
+    };
+    let isAgreed = declared > 0 || !grown;
+    const askFirst = async (): Promise<void> => {
+      isAgreed = true;
+      incoming.pause();
+      most = (await grown?.()) ?? most;
+      incoming.resume();
+    };
+    incoming.on("data", (chunk: Uint8Array) => {
+      if (isRefused) return;
+      if (body.length + chunk.length > most.bytes) return refuse(bodyTooLarge(most));
+      body.add(chunk);
+      if (!isAgreed && body.length > SMALL_BODY_BYTES) askFirst().catch(refuse);
+    });
+    let isWhole = false;
+    incoming.on("end", () => {
+      isWhole = true;
+      try {
+        resolve(parse(body.bytes));
+      } catch (error) {
+        reject(error);
+      }
+    });
+    const brokenOff = (): void => {
+      if (!isWhole) reject(new VaultError("invalid_request", "the request body ended early"));
+    };
+    incoming.on("error", brokenOff);
+    incoming.on("close", brokenOff);
+  });
+}
+
+/** Refuses a body by its declared length, before it is read. @throws VaultError too_large, FramingError */
+export function checkDeclaredLength(incoming: IncomingMessage, limit: BodyLimit): void {
+  const isChunked = incoming.headers["transfer-encoding"] !== undefined;
+  const declared = isChunked ? firstChunkSize(incoming) : declaredLength(incoming);
+  if (declared === undefined || declared <= limit.bytes) return;
+  throw Number.isSafeInteger(declared)
+    ? bodyTooLarge(limit)
+    : new FramingError("malformed request: chunk size");
+}
+
+/** `undefined`: the body ends when it ends. */
+export function declaredLength({ headers }: IncomingMessage): number | undefined {
+  const declared = headers["content-length"];
+  return declared === undefined || headers["transfer-encoding"] !== undefined ? undefined : Number(declared);
+}
+
+/** Whether the request has a body at all. */
+export function hasBody(incoming: IncomingMessage): boolean {
+  const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
+  if (stream) return !stream.endAfterHeaders;
+  const { headers } = incoming;
+  if (headers["transfer-encoding"] !== undefined) return true;
+  const declared = headers["content-length"];
+  return declared !== undefined && declared !== "0";
+}
+
+export function bodyTooLarge({ bytes, reason }: BodyLimit): VaultError {
+  const most = `request body too large: at most ${bytes} bytes`;
+  return new VaultError("too_large", reason === undefined ? most : `${most}, ${reason}`);
+}

@@ -1,0 +1,61 @@
+// A line in the log for each request that was answered, where log_requests_level asks for it: with the
+// members that Vault's line has.
+import type { IncomingMessage } from "node:http";
+import { formatHostPort } from "#lib/base/host-port.ts";
+import type { Logger, LogLevel } from "#lib/base/logger.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { clientOf } from "./proxy-protocol.ts";
+import { rawPathOf } from "./request-target.ts";
+
+/** Known once the request is read. */
+interface ReadRequest {
+  readonly id: string;
+  /** As a trusted proxy names the client. */
+  readonly connection: { readonly remoteAddress: string; readonly remotePort: number };
+}
+
+export class RequestLog {
+  /** `undefined`: nothing is logged. SIGHUP changes it. */
+  level: LogLevel | undefined;
+  readonly #logger: Logger;
+  readonly #requests = new WeakMap<IncomingMessage, ReadRequest>();
+
+  constructor(logger: Logger, level: LogLevel | undefined) {
+    this.#logger = logger;
+    this.level = level;
+  }
+
+  /** Notes that `incoming` was read as `request`. */
+  read(incoming: IncomingMessage, request: ReadRequest): void {
+    if (this.level !== undefined) this.#requests.set(incoming, request);
+  }
+
+  /** @param respond never fails: refusals are responses too */
+  follow(incoming: IncomingMessage, respond: () => MaybePromise<Response>): MaybePromise<Response> {
+    const { level } = this;
+    if (level === undefined) return respond();
+    const [startedAtMs, began] = [Date.now(), performance.now()];
+    return andThen(respond(), (response) => {
+      const request = this.#requests.get(incoming);
+      this.#logger[level]("completed_request", {
+        start_time: formatRfc3339(startedAtMs),
+        duration: `${Math.round(performance.now() - began)}ms`,
+        client_address: addressOf(incoming, request),
+        status_code: response.status,
+        request_path: rawPathOf(incoming.url ?? "/"),
+        request_method: incoming.method,
+        request_id: request?.id,
+      });
+      return response;
+    });
+  }
+}
+
+/** Of a request that could not be read, the connection's. */
+function addressOf({ socket }: IncomingMessage, request: ReadRequest | undefined): string {
+  if (request)
+    return formatHostPort({ host: request.connection.remoteAddress, port: request.connection.remotePort });
+  const { address: host, port } = clientOf(socket);
+  return formatHostPort({ host, port });
+}

@@ -1,0 +1,120 @@
+// The target of a request line (RFC 9112 §3.2): its parts as they came, and the canonical path of it.
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { MAX_PATH_BYTES } from "./limits.ts";
+
+/** Without the query, and without scheme and host of the absolute form: this server is no proxy. */
+export function rawPathOf(target: string): string {
+  const query = target.indexOf("?");
+  const path = query < 0 ? target : target.slice(0, query);
+  if (path.charCodeAt(0) === 0x2f) return path;
+  const scheme = path.indexOf("://");
+  const slash = scheme < 0 ? -1 : path.indexOf("/", scheme + 3);
+  return slash < 0 ? "/" : path.slice(slash);
+}
+
+/** The text after the question mark. A target has no fragment, so `#` has no meaning. */
+export function rawQueryOf(target: string): string {
+  const at = target.indexOf("?");
+  return at < 0 ? "" : target.slice(at + 1);
+}
+
+/** Path and query as they came, without scheme and host. */
+export function originFormOf(target: string): string {
+  const at = target.indexOf("?");
+  return at < 0 ? rawPathOf(target) : rawPathOf(target) + target.slice(at);
+}
+
+/** Decodes percent-escapes to UTF-8, once and strictly. @param what names the text in refusals */
+export function percentDecode(raw: string, what: string): string {
+  for (let at = raw.indexOf("%"); at >= 0; at = raw.indexOf("%", at + 1)) {
+    if (!isHexDigit(raw.charCodeAt(at + 1)) || !isHexDigit(raw.charCodeAt(at + 2))) {
+      refuse(`${what} has a malformed percent-escape`);
+    }
+  }
+  try {
+    return decodeURIComponent(raw);
+  } catch {
+    refuse(`${what} is not valid UTF-8`);
+  }
+}
+
+function isHexDigit(letter: number): boolean {
+  const lower = letter | 0x20;
+  return (letter >= 0x30 && letter <= 0x39) || (lower >= 0x61 && lower <= 0x66);
+}
+
+/** Browsers and some proxies make a slash of it. With an escape it is a letter of a name, as in Vault. */
+export const PLAIN_BACKSLASH = "non-canonical path: a backslash must be escaped";
+
+const EMPTY_SEGMENT = "non-canonical path: empty path segment";
+
+/**
+ * Some clients (vault-ruby, node-vault) append a path with a leading slash to `/v1/`. They are redirected to
+ * the path without empty segments, as Vault does it, and only the request that follows is decided on.
+ */
+export class EmptySegmentError extends VaultError {
+  constructor() {
+    super("invalid_request", EMPTY_SEGMENT);
+  }
+}
+
+/** @param target of a request line. @returns path and query for the redirect */
+export function withoutEmptySegments(target: string): string {
+  const [path = "", ...query] = originFormOf(target).split("?");
+  return [path.replace(/\/{2,}/g, "/"), ...query].join("?");
+}
+
+const SIMPLE = /^[A-Za-z0-9_\-~!$&'()*+,;=:@/. ]*$/;
+// An escape that is left after decoding once would change its meaning if it were decoded again.
+const ENCODED_TWICE = /%(?:2e|2f|5c|00|25)/i;
+
+/**
+ * The one path of a request: router, policies, storage and audit get this value and no other, or policies
+ * could be evaded (CVE-2026-3605). A path that could be read in two ways is refused, never repaired.
+ * @param raw the URL's path as it came, with percent-escapes
+ * @param endsWithBase64 whether the decoded path ends with a value in which slashes are letters
+ * @throws VaultError invalid_request, EmptySegmentError when the client may try again without empty segments
+ */
+export function canonicalPath(raw: string, endsWithBase64: (path: string) => boolean = () => false): string {
+  const path = raw.includes("%") ? percentDecode(raw, "path") : raw;
+  if (!SIMPLE.test(path)) refuseStrangeLetters(raw, path);
+  if (path.length > MAX_PATH_BYTES || (path !== raw && Buffer.byteLength(path) > MAX_PATH_BYTES)) {
+    refuse(`key is too large: a path has at most ${MAX_PATH_BYTES} bytes`);
+  }
+  if (hasEmptySegment(path) && !endsWithBase64(path)) {
+    if (hasEmptySegment(raw)) throw new EmptySegmentError();
+    refuse(EMPTY_SEGMENT);
+  }
+  if (path.includes(".") && HAS_DOTS.test(path)) refuseDots(path);
+  return path;
+}
+
+function hasEmptySegment(path: string): boolean {
+  return path.includes("//") || path.startsWith("/");
+}
+
+/** A backslash is a letter of a name, but some programs read it as a slash. */
+const BETWEEN_SEGMENTS = /[/\\]/;
+const HAS_DOTS = /(?:^|[/\\])\.\.?(?:[/\\]|$)/;
+
+function refuseDots(path: string): void {
+  for (const segment of path.split(BETWEEN_SEGMENTS)) {
+    if (segment === "..") refuse("path cannot contain parent references");
+    if (segment === ".") refuse("non-canonical path: relative path segment");
+  }
+}
+
+function refuseStrangeLetters(raw: string, path: string): void {
+  for (let at = 0; at < path.length; at++) {
+    const letter = path.charCodeAt(at);
+    if (letter < 0x20 || (letter >= 0x7f && letter < 0xa0)) {
+      refuse("path cannot contain control characters");
+    }
+  }
+  if (raw.includes("\\")) refuse(PLAIN_BACKSLASH);
+  if (ENCODED_TWICE.test(path)) refuse("non-canonical path: encoded twice");
+  // Node reads bytes beyond ASCII as Latin-1, which differs from what their escapes mean.
+  for (let at = 0; at < raw.length; at++) {
+    if (raw.charCodeAt(at) >= 0x80) refuse("non-canonical path: letters beyond ASCII must be escaped");
+  }
+}

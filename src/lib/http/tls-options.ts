@@ -1,0 +1,77 @@
+// The TLS options of a listener, used at the start and again when certificates change.
+import { readFileSync } from "node:fs";
+import type { SecureContextOptions } from "node:tls";
+import { utf8 } from "#lib/base/bytes.ts";
+import { cleanPem, pemFault } from "#lib/base/pem.ts";
+import { passphraseIn } from "#lib/base/text-file.ts";
+import { trustAnchors } from "#lib/base/trust-anchors.ts";
+
+export interface TlsOptions {
+  certificate: Uint8Array;
+  privateKey: Uint8Array;
+  passphrase?: string;
+  minVersion: "TLSv1.2" | "TLSv1.3";
+  maxVersion: "TLSv1.2" | "TLSv1.3";
+  /** Names of OpenSSL, separated by colons. */
+  ciphers?: string;
+  /** Key exchange groups, likewise. */
+  groups?: string;
+  clientCa?: Uint8Array;
+  /** Whether clients are asked for a certificate, and refused without a valid one. */
+  requestClientCertificate: boolean;
+  requireClientCertificate: boolean;
+}
+
+/** A listener's TLS, as it is configured. */
+export interface TlsFiles extends Pick<TlsOptions, "minVersion" | "maxVersion"> {
+  readonly certFile: string;
+  readonly keyFile: string;
+  readonly keyPassphraseFile: string | undefined;
+  readonly ciphers: string | undefined;
+  readonly keyExchangeGroups: string | undefined;
+  readonly clientCaFile: string | undefined;
+  readonly clientCertificates: "disabled" | "optional" | "required";
+}
+
+/** @throws Error that names a file that cannot be read */
+export function readTlsFiles(tls: TlsFiles): TlsOptions {
+  return {
+    certificate: readPemFile(tls.certFile),
+    privateKey: readPemFile(tls.keyFile),
+    ...(tls.keyPassphraseFile !== undefined && {
+      passphrase: passphraseIn(readFileSync(tls.keyPassphraseFile)) ?? "",
+    }),
+    minVersion: tls.minVersion,
+    maxVersion: tls.maxVersion,
+    ...(tls.ciphers !== undefined && { ciphers: tls.ciphers }),
+    ...(tls.keyExchangeGroups !== undefined && { groups: tls.keyExchangeGroups }),
+    ...(tls.clientCaFile !== undefined && { clientCa: utf8(cleanPem(readFileSync(tls.clientCaFile))) }),
+    requestClientCertificate: tls.clientCertificates !== "disabled",
+    requireClientCertificate: tls.clientCertificates === "required",
+  };
+}
+
+function readPemFile(path: string): Uint8Array {
+  const content = readFileSync(path);
+  const fault = pemFault(content);
+  if (fault) throw new Error(`${path} ${fault}`);
+  return utf8(cleanPem(content));
+}
+
+/** SSL_OP_NO_RENEGOTIATION of OpenSSL. The client's certificate is read once, so it must not change. */
+const NO_RENEGOTIATION = 0x4000_0000;
+
+/** All options each time: a new context has only what it is given, also of the old one's settings. */
+export function secureContextOf(tls: TlsOptions): SecureContextOptions {
+  return {
+    cert: Buffer.from(tls.certificate),
+    key: Buffer.from(tls.privateKey),
+    ...(tls.passphrase !== undefined && { passphrase: tls.passphrase }),
+    ...(tls.ciphers !== undefined && { ciphers: tls.ciphers }),
+    ...(tls.groups !== undefined && { ecdhCurve: tls.groups }),
+    ...(tls.clientCa && { ca: trustAnchors(tls.clientCa) }),
+    minVersion: tls.minVersion,
+    maxVersion: tls.maxVersion,
+    secureOptions: NO_RENEGOTIATION,
+  };
+}

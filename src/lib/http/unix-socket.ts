@@ -1,0 +1,49 @@
+// The file of a Unix socket that a program listens on.
+import { chmodSync, chownSync, lstatSync, readFileSync, rmSync, statSync } from "node:fs";
+import { connect } from "node:net";
+import { ownerIds } from "#lib/base/id-table.ts";
+
+export interface SocketPlace {
+  readonly socketPath: string;
+  /** Undefined: as the umask leaves it. */
+  readonly mode: number | undefined;
+  /** Names or numbers; empty for the program's own. */
+  readonly user: string;
+  readonly group: string;
+}
+
+/**
+ * Deletes the socket of a program that was killed.
+ * @throws Error when another program listens there, or when the file is no socket
+ */
+export async function removeStaleSocket(socketPath: string): Promise<void> {
+  const found = lstatSync(socketPath, { throwIfNoEntry: false });
+  if (!found) return;
+  if (!found.isSocket())
+    throw new Error(`cannot listen on ${socketPath}: the file exists and is not a socket`);
+  if (await isServed(socketPath)) throw new Error(`cannot listen on ${socketPath}: address already in use`);
+  rmSync(socketPath, { force: true });
+}
+
+/** @throws the system's error when it is neither served nor abandoned, such as for a lack of rights */
+function isServed(socketPath: string): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const socket = connect(socketPath, () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once("error", (error: NodeJS.ErrnoException) => {
+      if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
+      else reject(error);
+    });
+  });
+}
+
+/** The owner is changed last, since the permissions of other users' files cannot be changed. */
+export function giveAccess({ socketPath, mode, ...owner }: SocketPlace): void {
+  if (mode !== undefined) chmodSync(socketPath, mode);
+  const { uid, gid } = ownerIds(owner, (path) => readFileSync(path, "utf8"));
+  if (uid === undefined && gid === undefined) return;
+  const own = statSync(socketPath);
+  chownSync(socketPath, uid ?? own.uid, gid ?? own.gid);
+}

@@ -1,0 +1,163 @@
+// Reads a file of secrets in any supported format. It never changes or drops a value without reporting it,
+// and no path, key name or error contains a value.
+import { utf8 } from "#lib/base/bytes.ts";
+import { parseKeepingNumbers } from "#lib/base/json/raw-json.ts";
+import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts";
+import { isBitwarden, readBitwarden } from "./bitwarden.ts";
+import { ASSIGNMENT, COMMENT_OR_EMPTY, scanEnv } from "./env-file.ts";
+import { FoundItems } from "./found-items.ts";
+import { parseJson } from "./json-file.ts";
+import { isRecord, type Json } from "./json-parts.ts";
+import { readKeePass } from "./keepass.ts";
+import { checkLimit, LIMITS } from "./limits.ts";
+import { readNamed } from "./named-values.ts";
+import { readOnePassword } from "./one-password.ts";
+import {
+  AmbiguousFile,
+  type ReadOptions,
+  type SecretFile,
+  type TextFormat,
+  UnreadableFile,
+} from "./secret-file.ts";
+import { readTable } from "./table.ts";
+import { DELIMITER_LINE } from "./table-layout.ts";
+import { parseYaml } from "./yaml-file.ts";
+import { isZip, unzip } from "./zip.ts";
+
+export { AmbiguousFile, UnreadableFile };
+
+interface Given extends ReadOptions {
+  /** With its extension. */
+  readonly name: string;
+  readonly bytes: Uint8Array<ArrayBuffer>;
+}
+
+/** The start of an INI or TOML section. */
+const SECTION = /^[ \t]*\[\[?[A-Za-z_][^\n[\]]*\]\]?[ \t]*(?:[#;]|$)/m;
+
+/** Lets callers reject a file before they load it. @throws UnreadableFile */
+export function checkFileSize(bytes: number): void {
+  checkLimit(bytes, LIMITS.archive);
+}
+
+/** @throws UnreadableFile */
+export async function readSecretFile(given: Given): Promise<SecretFile> {
+  const found = await read(given);
+  const { secrets, leftOut } = found;
+  if (secrets.length + leftOut.length === 0) throw new UnreadableFile("nothing in it");
+  // Text of any kind, in which no line is a setting.
+  if (secrets.length === 0 && leftOut.every(({ why }) => why === "no name and value"))
+    throw new UnreadableFile("unknown");
+  return found;
+}
+
+async function read(given: Given): Promise<SecretFile> {
+  const { name, bytes, password } = given;
+  checkFileSize(bytes.length);
+  if (isKeePassDatabase(bytes)) throw new UnreadableFile("KeePass database");
+  if (isZip(bytes)) return await readArchive(bytes, password);
+  checkLimit(bytes.length, LIMITS.text);
+  const decoded = textOf(bytes);
+  const text = withLineFeeds(decoded);
+  if (text.trim() === "") throw new UnreadableFile("nothing in it");
+  const title = titleOf(name);
+  switch (given.format ?? formatOf(name.toLowerCase(), text)) {
+    case "xml":
+      return readKeePass(text);
+    case "json":
+      return await readJson(text, title, password);
+    case "yaml":
+      return readNamed("YAML", title, mappingOf(await parseYaml(text)));
+    case "csv": {
+      const delimiter = given.delimiter ?? (/\.tsv$/i.test(name) ? "\t" : undefined);
+      // Only the line ending that the rows use is converted. Other carriage returns are part of a value.
+      const ending = /\r\n?|\n/.exec(decoded)?.[0] ?? "\n";
+      const rows = ending === "\r" ? text : decoded.replaceAll(ending, "\n");
+      return readTable(rows, title, { ...given, delimiter });
+    }
+    case "env":
+      return readEnv(text, title);
+  }
+}
+
+function textOf(bytes: Uint8Array): string {
+  const text = decodeText(bytes);
+  if (text === undefined) throw new UnreadableFile("no text", /line \d+/.exec(placeOfFault(bytes))?.[0]);
+  return text;
+}
+
+/** In `.env.production`, the last part is a name and not an extension. */
+function titleOf(name: string): string {
+  const visible = name.replace(/^\.+/, "");
+  const isEnvVariant = /^\.env\.(?!(json|ya?ml|[ct]sv|txt)$)/i.test(name);
+  return (isEnvVariant ? visible : visible.replace(/\.\w+$/, "")) || "env";
+}
+
+function formatOf(name: string, text: string): TextFormat {
+  if (/^\s*</.test(text)) return "xml";
+  if (/^\s*\{/.test(text)) return "json";
+  if (/\.jsonc?$/.test(name) && /^\s*\/[/*]/.test(text)) return "json";
+  // Java has other rules for backslashes, quotes, comments and trailing spaces.
+  if (name.endsWith(".properties") && (/\\|=[ \t]*["']|\S[ \t]+#/.test(text) || hasTrailingSpace(text)))
+    throw new AmbiguousFile("format", ["env"]);
+  if (/\.ya?ml$/.test(name)) return "yaml";
+  if (/\.[ct]sv$/.test(name) || DELIMITER_LINE.test(text)) return "csv";
+  const lines = text.split("\n", LIMITS.values.max);
+  const first = lines.find((line) => !COMMENT_OR_EMPTY.test(line)) ?? "";
+  if (/^\s*\[/.test(text) && !SECTION.test(first)) return "json";
+  if (/(^|\.)env(\.|$)/.test(name) || ASSIGNMENT.test(first) || !/[,;\t]/.test(first)) return "env";
+  if (lines.some((line) => ASSIGNMENT.test(line))) throw new AmbiguousFile("format", ["env", "csv"]);
+  return "csv";
+}
+
+function hasTrailingSpace(text: string): boolean {
+  return text
+    .split("\n")
+    .some((line) => /[ \t]$/.test(line) && !line.trimEnd().endsWith("=") && ASSIGNMENT.test(line));
+}
+
+/** Both versions of the format start with this signature. */
+function isKeePassDatabase(bytes: Uint8Array): boolean {
+  return [0x03, 0xd9, 0xa2, 0x9a].every((byte, at) => bytes[at] === byte);
+}
+
+/** 1Password's archive, and Bitwarden's with attachments. */
+async function readArchive(
+  bytes: Uint8Array<ArrayBuffer>,
+  password: string | undefined,
+): Promise<SecretFile> {
+  const { name, content, names } = await unzip(bytes, ["export.data", "data.json"]);
+  if (!content) throw new UnreadableFile(names.includes("[Content_Types].xml") ? "spreadsheet" : "unknown");
+  const data = parseJson(textOf(content));
+  if (name === "export.data") return readOnePassword(data);
+  const file = await readBitwarden(data, password);
+  const attachments = names
+    .filter((one) => one !== name && !one.endsWith("/"))
+    .map((one) => ({ name: one, why: "attachment" as const }));
+  return { ...file, leftOut: [...file.leftOut, ...attachments] };
+}
+
+async function readJson(text: string, title: string, password: string | undefined): Promise<SecretFile> {
+  const data = parseJson(text);
+  if (isBitwarden(data)) return await readBitwarden(data, password);
+  return readNamed("JSON", title, mappingOf(parseKeepingNumbers(utf8(text))));
+}
+
+function mappingOf(data: unknown): Json {
+  if (!isRecord(data)) throw new UnreadableFile(Array.isArray(data) ? "list" : "unknown");
+  return data;
+}
+
+function readEnv(text: string, title: string): SecretFile {
+  const lines = text.split("\n", LIMITS.values.max + 1);
+  checkLimit(lines.length, LIMITS.values);
+  const { values, ignored, replaced, unclear } = scanEnv(text);
+  const section = ignored.find((line) => SECTION.test(lines[line - 1] ?? ""));
+  if (section !== undefined) throw new UnreadableFile("has sections", `line ${section}`);
+  if (unclear.length > 0) throw new UnreadableFile("needs quotes", `line ${unclear[0]}`);
+  const found = new FoundItems(".env");
+  if (Object.keys(values).length > 0) found.addSecret(title, values);
+  for (const line of ignored) found.leaveOut(`line ${line}`, "no name and value");
+  for (const line of replaced) found.leaveOut(`line ${line}`, "set again later");
+  return found.file;
+}

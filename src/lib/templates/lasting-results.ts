@@ -1,0 +1,23 @@
+// Results that contain random values, such as a salt: they are kept, since a file or Secret would otherwise
+// change with each rendering.
+import { digestOf } from "#lib/crypto/hash-function.ts";
+
+const MAX_KEPT = 10_000;
+
+export class LastingResults<T> {
+  /** By digest, so that no password is kept. */
+  readonly #results = new Map<string, T>();
+
+  /** @param source everything that the result depends on */
+  resultOf(source: string, make: () => T): T {
+    const key = Buffer.from(digestOf("sha2-256", Buffer.from(source))).toString("base64");
+    const known = this.#results.get(key);
+    const result = known ?? make();
+    // The one that was used longest ago leaves first.
+    this.#results.delete(key);
+    const [oldest] = this.#results.keys();
+    if (this.#results.size >= MAX_KEPT && oldest !== undefined) this.#results.delete(oldest);
+    this.#results.set(key, result);
+    return result;
+  }
+}

@@ -1,0 +1,69 @@
+// Access to local files for `file` and `writeToFile`.
+import fs, {
+  closeSync,
+  constants,
+  fchmodSync,
+  fchownSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, relative, resolve } from "node:path";
+import { ownerIds } from "#lib/base/id-table.ts";
+import { makeDirectories } from "#lib/base/make-directories.ts";
+import type { FileOptions, TemplateFiles } from "./ports.ts";
+
+/** Larger than any configuration file. */
+const MAX_FILE_BYTES = 16 * 1024 * 1024;
+
+export class LocalFiles implements TemplateFiles {
+  readonly #folder: string;
+  readonly #sandbox: string | undefined;
+
+  /** @param folder where relative paths start. @param sandbox the only folder that `file` may read from */
+  constructor(folder: string, sandbox?: string) {
+    this.#folder = folder;
+    this.#sandbox = sandbox;
+  }
+
+  read(path: string): Uint8Array {
+    const file = this.#readable(resolve(this.#folder, path));
+    const { size } = statSync(file);
+    if (size > MAX_FILE_BYTES) throw new Error(`${path} is larger than ${MAX_FILE_BYTES} bytes`);
+    return readFileSync(file);
+  }
+
+  /** Resolves links before checking whether the file is in the sandbox. */
+  #readable(file: string): string {
+    if (this.#sandbox === undefined) return file;
+    const real = realpathSync(file);
+    const inside = relative(realpathSync(this.#sandbox), real);
+    if (inside === ".." || inside.startsWith("../")) throw new Error(`'${file}' is outside of sandbox`);
+    return real;
+  }
+
+  /** Creates missing folders. Refuses to write through links. */
+  write(path: string, content: Uint8Array, options: FileOptions): void {
+    const file = resolve(this.#folder, path);
+    const folder = dirname(file);
+    makeDirectories(fs, folder);
+    if (lstatSync(folder).isSymbolicLink())
+      throw new Error(`${path} is in a directory that is a symbolic link`);
+    const { uid, gid } = ownerIds(options, (table) => readFileSync(table, "utf8"));
+    const end = options.appends ? constants.O_APPEND : constants.O_TRUNC;
+    const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW | end;
+    const descriptor = openSync(file, flags, options.permissions);
+    try {
+      writeFileSync(descriptor, content);
+      if (uid !== undefined || gid !== undefined) {
+        fchownSync(descriptor, uid ?? process.getuid?.() ?? 0, gid ?? process.getgid?.() ?? 0);
+      }
+      fchmodSync(descriptor, options.permissions);
+    } finally {
+      closeSync(descriptor);
+    }
+  }
+}

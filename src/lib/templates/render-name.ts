@@ -1,0 +1,45 @@
+// Renders names and other texts of new accounts from templates.
+import { refuse } from "#lib/base/vault-error.ts";
+import type { NameFacts, NameTemplate } from "./name-template.ts";
+
+const MAX_TEXT_BYTES = 64 * 1024;
+const MAX_KNOWN = 100;
+const known = new Map<string, NameTemplate>();
+
+export async function renderName(template: string, facts: NameFacts, wallMs: number): Promise<string> {
+  return await render("username template", template, (parsed) => parsed.render(facts, wallMs));
+}
+
+/**
+ * For longer texts than names. @param field that contains the template, for error messages. @throws
+ * VaultError invalid_request
+ */
+export async function renderText(
+  field: string,
+  template: string,
+  facts: NameFacts,
+  wallMs: number,
+): Promise<string> {
+  return await render(field, template, (parsed) => parsed.render(facts, wallMs, MAX_TEXT_BYTES));
+}
+
+async function render(
+  what: string,
+  template: string,
+  use: (parsed: NameTemplate) => string,
+): Promise<string> {
+  try {
+    return use(known.get(template) ?? (await parse(template)));
+  } catch (error) {
+    return refuse(`invalid ${what}: ${(error as Error).message}`);
+  }
+}
+
+async function parse(text: string): Promise<NameTemplate> {
+  // The template language is large, so it is loaded with the first template.
+  const { NameTemplate } = await import("./name-template.ts");
+  const template = new NameTemplate(text);
+  if (known.size >= MAX_KNOWN) known.clear();
+  known.set(text, template);
+  return template;
+}

@@ -1,0 +1,137 @@
+// Finds the certificate of an earlier `pkiCert` in the file that the template wrote, so that a restart does
+// not need another one.
+import { sameBytes } from "#lib/base/bytes.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
+import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { valuesOf } from "#lib/crypto/x509/name.ts";
+import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
+import { toBytes } from "../text/byte-text.ts";
+import { anyDict, JsonNumber } from "../values/value.ts";
+import type { VaultAnswer, VaultDependency } from "./dependency.ts";
+
+export interface ExistingCertificate {
+  readonly answer: VaultAnswer & { readonly kind: "certificate" };
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+interface Found {
+  readonly pem: string;
+  readonly facts: Certificate;
+}
+
+/**
+ * @returns undefined unless the file contains exactly one certificate for the requested names, and its key.
+ * With a CSR no key is needed, and its public key is not compared: the CSR may be that of the next renewal.
+ */
+export function certificateIn(
+  file: string,
+  dependency: VaultDependency & { kind: "certificate" },
+): ExistingCertificate | undefined {
+  const blocks = pemBlocks(file);
+  const certificates = blocks.flatMap(({ label, der }): Found[] => {
+    const facts = label === "CERTIFICATE" ? readCertificate(der) : undefined;
+    return facts === undefined ? [] : [{ pem: pemOf(label, der), facts }];
+  });
+  const keys = blocks
+    .filter(({ label }) => label.endsWith("PRIVATE KEY"))
+    .map(({ label, der }) => pemOf(label, der));
+  const { csr } = dependency.data;
+  const [own, ...others] = certificates.filter(
+    ({ facts }) =>
+      !facts.isCa && (csr ? isForRequest(facts, csr, dependency.data) : isFor(facts, dependency.data)),
+  );
+  // A certificate does not say which role issued it.
+  if (own === undefined || others.some(({ pem }) => pem !== own.pem)) return undefined;
+  const key = csr ? "" : keys.find((pem) => isPair(own.pem, pem));
+  if (key === undefined) return undefined;
+  const { notBeforeMs, notAfterMs } = own.facts;
+  return { answer: answerOf(own, key, issuersOf(own, certificates)), notBeforeMs, notAfterMs };
+}
+
+function isPair(certificate: string, key: string): boolean {
+  const pair = { certificatePem: certificate, keyPem: key, passphrase: undefined };
+  return typeof inspectCertificatePair(pair) !== "string";
+}
+
+/** If the template now requests other names, it needs a new certificate. */
+function isFor(facts: Certificate, data: Readonly<Record<string, string>>): boolean {
+  const { commonName, dnsNames, emailAddresses, uris, native } = facts;
+  const names = new Set(["", commonName, ...dnsNames, ...emailAddresses, ...uris]);
+  const wanted = [data.common_name?.trim() ?? "", ...namesIn(data.alt_names), ...namesIn(data.uri_sans)];
+  const addresses = namesIn(data.ip_sans);
+  return wanted.every((name) => names.has(name)) && addresses.every((address) => native.checkIP(address));
+}
+
+/**
+ * The role decides, separately for the common name and the SANs, whether the CSR or the parameters supply
+ * them. Requiring both would reject every certificate that such a role issues.
+ */
+function isForRequest(facts: Certificate, csr: string, data: Readonly<Record<string, string>>): boolean {
+  const request = readCertificateRequest(csr);
+  if (!request) return false;
+  const commonNames = [...valuesOf(request.subjectAttributes, "common_name"), data.common_name?.trim() ?? ""];
+  const { dns, emails, uris, addresses } = request.names;
+  const csrSans = {
+    alt_names: [...dns, ...emails].join(),
+    uri_sans: uris.join(),
+    ip_sans: addresses.map(addressText).join(),
+  };
+  // Other names in the certificate show that the role takes the SANs from the parameters.
+  const known = new Set([facts.commonName, ...dns, ...emails, ...uris]);
+  const hasCsrSans =
+    Object.values(csrSans).some((list) => list !== "") &&
+    isFor(facts, csrSans) &&
+    [...facts.dnsNames, ...facts.emailAddresses, ...facts.uris].every((name) => known.has(name)) &&
+    (facts.native.subjectAltName?.match(/IP Address:/g)?.length ?? 0) <= addresses.length;
+  return (
+    (facts.commonName === "" || commonNames.includes(facts.commonName)) &&
+    (hasCsrSans || isFor(facts, { ...data, common_name: "" }))
+  );
+}
+
+function namesIn(list = ""): string[] {
+  return list.split(",").flatMap((name) => name.trim() || []);
+}
+
+function issuersOf(own: Found, all: readonly Found[]): string[] {
+  const chain = [own];
+  for (const { facts } of chain) {
+    const issuer = all.find(
+      (one) => one.facts.isCa && !chain.includes(one) && sameBytes(one.facts.subject, facts.issuer),
+    );
+    if (issuer !== undefined) chain.push(issuer);
+  }
+  return chain.slice(1).map(({ pem }) => `${pem}\n`);
+}
+
+function answerOf(
+  { pem, facts }: Found,
+  key: string,
+  caChain: readonly string[],
+): ExistingCertificate["answer"] {
+  const certificate = `${pem}\n`;
+  const expiration = new JsonNumber(String(Math.floor(facts.notAfterMs / 1000)));
+  const data = anyDict([
+    ["certificate", toBytes(certificate)],
+    ["expiration", expiration],
+  ]);
+  return {
+    kind: "certificate",
+    certificate,
+    privateKey: key && `${key}\n`,
+    caChain,
+    secret: {
+      requestId: "",
+      leaseId: "",
+      leaseDurationSeconds: 0,
+      isRenewable: false,
+      data,
+      warnings: [],
+      auth: undefined,
+      wrapping: undefined,
+    },
+  };
+}

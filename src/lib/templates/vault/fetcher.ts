@@ -1,0 +1,246 @@
+// Reads the dependencies of templates from Vault. Detects the version of the kv engine automatically.
+import { posix } from "node:path";
+import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
+import { encodedPath } from "#lib/base/slashes.ts";
+import { compareTexts } from "../values/order.ts";
+import { nameOfDependency, type VaultAnswer, type VaultDependency, type VaultSecret } from "./dependency.ts";
+import { dictAt, member, parseBody, secretOfBody, textAt, textsAt } from "./response.ts";
+
+export interface VaultRequest {
+  method: "GET" | "PUT";
+  /** Below `/v1/`, escaped for a URL, with the query. */
+  path: string;
+  body?: Uint8Array;
+}
+/** Sends a request with the agent's token and namespace. */
+export type SendToVault = (request: VaultRequest) => Promise<{ status: number; body: Uint8Array }>;
+
+/** A request failed or returned no secret. */
+export class VaultFetchError extends Error {
+  /** HTTP status; also 404 for deleted secrets. */
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.name = "VaultFetchError";
+    this.status = status;
+  }
+}
+
+interface Mount {
+  /** With a trailing slash; empty if unknown. */
+  path: string;
+  isKv2: boolean;
+}
+
+const UNKNOWN: Mount = { path: "", isKv2: false };
+/** More than templates use. */
+const MAX_MOUNTS = 1000;
+
+export class VaultFetcher {
+  readonly #send: SendToVault;
+  readonly #mounts = new Map<string, Mount>();
+  /** Lookups in progress, by the first segment of their paths. */
+  readonly #lookups = new Map<string, Promise<undefined>>();
+  readonly #nowMs: () => number;
+
+  constructor(send: SendToVault, nowMs: () => number) {
+    this.#send = send;
+    this.#nowMs = nowMs;
+  }
+
+  /** @throws VaultFetchError that names the dependency */
+  async fetch(dependency: VaultDependency): Promise<VaultAnswer> {
+    switch (dependency.kind) {
+      case "read":
+        return this.#read(dependency);
+      case "write":
+        return this.#write(dependency);
+      case "list":
+        return this.#list(dependency);
+      case "certificate":
+        return this.#certificate(dependency);
+    }
+  }
+
+  async #read(dependency: VaultDependency & { kind: "read" }): Promise<VaultAnswer> {
+    const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
+    const path = isKv2 ? secretPath(dependency.path, mount) : dependency.path;
+    const secret = await this.#request(dependency, { method: "GET", path: escaped(path, dependency.query) });
+    const isThere = secret !== undefined && !this.#isDeleted(secret);
+    if (isThere || dependency.mayBeAbsent)
+      return { kind: "secret", secret: isThere ? secret : undefined, isKv2 };
+    this.#mounts.delete(mount);
+    throw new VaultFetchError(`${nameOfDependency(dependency)}: no secret exists at ${path}`, 404);
+  }
+
+  async #write(dependency: VaultDependency & { kind: "write" }): Promise<VaultAnswer> {
+    const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
+    const path = isKv2 ? secretPath(dependency.path, mount) : dependency.path;
+    const body = jsonOf(isKv2 ? { data: dependency.data } : dependency.data);
+    return {
+      kind: "secret",
+      secret: await this.#request(dependency, { method: "PUT", path: escaped(path), body }),
+      isKv2: false,
+    };
+  }
+
+  async #list(dependency: VaultDependency & { kind: "list" }): Promise<VaultAnswer> {
+    const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
+    const path = isKv2 ? listPath(dependency.path, mount) : dependency.path;
+    const secret = await this.#request(dependency, { method: "GET", path: escaped(path, "list=true") });
+    const names = secret?.data ? textsAt(secret.data, "keys") : [];
+    const folder = isKv2 ? folderPath(path, mount) : `${path}/`;
+    // By bytes, as Go sorts.
+    return { kind: "names", names: names.sort((a, b) => compareTexts(bytesOf(a), bytesOf(b))), folder };
+  }
+
+  async #certificate(dependency: VaultDependency & { kind: "certificate" }): Promise<VaultAnswer> {
+    const secret = await this.#request(dependency, {
+      method: "PUT",
+      path: escaped(dependency.path),
+      body: jsonOf(dependency.data),
+    });
+    const data = secret?.data;
+    if (secret === undefined || data === undefined) {
+      throw new VaultFetchError(
+        `${nameOfDependency(dependency)}: no secret exists at ${dependency.path}`,
+        404,
+      );
+    }
+    const chain = [...textsAt(data, "ca_chain"), textAt(data, "issuing_ca")]
+      .filter((text) => text !== "")
+      .map(withLineEnd);
+    return {
+      kind: "certificate",
+      certificate: withLineEnd(textAt(data, "certificate")),
+      privateKey: withLineEnd(textAt(data, "private_key")),
+      caChain: [...new Set(chain)],
+      secret,
+    };
+  }
+
+  /** @returns undefined if there is nothing at the path */
+  async #request(dependency: VaultDependency, request: VaultRequest): Promise<VaultSecret | undefined> {
+    const { status, body } = await this.#send(request);
+    const parsed = body.length === 0 ? undefined : parseBody(body);
+    const isSuccess = status >= 200 && status < 300;
+    const data = parsed && dictAt(parsed, "data");
+    // A 404 is a valid response to a read, but for a write it means that nothing was written.
+    const isAnswered = isSuccess || (status === 404 && (data !== undefined || request.method === "GET"));
+    if (!isAnswered) {
+      const errors = parsed ? textsAt(parsed, "errors").map(onOneLine) : [];
+      const isRefused = status === 403 && !errors.some((error) => error.includes(INVALID_TOKEN));
+      const remedy = isRefused ? this.#missingCapability(dependency, request) : "";
+      throw new VaultFetchError(
+        `${nameOfDependency(dependency)}: ${errors.join("; ") || "no reason given"} (status ${status})${remedy}`,
+        status,
+      );
+    }
+    if (isSuccess && parsed === undefined && body.length > 0) {
+      throw new VaultFetchError(
+        `${nameOfDependency(dependency)}: the response is not JSON (status ${status})`,
+        status,
+      );
+    }
+    return parsed && (isSuccess || data) ? secretOfBody(parsed) : undefined;
+  }
+
+  /** The capability that the token's policies probably lack, for the error message. */
+  #missingCapability({ path }: VaultDependency, request: VaultRequest): string {
+    const [escapedPath = "", query = ""] = request.path.split("?");
+    const asked = decodeURIComponent(escapedPath);
+    if (this.#knownMountOf(path) === undefined)
+      return `: no engine is mounted at ${asked}, or the token's policies do not allow any access to it`;
+    const capability = request.method === "PUT" ? "update" : query === "list=true" ? "list" : "read";
+    return `: the token's policies lack "${capability}" on ${asked}`;
+  }
+
+  /** A secret is deleted if the deletion time of its newest version has passed. */
+  #isDeleted({ data }: VaultSecret): boolean {
+    const metadata = data && dictAt(data, "metadata");
+    const deletedMs = metadata ? Date.parse(textAt(metadata, "deletion_time")) : Number.NaN;
+    return deletedMs < this.#nowMs();
+  }
+
+  async #mountOf(path: string): Promise<Mount> {
+    const [first = ""] = path.split("/");
+    // Secrets of one engine are requested concurrently: one lookup is enough for all of them.
+    const earlier = this.#lookups.get(first);
+    if (earlier) await earlier;
+    const known = this.#knownMountOf(path);
+    if (known) return known;
+    const lookup = this.#lookUp(path);
+    const ended = lookup.then(
+      () => undefined,
+      () => undefined,
+    );
+    this.#lookups.set(first, ended);
+    try {
+      return await lookup;
+    } finally {
+      if (this.#lookups.get(first) === ended) this.#lookups.delete(first);
+    }
+  }
+
+  #knownMountOf(path: string): Mount | undefined {
+    for (const [prefix, mount] of this.#mounts) if (`${path}/`.startsWith(prefix)) return mount;
+    return undefined;
+  }
+
+  async #lookUp(path: string): Promise<Mount> {
+    const { status, body } = await this.#send({
+      method: "GET",
+      path: `sys/internal/ui/mounts/${escaped(path)}`,
+    });
+    const reply = status === 200 ? parseBody(body) : undefined;
+    const data = reply && dictAt(reply, "data");
+    if (data === undefined) return UNKNOWN;
+    const options = dictAt(data, "options");
+    const isKv2 =
+      member(data, "type") === "kv" && options !== undefined && textAt(options, "version") === "2";
+    const mount = { path: textAt(data, "path"), isKv2 };
+    if (this.#mounts.size >= MAX_MOUNTS) this.#mounts.clear();
+    if (mount.path !== "") this.#mounts.set(mount.path, mount);
+    return mount;
+  }
+}
+
+/** Vault formats errors as `1 error occurred:` and a line for each. */
+function onOneLine(error: string): string {
+  const [, list = error] = /^\d+ errors? occurred:\s*\* (.*)$/s.exec(error) ?? [];
+  return list.trim().replace(/\s*\n\s*(?:\* )?/g, "; ");
+}
+
+const jsonOf = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
+const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
+const withLineEnd = (pem: string): string => (pem === "" || pem.endsWith("\n") ? pem : `${pem}\n`);
+
+function escaped(path: string, query = ""): string {
+  return encodedPath(path) + (query && `?${query}`);
+}
+
+// Version 2 of the kv engine has secrets below `data/` and their names below `metadata/`. A path that already
+// contains such a segment is not changed.
+const OWN_PARTS = ["data/", "metadata/", "subkeys/"];
+
+/** @param mount with a slash at its end */
+function secretPath(path: string, mount: string): string {
+  if (`${path}/` === mount) return posix.join(mount, "data");
+  const rest = path.startsWith(mount) ? path.slice(mount.length) : path;
+  return OWN_PARTS.some((part) => rest.startsWith(part)) ? path : posix.join(mount, "data", rest);
+}
+
+function listPath(path: string, mount: string): string {
+  const metadata = posix.join(mount, "metadata");
+  if (path === metadata || path.startsWith(`${metadata}/`)) return path;
+  return posix.join(metadata, path.slice(mount.length));
+}
+
+/** The path for reading the entries of a listed folder, with a trailing slash. */
+function folderPath(listed: string, mount: string): string {
+  return `${posix.join(mount, "data", listed.slice(posix.join(mount, "metadata").length))}/`.replace(
+    /\/+$/,
+    "/",
+  );
+}

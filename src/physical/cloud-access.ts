@@ -1,0 +1,64 @@
+// Requests of a SharedStore to a service of a cloud, each with a proof of who sends it.
+import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
+import type { CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { HttpAccess, type HttpAccessOptions, type StoreAnswer, type StoreRequest } from "./http-access.ts";
+
+export interface StoreAccount<Credentials>
+  extends Pick<HttpAccessOptions, "tls" | "maxConnections" | "proxy"> {
+  readonly credentials: CredentialSource<Credentials>;
+  /** For the requests that obtain credentials. */
+  readonly context: CloudContext;
+}
+
+export interface CloudAccessOptions<Credentials> extends StoreAccount<Credentials> {
+  /** URL; its path precedes those of all requests. */
+  readonly address: string;
+  /** @returns the headers of the request, with the proof */
+  readonly headersOf: (request: StoreRequest, credentials: Credentials) => Promise<StoreHeaders>;
+  /** Called for statuses that mean no success. */
+  readonly refusalOf: (answer: StoreAnswer) => ServiceRefusal;
+}
+
+export type StoreHeaders = NonNullable<StoreRequest["headers"]>;
+
+export class CloudAccess<Credentials> {
+  readonly #options: CloudAccessOptions<Credentials>;
+  readonly #access: HttpAccess;
+  readonly #account: CloudAccount<Credentials>;
+
+  constructor(options: CloudAccessOptions<Credentials>) {
+    this.#options = options;
+    this.#account = new CloudAccount(options.credentials, options.context);
+    this.#access = new HttpAccess({ ...options, addresses: [options.address] });
+  }
+
+  /**
+   * @param expected statuses that the caller handles, besides those of success @throws ServiceRefusal for all
+   * others; TransportError if there was no response: the request may have been executed
+   */
+  send(request: StoreRequest, expected: readonly number[] = []): Promise<StoreAnswer> {
+    const { headersOf, refusalOf } = this.#options;
+    return this.#account.use(async (credentials) => {
+      const headers = await headersOf(request, credentials);
+      const answer = await this.#access.send({ ...request, headers });
+      const isSuccess = answer.status >= 200 && answer.status < 300;
+      if (isSuccess || expected.includes(answer.status)) return answer;
+      throw refusalOf(answer);
+    });
+  }
+
+  /** @returns the content, read while it arrives @throws as `send` */
+  open(request: StoreRequest): Promise<AsyncIterable<Uint8Array>> {
+    const { headersOf, refusalOf } = this.#options;
+    return this.#account.use(async (credentials) => {
+      const answer = await this.#access.open({ ...request, headers: await headersOf(request, credentials) });
+      if ("content" in answer) return answer.content;
+      throw refusalOf(answer);
+    });
+  }
+
+  close(): void {
+    this.#access.close();
+    this.#account.close();
+  }
+}

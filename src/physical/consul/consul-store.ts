@@ -1,0 +1,123 @@
+// The shared log in Consul's key-value store (https://developer.hashicorp.com/consul/api-docs/kv).
+import { decodeBase64, sameBytes, utf8Text } from "#lib/base/bytes.ts";
+import { encodedPath, withoutSlashes } from "#lib/base/slashes.ts";
+import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
+import { besideCheck } from "../beside-check.ts";
+import { classifyBy } from "../fault-of.ts";
+import { HttpAccess, type HttpAccessOptions, type StoreAnswer, type StoreRequest } from "../http-access.ts";
+
+export interface ConsulStoreOptions extends HttpAccessOptions {
+  /** Prefix of all keys. */
+  readonly path: string;
+  readonly token: string | undefined;
+}
+
+/** The default of `kv_max_value_size`. */
+const MAX_VALUE_BYTES = 512 * 1024;
+const NOT_FOUND = 404;
+const SIGNS = { full: /no space/, refusing: /permission denied|ACL|token|byte limit/i };
+
+interface ConsulRecord {
+  readonly Key: string;
+  readonly Value: string | null;
+  readonly ModifyIndex: number;
+}
+
+export class ConsulStore implements SharedStore {
+  readonly faultOf = classifyBy(SIGNS);
+  readonly maxValueBytes = MAX_VALUE_BYTES;
+  readonly #access: HttpAccess;
+  readonly #root: string;
+  readonly #headers: readonly (readonly [string, string])[];
+
+  private constructor(options: ConsulStoreOptions) {
+    this.#access = new HttpAccess(options);
+    this.#root = `${withoutSlashes(options.path)}/coffer/`;
+    this.#headers = options.token === undefined ? [] : [["X-Consul-Token", options.token]];
+  }
+
+  /** @throws Error if Consul does not respond or the token has no read permission */
+  static async open(options: ConsulStoreOptions): Promise<ConsulStore> {
+    const store = new ConsulStore(options);
+    try {
+      await store.get("cluster/lease");
+      return store;
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
+  }
+
+  async get(key: string): Promise<Uint8Array | undefined> {
+    const record = await this.#find(key);
+    return record && valueIn(record);
+  }
+
+  /** Consul can only list all names of a folder, without values. */
+  async list({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
+    const keys = (await this.#keys(after)).filter((key) => key > after && key < before).slice(0, limit);
+    const values = await Promise.all(keys.map((key) => this.get(key)));
+    return keys.flatMap((key, at) => {
+      const value = values[at];
+      return value === undefined ? [] : [{ key, value }];
+    });
+  }
+
+  create(key: string, value: Uint8Array, after?: StoreRecord): Promise<boolean> {
+    return besideCheck(this, this.#put(key, value, "?cas=0"), after);
+  }
+
+  async replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {
+    const record = await this.#find(key);
+    if (record === undefined || !sameBytes(valueIn(record), before)) return false;
+    return this.#put(key, value, `?cas=${record.ModifyIndex}`);
+  }
+
+  async put(key: string, value: Uint8Array): Promise<void> {
+    await this.#put(key, value, "");
+  }
+
+  async remove({ after, before }: StoreRange): Promise<void> {
+    const keys = (await this.#keys(after)).filter((key) => key > after && key < before);
+    for (const key of keys) await this.#send({ method: "DELETE", target: this.#target(key) });
+  }
+
+  async close(): Promise<void> {
+    this.#access.close();
+  }
+
+  async #find(key: string): Promise<ConsulRecord | undefined> {
+    const answer = await this.#send({ method: "GET", target: `${this.#target(key)}?consistent` });
+    if (answer.status === NOT_FOUND) return undefined;
+    return (JSON.parse(utf8Text(answer.body)) as ConsulRecord[])[0];
+  }
+
+  /** All keys in the folder of `key`, sorted. */
+  async #keys(key: string): Promise<string[]> {
+    const folder = key.slice(0, key.indexOf("/") + 1);
+    const answer = await this.#send({ method: "GET", target: `${this.#target(folder)}?keys&consistent` });
+    if (answer.status === NOT_FOUND) return [];
+    return (JSON.parse(utf8Text(answer.body)) as string[])
+      .map((name) => name.slice(this.#root.length))
+      .sort();
+  }
+
+  async #put(key: string, value: Uint8Array, condition: string): Promise<boolean> {
+    const target = this.#target(key) + condition;
+    return utf8Text((await this.#send({ method: "PUT", target, body: value })).body).trim() === "true";
+  }
+
+  #target(key: string): string {
+    return `/v1/kv/${encodedPath(this.#root + key)}`;
+  }
+
+  async #send(request: Omit<StoreRequest, "headers">): Promise<StoreAnswer> {
+    const answer = await this.#access.send({ ...request, headers: this.#headers });
+    if (answer.status === 200 || answer.status === NOT_FOUND) return answer;
+    throw new Error(`Consul: ${utf8Text(answer.body).trim().slice(0, 200) || `status ${answer.status}`}`);
+  }
+}
+
+function valueIn({ Value }: ConsulRecord): Uint8Array {
+  return decodeBase64(Value ?? "") ?? new Uint8Array(0);
+}

@@ -1,0 +1,171 @@
+// The shared log in etcd, over its JSON API (https://etcd.io/docs/v3.6/dev-guide/api_grpc_gateway/).
+import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
+import { classifyBy } from "../fault-of.ts";
+import { HttpAccess, type HttpAccessOptions } from "../http-access.ts";
+
+export interface EtcdStoreOptions extends HttpAccessOptions {
+  /** Prefix of all keys. */
+  readonly path: string;
+  readonly username: string | undefined;
+  readonly password: string | undefined;
+}
+
+/** Of 1.5 MiB (https://etcd.io/docs/v3.6/dev-guide/limit/), and conditional writes hold the value twice. */
+const MAX_VALUE_BYTES = 640 * 1024;
+const UNAUTHENTICATED = 16;
+/** The error for a signed token (`--auth-token jwt`) after any password or permission has changed. */
+const OUTDATED_TOKEN = "revision of auth store is old";
+/** Then writes fail until the alarm is disarmed (https://etcd.io/docs/v3.6/op-guide/maintenance). */
+const FULL = "database space exceeded";
+const MAKE_ROOM = "compact and defragment it, then run: etcdctl alarm disarm";
+const SIGNS = { full: new RegExp(FULL), refusing: /permission denied|authentication|auth token|user name/ };
+const JSON_HEADERS = [["Content-Type", "application/json"]] as const;
+
+interface EtcdAnswer {
+  readonly kvs?: readonly { readonly key: string; readonly value?: string }[];
+  readonly succeeded?: boolean;
+  readonly token?: string;
+  readonly code?: number;
+  readonly message?: string;
+}
+
+export class EtcdStore implements SharedStore {
+  readonly faultOf = classifyBy(SIGNS);
+  readonly maxValueBytes = MAX_VALUE_BYTES;
+  readonly #access: HttpAccess;
+  readonly #options: EtcdStoreOptions;
+  readonly #root: string;
+  #token: string | undefined;
+
+  private constructor(options: EtcdStoreOptions) {
+    this.#options = options;
+    this.#access = new HttpAccess(options);
+    this.#root = `${options.path.replace(/\/*$/, "/")}coffer/`;
+  }
+
+  /** @throws Error if etcd does not respond or refuses the login */
+  static async open(options: EtcdStoreOptions): Promise<EtcdStore> {
+    const store = new EtcdStore(options);
+    try {
+      await store.get("cluster/lease");
+      return store;
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
+  }
+
+  async get(key: string): Promise<Uint8Array | undefined> {
+    const { kvs } = await this.#request("kv/range", { key: this.#key(key) });
+    return kvs?.[0] && valueIn(kvs[0]);
+  }
+
+  async list({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
+    const { kvs = [] } = await this.#request("kv/range", {
+      key: this.#keyAfter(after),
+      range_end: this.#key(before),
+      limit: String(limit),
+      sort_target: "KEY",
+      sort_order: "ASCEND",
+    });
+    return kvs.map((record) => ({
+      key: utf8Text(decoded(record.key)).slice(this.#root.length),
+      value: valueIn(record),
+    }));
+  }
+
+  create(key: string, value: Uint8Array, after?: StoreRecord): Promise<boolean> {
+    const isNew = { key: this.#key(key), result: "EQUAL", target: "VERSION", version: "0" };
+    return this.#putIf(key, value, after ? [isNew, this.#isStill(after)] : [isNew]);
+  }
+
+  replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {
+    return this.#putIf(key, value, [this.#isStill({ key, value: before })]);
+  }
+
+  async put(key: string, value: Uint8Array): Promise<void> {
+    await this.#request("kv/put", { key: this.#key(key), value: encodeBase64(value) });
+  }
+
+  async remove({ after, before }: StoreRange): Promise<void> {
+    await this.#request("kv/deleterange", { key: this.#keyAfter(after), range_end: this.#key(before) });
+  }
+
+  async close(): Promise<void> {
+    this.#access.close();
+  }
+
+  async #putIf(key: string, value: Uint8Array, compare: readonly object[]): Promise<boolean> {
+    const success = [{ request_put: { key: this.#key(key), value: encodeBase64(value) } }];
+    return (await this.#request("kv/txn", { compare, success })).succeeded === true;
+  }
+
+  #isStill({ key, value }: StoreRecord): object {
+    return { key: this.#key(key), result: "EQUAL", target: "VALUE", value: encodeBase64(value) };
+  }
+
+  #key(key: string): string {
+    return encodeBase64(utf8(this.#root + key));
+  }
+
+  /** The first key after `key`. */
+  #keyAfter(key: string): string {
+    return encodeBase64(utf8(`${this.#root}${key}\0`));
+  }
+
+  /** Logs in again if the token is invalid, as after a restart of etcd or a change of its users. */
+  async #request(call: string, body: object): Promise<EtcdAnswer> {
+    const { username } = this.#options;
+    if (username !== undefined) this.#token ??= await this.#logIn();
+    const answer = await this.#send(call, body);
+    if (username === undefined || !isOfToken(answer)) return required(answer);
+    this.#token = await this.#logIn();
+    return required(await this.#send(call, body));
+  }
+
+  async #logIn(): Promise<string> {
+    const { username: name, password = "" } = this.#options;
+    this.#token = undefined;
+    const { token } = required(await this.#send("auth/authenticate", { name, password }));
+    if (token === undefined) throw new Error("etcd returned no token");
+    return token;
+  }
+
+  async #send(call: string, body: object): Promise<EtcdAnswer> {
+    const token = this.#token;
+    const headers = [...JSON_HEADERS, ...(token ? [["Authorization", token] as const] : [])];
+    const { status, body: content } = await this.#access.send({
+      method: "POST",
+      target: `/v3/${call}`,
+      headers,
+      body: utf8(JSON.stringify(body)),
+    });
+    try {
+      return JSON.parse(utf8Text(content)) as EtcdAnswer;
+    } catch {
+      throw new Error(
+        `the response of etcd (status ${status}) is not JSON: is its gRPC gateway disabled, or is there a proxy in front of it?`,
+      );
+    }
+  }
+}
+
+/** Refused because of its token alone, so not carried out. */
+function isOfToken({ code, message = "" }: EtcdAnswer): boolean {
+  return code === UNAUTHENTICATED || message.includes(OUTDATED_TOKEN);
+}
+
+function required(answer: EtcdAnswer): EtcdAnswer {
+  const { code = 0, message = `code ${code}` } = answer;
+  if (code !== 0) throw new Error(`etcd: ${message}${message.includes(FULL) ? `: ${MAKE_ROOM}` : ""}`);
+  return answer;
+}
+
+function decoded(text: string): Uint8Array {
+  return decodeBase64(text) ?? new Uint8Array(0);
+}
+
+function valueIn({ value = "" }: { readonly value?: string }): Uint8Array {
+  return decoded(value);
+}

@@ -1,0 +1,32 @@
+// storage "postgresql": the log is in a database. Same keys as in Vault.
+import { ignored, overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
+import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
+
+export type PostgresqlStoreOptions = SettingsOf<typeof readPostgresql>;
+
+export const POSTGRESQL_STORAGE = {
+  title: 'storage "postgresql"',
+  description: "Stores the cluster's log in PostgreSQL. Nodes need no volumes.",
+  keys: {
+    connection_url: used("Connection URL or libpq keyword/value string.", {
+      secret: true,
+      ...overriddenBy("PG_CONNECTION_URL"),
+    }),
+    table: used("Table name. Created if permitted.", {
+      defaultValue: '"vault_kv_store"',
+    }),
+    ha_table: ignored("the leader's lock is in the same table"),
+    ...COMMON_KEYS,
+  },
+} satisfies StanzaShape;
+
+export function readPostgresql(stanza: Stanza<keyof (typeof POSTGRESQL_STORAGE)["keys"]>) {
+  const connectionUrl = stanza.secret("connection_url");
+  const table = stanza.word("table") ?? "vault_kv_store";
+  const maxConnections = readMaxConnections(stanza);
+  if (connectionUrl !== undefined && connectionUrl.length > 0)
+    return { connectionUrl, table, maxConnections };
+  stanza.error("connection_url", "is required, here or as VAULT_PG_CONNECTION_URL");
+  return undefined;
+}

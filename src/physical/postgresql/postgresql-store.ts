@@ -1,0 +1,222 @@
+// The shared log in PostgreSQL, with Vault's layout: `path` and `key` are the key, `value` is bytes.
+import type { Pool, PoolConfig } from "pg";
+import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
+import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
+import { classifyBy } from "../fault-of.ts";
+import { MissingTableError } from "../missing-table.ts";
+import { type ServerLogin, serverLogin } from "./server-login.ts";
+
+export interface PostgresqlStoreOptions {
+  readonly connectionUrl: string;
+  readonly table: string;
+  readonly maxConnections: number;
+  /** Read-only access: a missing table is not created. */
+  readonly isReadOnly?: boolean;
+}
+
+const MAX_VALUE_BYTES = 8 * 1024 * 1024;
+const CONNECT_MS = 3000;
+/** After this time without a response, statement and connection are given up. */
+const STATEMENT_MS = 5000;
+const ROOT = "coffer/";
+
+const UNDEFINED_TABLE = "42P01";
+const NO_RIGHTS = "42501";
+/** Another node has created the table at the same time. */
+const MADE_BY_ANOTHER = ["23505", "42P07"];
+/** The server is a standby. */
+const READ_ONLY = "25006";
+
+/** By SQLSTATE (appendix A of PostgreSQL's manual): login, rights, a standby, a missing table. */
+const SIGNS = { full: /^53100 /, refusing: /^(28\w{3}|42501|42P01|3D000|25006|53300) / };
+
+export class PostgresqlStore implements SharedStore {
+  readonly faultOf = classifyBy(SIGNS);
+  readonly maxValueBytes = MAX_VALUE_BYTES;
+  readonly #table: string;
+  readonly #makePool: (place: number) => Pool;
+  readonly #places: number;
+  readonly #tlsFiles: FileFingerprints;
+  #place = 0;
+  #pool: Pool;
+
+  private constructor(table: string, { places, tlsFiles }: ServerLogin, makePool: (place: number) => Pool) {
+    this.#table = quoted(table);
+    this.#places = places.length;
+    this.#tlsFiles = new FileFingerprints(tlsFiles);
+    this.#makePool = makePool;
+    this.#pool = makePool(0);
+  }
+
+  /** @throws Error if no server responds, the login is refused, or the table cannot be created */
+  static async open(options: PostgresqlStoreOptions): Promise<PostgresqlStore> {
+    const { connectionUrl, table, maxConnections } = options;
+    const first = serverLogin(connectionUrl, process.env);
+    const { Pool } = await import("pg");
+    let failure: unknown;
+    for (const at of first.tls.keys()) {
+      const pool = (place: number): Pool => {
+        // Read again for each pool, since certificates are renewed.
+        const login = serverLogin(connectionUrl, process.env);
+        const made = new Pool(poolConfig(login, { place, tls: login.tls[at] ?? false, maxConnections }));
+        // An idle connection was lost. The next request opens a new one.
+        made.on("error", () => {});
+        return made;
+      };
+      const store = new PostgresqlStore(table, first, pool);
+      try {
+        await store.#prepare(options);
+        return store;
+      } catch (error) {
+        failure ??= error;
+        await store.close();
+        if (!/SSL|no pg_hba.conf entry/.test((error as Error).message)) break;
+      }
+    }
+    throw failure;
+  }
+
+  async get(key: string): Promise<Uint8Array | undefined> {
+    const rows = await this.#rows(
+      `SELECT value FROM ${this.#table} WHERE path = $1 AND key = $2`,
+      placeOf(key),
+    );
+    return rows[0]?.value;
+  }
+
+  async list({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
+    const [path, first] = placeOf(after);
+    const [, last] = placeOf(before);
+    const text = `SELECT key, value FROM ${this.#table} WHERE path = $1 AND key > $2 AND key < $3 ORDER BY key LIMIT $4`;
+    const rows = await this.#rows(text, [path, first, last, limit]);
+    const folder = after.slice(0, after.indexOf("/") + 1);
+    return rows.map(({ key, value }) => ({ key: folder + key, value }));
+  }
+
+  async create(key: string, value: Uint8Array, after?: StoreRecord): Promise<boolean> {
+    if (after === undefined) return this.#insert(key, value, "DO NOTHING");
+    const text = `INSERT INTO ${this.#table} (parent_path, path, key, value) SELECT $3::text, $1::text, $2::text, $4::bytea WHERE EXISTS (SELECT 1 FROM ${this.#table} WHERE path = $5 AND key = $6 AND value = $7) ON CONFLICT DO NOTHING`;
+    const values = [...placeOf(key), `/${ROOT}`, value, ...placeOf(after.key), after.value];
+    return (await this.#run(text, values)).rowCount === 1;
+  }
+
+  async replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {
+    const text = `UPDATE ${this.#table} SET value = $4 WHERE path = $1 AND key = $2 AND value = $3`;
+    return (await this.#run(text, [...placeOf(key), before, value])).rowCount === 1;
+  }
+
+  async put(key: string, value: Uint8Array): Promise<void> {
+    await this.#insert(key, value, "(path, key) DO UPDATE SET value = EXCLUDED.value");
+  }
+
+  async remove({ after, before }: StoreRange): Promise<void> {
+    const [path, first] = placeOf(after);
+    const [, last] = placeOf(before);
+    const text = `DELETE FROM ${this.#table} WHERE path = $1 AND key > $2 AND key < $3`;
+    await this.#run(text, [path, first, last]);
+  }
+
+  async close(): Promise<void> {
+    await this.#pool.end();
+  }
+
+  async #insert(key: string, value: Uint8Array, onConflict: string): Promise<boolean> {
+    const text = `INSERT INTO ${this.#table} (parent_path, path, key, value) VALUES ($3, $1, $2, $4) ON CONFLICT ${onConflict}`;
+    return (await this.#run(text, [...placeOf(key), `/${ROOT}`, value])).rowCount === 1;
+  }
+
+  async #rows(text: string, values: readonly unknown[]): Promise<{ key: string; value: Uint8Array }[]> {
+    return (await this.#run(text, values)).rows;
+  }
+
+  async #run(text: string, values: readonly unknown[] = []) {
+    const pool = this.#pool;
+    try {
+      return await pool.query(text, values.map(asBuffer));
+    } catch (error) {
+      if (this.#pool === pool) this.#moveOn(error);
+      throw error;
+    }
+  }
+
+  /** Switches to the next server, since only one is the primary. Reads changed certificates again. */
+  #moveOn(error: unknown): void {
+    const code = (error as { readonly code?: string }).code ?? "";
+    const isAnswer = /^[0-9A-Z]{5}$/.test(code) && !code.startsWith("57P") && !code.startsWith("08");
+    const isElsewhere = this.#places > 1 && (!isAnswer || code === READ_ONLY);
+    if (!this.#tlsFiles.haveChanged() && !isElsewhere) return;
+    const left = this.#pool;
+    const place = isElsewhere ? (this.#place + 1) % this.#places : this.#place;
+    try {
+      this.#pool = this.#makePool(place);
+    } catch {
+      // A file is missing while it is replaced: the former certificates stay until it has changed once more.
+      return;
+    }
+    this.#place = place;
+    left.end().catch(() => {});
+  }
+
+  async #prepare(options: PostgresqlStoreOptions): Promise<void> {
+    for (let place = 0; ; place++) {
+      try {
+        await this.#makeTable(options);
+        return;
+      } catch (error) {
+        if (place >= this.#places - 1) throw error;
+      }
+    }
+  }
+
+  async #makeTable({ table: name, isReadOnly }: PostgresqlStoreOptions): Promise<void> {
+    const query = `SELECT parent_path, path, key, value FROM ${this.#table} LIMIT 0`;
+    const isMissing = await this.#run(query).then(
+      () => false,
+      (error) => {
+        if (error.code === UNDEFINED_TABLE) return true;
+        throw error;
+      },
+    );
+    if (!isMissing) return;
+    if (isReadOnly) throw new MissingTableError(name);
+    const statement = `CREATE TABLE ${this.#table} (parent_path TEXT COLLATE "C" NOT NULL, path TEXT COLLATE "C", key TEXT COLLATE "C", value BYTEA, PRIMARY KEY (path, key))`;
+    await this.#run(statement).catch((error) => {
+      if (MADE_BY_ANOTHER.includes(error.code)) return;
+      if (error.code !== NO_RIGHTS) throw error;
+      throw new Error(`table ${name} does not exist, and this account may not create it. Run: ${statement};`);
+    });
+  }
+}
+
+function poolConfig(
+  { places, user, password, database }: ServerLogin,
+  of: { readonly place: number; readonly tls: ServerLogin["tls"][number]; readonly maxConnections: number },
+): PoolConfig {
+  return {
+    ...places[of.place],
+    user,
+    password,
+    database,
+    ssl: of.tls,
+    max: of.maxConnections,
+    application_name: "coffer",
+    connectionTimeoutMillis: CONNECT_MS,
+    query_timeout: STATEMENT_MS,
+    keepAlive: true,
+  };
+}
+
+/** Splits `folder/name` into path and key, as Vault does. */
+function placeOf(key: string): [string, string] {
+  const at = key.indexOf("/") + 1;
+  return [`/${ROOT}${key.slice(0, at)}`, key.slice(at)];
+}
+
+function quoted(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
+
+/** The driver sends a Buffer as bytes, and any other object as JSON. */
+function asBuffer(value: unknown): unknown {
+  return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
+}

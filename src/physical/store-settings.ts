@@ -1,0 +1,18 @@
+// The settings of a store in the thread that opens it.
+
+import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import type { Secret } from "#lib/base/secret.ts";
+
+/** The settings as they are copied to another thread, with secrets as text. */
+export type Revealed<T> = T extends Secret
+  ? string
+  : T extends string | number | boolean | undefined | readonly string[]
+    ? T
+    : { readonly [K in keyof T]: Revealed<T[K]> };
+
+export interface StoreAccess {
+  /** Nothing may be changed. */
+  readonly isReadOnly: boolean;
+  /** For stores at clouds, which need credentials. */
+  readonly context: CloudContext;
+}

@@ -1,0 +1,80 @@
+// The stores that a configuration can name for a log that all nodes share, each with the keys of its block,
+// their reader, and what opens it. Only the code of the store that is opened is loaded.
+import type { StanzaShape } from "#lib/config-reader/key-table.ts";
+import type { BlockLocation, Stanza } from "#lib/config-reader/stanza.ts";
+import type { SharedStore } from "#storage/shared-log/shared-store.ts";
+import { CONSUL_STORAGE, readConsul } from "./consul/consul-settings.ts";
+import { DYNAMODB_STORAGE, readDynamodb } from "./dynamodb/dynamodb-settings.ts";
+import { ETCD_STORAGE, readEtcd } from "./etcd/etcd-settings.ts";
+import { MYSQL_STORAGE, readMysql } from "./mysql/mysql-settings.ts";
+import { AZURE_STORAGE, readAzure } from "./objects/azure-settings.ts";
+import { GCS_STORAGE, readGcs } from "./objects/gcs-settings.ts";
+import { readS3, S3_STORAGE } from "./objects/s3-settings.ts";
+import { POSTGRESQL_STORAGE, readPostgresql } from "./postgresql/postgresql-settings.ts";
+import type { COMMON_KEYS } from "./store-keys.ts";
+import type { Revealed, StoreAccess } from "./store-settings.ts";
+
+export const STORE_TYPES = {
+  postgresql: storeType(POSTGRESQL_STORAGE, readPostgresql, async (settings, { isReadOnly }) =>
+    (await import("./postgresql/postgresql-store.ts")).PostgresqlStore.open({ ...settings, isReadOnly }),
+  ),
+  mysql: storeType(MYSQL_STORAGE, readMysql, async (settings, { isReadOnly }) =>
+    (await import("./mysql/mysql-store.ts")).MysqlStore.open({ ...settings, isReadOnly }),
+  ),
+  etcd: storeType(ETCD_STORAGE, readEtcd, async (settings) => {
+    const { EtcdStore } = await import("./etcd/etcd-store.ts");
+    if (settings.discovery === undefined) return EtcdStore.open(settings);
+    const { discoverEtcd } = await import("./etcd/discover-etcd.ts");
+    return EtcdStore.open({ ...settings, addresses: await discoverEtcd(settings.discovery) });
+  }),
+  consul: storeType(CONSUL_STORAGE, readConsul, async (settings) =>
+    (await import("./consul/consul-store.ts")).ConsulStore.open(settings),
+  ),
+  s3: storeType(S3_STORAGE, readS3, async (...given) =>
+    (await import("./open-aws-store.ts")).openS3(...given),
+  ),
+  dynamodb: storeType(DYNAMODB_STORAGE, readDynamodb, async (...given) =>
+    (await import("./open-aws-store.ts")).openDynamodb(...given),
+  ),
+  gcs: storeType(GCS_STORAGE, readGcs, async (...given) =>
+    (await import("./objects/open-gcs-store.ts")).openGcsStore(...given),
+  ),
+  azure: storeType(AZURE_STORAGE, readAzure, async (...given) =>
+    (await import("./objects/open-azure-store.ts")).openAzureStore(...given),
+  ),
+};
+
+type StoreTypes = typeof STORE_TYPES;
+
+/** The settings of one store, with its type. */
+export type SharedStoreOptions = {
+  [Kind in keyof StoreTypes]: { readonly kind: Kind } & NonNullable<
+    ReturnType<StoreTypes[Kind]["readSettings"]>
+  >;
+}[keyof StoreTypes];
+
+export type SharedStoreSettings = Revealed<SharedStoreOptions>;
+
+/** @throws Error with the store's reason */
+export function openSharedStore(settings: SharedStoreSettings, access: StoreAccess): Promise<SharedStore> {
+  const { open } = STORE_TYPES[settings.kind] as { open: (...given: unknown[]) => Promise<SharedStore> };
+  return open(settings, access);
+}
+
+function storeType<Key extends string, Settings>(
+  shape: StanzaShape<Key | keyof typeof COMMON_KEYS>,
+  readSettings: (stanza: Stanza<Key | keyof typeof COMMON_KEYS>) => Settings | undefined,
+  open: (settings: Revealed<Settings>, access: StoreAccess) => Promise<SharedStore>,
+) {
+  return {
+    shape,
+    readSettings,
+    open,
+    /** @param finish reads the keys that all storages have */
+    read: <T>(
+      root: Pick<Stanza<never>, "child">,
+      location: BlockLocation,
+      finish: (settings: Settings | undefined, stanza: Stanza<keyof typeof COMMON_KEYS>) => T,
+    ) => root.child(shape, location, (stanza) => finish(readSettings(stanza), stanza)),
+  };
+}

@@ -1,0 +1,167 @@
+// Evaluates expressions of CEL. Loaded with the first program, since the library is large.
+import {
+  type CelFunc,
+  type CelInput,
+  CelScalar,
+  type CelValue,
+  celEnv,
+  celFunc,
+  isCelError,
+  isCelList,
+  isCelMap,
+  isCelUint,
+  parse,
+  plan,
+} from "@bufbuild/cel";
+import { strings } from "@bufbuild/cel/ext";
+import type { Registry } from "@bufbuild/protobuf";
+import {
+  isReflectList,
+  isReflectMap,
+  isReflectMessage,
+  type ReflectMessage,
+} from "@bufbuild/protobuf/reflect";
+import { timestampDate, timestampFromDate } from "@bufbuild/protobuf/wkt";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import type { Pause } from "../time-slices.ts";
+import { addCheckpoints, Budget } from "./budget.ts";
+import { type MessageTypes, registryOf } from "./message-types.ts";
+
+/** A value without the library's classes: numbers are plain, times are `Date`. */
+export type PlainValue =
+  | string
+  | number
+  | boolean
+  | null
+  | Date
+  | Uint8Array
+  | Message
+  | readonly PlainValue[];
+/** Fields that the program has set, by name. */
+export interface Message {
+  readonly [field: string]: PlainValue;
+}
+
+export interface CelEnvironment {
+  readonly types: MessageTypes;
+  /** JSON values, and times as `Date`. */
+  readonly variables: Readonly<Record<string, unknown>>;
+  /** The value of a template's expression, for the function `identity`. */
+  identity?(expression: string): string | undefined;
+}
+
+/** `undefined`: it can be read. */
+export function faultInSyntax(expression: string): string | undefined {
+  try {
+    parse(expression);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message.replace(/^<input>:/, "");
+  }
+}
+
+/** By the table that they were made of. */
+const registries = new WeakMap<MessageTypes, Registry>();
+
+export class Evaluator {
+  readonly #environment;
+  readonly #budget: Budget;
+  readonly #variables: Record<string, CelInput> = Object.create(null);
+
+  constructor({ types, variables, identity }: CelEnvironment) {
+    const registry = registries.get(types) ?? registryOf(types);
+    registries.set(types, registry);
+    const re2 = {
+      compile: (pattern: string) => ({
+        test: (text: string): boolean => this.#budget.matches(text, pattern),
+      }),
+    };
+    this.#environment = celEnv({ namespace: types.package, registry, re2, funcs: functionsFor(identity) });
+    this.#budget = new Budget(this.#environment);
+    for (const [name, value] of Object.entries(variables))
+      this.#variables[name] = value instanceof Date ? timestampFromDate(value) : (value as CelInput);
+  }
+
+  /** @param pause awaited between parsing and running, which can each take a while */
+  async evaluate(
+    expression: string,
+    pause: Pause,
+  ): Promise<{ readonly value: unknown } | { readonly fault: string }> {
+    try {
+      const parsed = parse(expression);
+      addCheckpoints(parsed.expr);
+      const program = plan(this.#environment, parsed);
+      await pause();
+      const value = this.#budget.run(() => program(this.#variables));
+      if (this.#budget.exceeded !== undefined) return { fault: this.#budget.exceeded };
+      return isCelError(value) ? { fault: value.message } : { value };
+    } catch (error) {
+      // The library recurses once for each operator of a chain.
+      if (error instanceof RangeError) return { fault: "is nested too deeply" };
+      throw error;
+    }
+  }
+
+  define(name: string, value: unknown): void {
+    this.#variables[name] = value as CelInput;
+  }
+
+  /** `undefined`: it is none. */
+  messageOf(value: unknown): Message | undefined {
+    return isReflectMessage(value) ? plainMessage(value) : undefined;
+  }
+}
+
+function plainMessage(message: ReflectMessage): Message {
+  const set = message.fields.filter((field) => message.isSet(field));
+  return Object.fromEntries(set.map((field) => [field.name, plainOf(message.get(field))]));
+}
+
+function plainOf(value: unknown): PlainValue {
+  if (typeof value === "bigint") return Number(value);
+  if (isReflectMessage(value)) {
+    return value.desc.typeName === "google.protobuf.Timestamp"
+      ? timestampDate(value.message as Parameters<typeof timestampDate>[0])
+      : plainMessage(value);
+  }
+  if (isReflectMap(value))
+    return Object.fromEntries([...value].map(([key, one]) => [String(key), plainOf(one)]));
+  if (isReflectList(value)) return [...value].map(plainOf);
+  return value as PlainValue;
+}
+
+const { STRING, BOOL, BYTES, DYN } = CelScalar;
+const EMAIL = /^[^\s@<>()[\]\\,;:"]{1,64}@[^\s@<>()[\]\\,;:"]{1,253}$/;
+
+const FIXED: readonly CelFunc[] = [
+  ...strings,
+  celFunc("check_valid_email", [STRING], BOOL, (text) => EMAIL.test(text)),
+  celFunc("decode_json", [STRING], DYN, (text) => {
+    try {
+      return JSON.parse(text);
+    } catch {
+      return false;
+    }
+  }),
+  celFunc("encode_json", [DYN], STRING, (value) => JSON.stringify(jsonOf(value))),
+  celFunc("base64.encode", [BYTES], STRING, encodeBase64),
+  celFunc("base64.decode", [STRING], BYTES, (text) => {
+    const bytes = decodeBase64(text);
+    if (!bytes) throw new Error("base64.decode: the text is not in base64");
+    return bytes;
+  }),
+];
+
+/** `identity("identity.entity.name")`, as in templates of policies; "": the caller has no such value. */
+function functionsFor(identity: ((expression: string) => string | undefined) | undefined): CelFunc[] {
+  if (!identity) return [...FIXED];
+  return [...FIXED, celFunc("identity", [STRING], STRING, (expression) => identity(expression) ?? "")];
+}
+
+function jsonOf(value: CelValue): unknown {
+  if (typeof value === "bigint") return Number(value);
+  if (isCelUint(value)) return Number(value.value);
+  if (isCelList(value)) return [...value].map(jsonOf);
+  if (isCelMap(value)) return Object.fromEntries([...value].map(([key, one]) => [String(key), jsonOf(one)]));
+  return value;
+}

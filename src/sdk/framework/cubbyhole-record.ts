@@ -1,0 +1,16 @@
+// A secret in a token's cubbyhole: written by the token itself, or by the core when it wraps an answer.
+import { ByteReader } from "#lib/base/byte-reader.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import { bytesCodec } from "#sdk/logical/record.ts";
+import { readMembers } from "./json/body-object.ts";
+
+/** A JSON object as text. */
+export const cubbyholeRecord = bytesCodec<RawJson>(
+  "cubbyhole-value",
+  2,
+  {
+    encode: (out, data) => out.raw(data.bytes),
+    decode: (content) => new RawJson(content),
+  },
+  { 1: (content) => readMembers(new ByteReader(content)) },
+);

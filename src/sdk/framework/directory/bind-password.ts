@@ -1,0 +1,128 @@
+// The password of `binddn`, as whom a mount works in its directory. It is changed by a request or
+// automatically, and then only Coffer knows it.
+import { utf8Text } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
+import type { ReadView } from "#sdk/logical/view.ts";
+import { nextRotationMs, type RotationSchedule } from "../rotation-schedule.ts";
+import { changeBindPassword, type PasswordSchema } from "./password.ts";
+import type { DirectorySettings } from "./settings.ts";
+
+const BIND = "bind";
+/** Work on the directory waits in one queue. */
+export const DIRECTORY = "directory";
+
+export interface DirectoryMount {
+  readonly outside: Outside;
+  readonly makePassword: MountContext["makePassword"];
+}
+
+export interface DirectoryConfig {
+  readonly directory: DirectorySettings & PasswordSchema;
+  /** When the password of `binddn` changes automatically. */
+  readonly rotation: RotationSchedule;
+}
+
+export type ReadConfig = (settings: ReadView) => DirectoryConfig | undefined;
+
+export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig): CredentialKind<M> {
+  return {
+    name: BIND,
+    isOwnLogin: true,
+    describedAt: () => ["config"],
+    async apply({ outside }, _name, { next, current, previous }, act) {
+      const { directory } = readConfig(act.settings) ?? {};
+      if (!next || !directory) throw new RefusedAct("refused", "the directory is no longer configured");
+      const passwords = valuesOf({ next, current, previous }, directory);
+      const change = { passwords, next: textOf(next), timeMs: act.remainingMs() };
+      await orRefused(changeBindPassword(outside, directory, change));
+    },
+    makeNext: ({ makePassword }, _name, { settings }) =>
+      Secret.ofText(makePassword(readConfig(settings)?.directory.password_policy ?? "")),
+    nextChange(_mount, _name, { settings, changedAtWallMs, wallMs }) {
+      const { rotation, directory } = readConfig(settings) ?? {};
+      if (!rotation || directory?.disable_automated_rotation) return undefined;
+      return nextRotationMs(rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
+    },
+  };
+}
+
+/** What the directory refuses has changed nothing. */
+export async function orRefused<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof OutsideError) || error.failure !== "refused") throw error;
+    throw new RefusedAct("refused", error.message, { cause: error });
+  }
+}
+
+/** @param missing what is said when there is no password to change */
+export function rotateBindPath<M extends DirectoryMount>(
+  credential: CredentialKind<M>,
+  readConfig: ReadConfig,
+  { pattern, missing }: { pattern: string; missing: string },
+): AnyPath<M> {
+  type None = Record<never, never>;
+  return definePath<M>()({
+    pattern,
+    summary: "Rotate the root credentials.",
+    operations: {
+      update: changesCredential<M, None>(
+        credential,
+        {
+          prepare({ makePassword }, { settings }: WriteCall<None>) {
+            const directory = readConfig(settings)?.directory;
+            if (!directory?.binddn || !directory.bindpass) refuse(missing);
+            const next = Secret.ofText(makePassword(directory.password_policy));
+            return { name: BIND, connection: DIRECTORY, next };
+          },
+        },
+        { summary: "Rotate the password of binddn. The new password cannot be read." },
+      ),
+    },
+  });
+}
+
+/** After a change of the configuration. @param given the password that came with it */
+export function keepBindPassword(
+  { credentials }: Pick<WriteCall, "credentials">,
+  { directory }: DirectoryConfig,
+  given: string | undefined,
+): void {
+  const isKnown = credentials.find(BIND, BIND) !== undefined;
+  if (directory.binddn === "" || directory.bindpass === "") {
+    credentials.delete(BIND, BIND);
+    return;
+  }
+  if (given !== undefined || !isKnown)
+    credentials.put(BIND, BIND, { connection: DIRECTORY, value: Secret.ofText(directory.bindpass) });
+  credentials.reschedule(BIND, BIND);
+}
+
+/** Those that may be in force: the last one, and while it changes the next one. */
+export function bindPasswords(credentials: ReadCredentials, directory: DirectorySettings): string[] {
+  return valuesOf(credentials.find(BIND, BIND), directory);
+}
+
+type Values = Pick<Credential, "current" | "next" | "previous">;
+
+/**
+ * Until the first change has ended, the configuration has the value in force. A change that was broken off
+ * may have come through.
+ */
+function valuesOf(credential: Values | undefined, { bindpass }: DirectorySettings): string[] {
+  const { current, next, previous } = credential ?? {};
+  const others = [next, previous].flatMap((password) => (password ? textOf(password) : []));
+  return [current ? textOf(current) : bindpass, ...others];
+}
+
+function textOf(password: Secret): string {
+  return utf8Text(password.reveal());
+}

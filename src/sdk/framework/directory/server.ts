@@ -1,0 +1,82 @@
+// Connections to the servers of a directory, and the login as its account `binddn`.
+import { MAX_TIMER_MS } from "#lib/base/duration.ts";
+import { type Directory, type DirectoryServer, type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { fillFilter } from "./names.ts";
+import { addressesOf, DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
+
+const VERSIONS: Readonly<Record<string, "TLSv1.2" | "TLSv1.3">> = { tls12: "TLSv1.2", tls13: "TLSv1.3" };
+
+/** A directory, and the passwords of `binddn` that may be in force, the likeliest first. */
+export interface SearchedDirectory extends DirectorySettings {
+  readonly bindPasswords: readonly string[];
+}
+
+/** Works with the first server that can be reached. @throws OutsideError */
+export async function withSomeServer<T>(
+  outside: Outside,
+  config: DirectorySettings,
+  work: (directory: Directory) => Promise<T>,
+): Promise<T> {
+  const failures: string[] = [];
+  for (const url of addressesOf(config)) {
+    try {
+      return await outside.withDirectory(serverOf(url, config), work);
+    } catch (error) {
+      if (!(error instanceof OutsideError) || error.failure !== "unreachable") throw error;
+      failures.push(error.message);
+    }
+  }
+  throw new OutsideError("unreachable", failures.join("; "));
+}
+
+function serverOf(url: string, config: DirectorySettings): DirectoryServer {
+  return {
+    url,
+    startTls: config.starttls,
+    tls: {
+      caPem: config.certificate,
+      certificatePem: config.client_tls_cert,
+      keyPem: config.client_tls_key,
+      isUnverified: config.insecure_tls,
+      minVersion: VERSIONS[config.tls_min_version] ?? "TLSv1.2",
+      maxVersion: VERSIONS[config.tls_max_version] ?? "TLSv1.3",
+    },
+    connectTimeoutMs: timerMs(config.connection_timeout || DIRECTORY_DEFAULTS.connection_timeout),
+    requestTimeoutMs: timerMs(config.request_timeout || DIRECTORY_DEFAULTS.request_timeout),
+  };
+}
+
+function timerMs(seconds: number): number {
+  return Math.min(seconds * 1000, MAX_TIMER_MS);
+}
+
+export async function bindAccount(
+  directory: Directory,
+  { binddn, bindPasswords }: SearchedDirectory,
+): Promise<void> {
+  for (const password of bindPasswords) {
+    const isIn = await directory.bind(binddn, password).catch((error: unknown) => {
+      throw isRefusal(error) ? unusableAccount(error.message) : error;
+    });
+    if (isIn) return;
+  }
+  throw unusableAccount("wrong name or password");
+}
+
+function unusableAccount(reason: string): OutsideError {
+  return new OutsideError("unusable answer", `the directory rejected binddn and bindpass: ${reason}`);
+}
+
+function isRefusal(error: unknown): error is OutsideError {
+  return error instanceof OutsideError && error.failure === "refused";
+}
+
+export async function nameOfPrincipal(
+  directory: Directory,
+  { userdn, max_page_size: pageSize }: DirectorySettings,
+  principal: string,
+): Promise<string> {
+  const filter = fillFilter("(userPrincipalName={{.Principal}})", { Principal: principal });
+  const [entry] = await directory.search(userdn, { filter, attributes: ["1.1"], pageSize });
+  return entry?.dn ?? "";
+}

@@ -1,0 +1,225 @@
+// The keys that a provider publishes (JWKS, RFC 7517). They are kept for some minutes, and asked for again
+// when none has signed a token: providers change keys at any time, and need not give them other names.
+import {
+  compactVerify,
+  createLocalJWKSet,
+  decodeJwt,
+  decodeProtectedHeader,
+  errors,
+  type JSONWebKeySet,
+  type JWK,
+} from "jose";
+import { decodeBase64Url, utf8Text } from "#lib/base/bytes.ts";
+import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { JsonScanner } from "#lib/base/json/scan-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { type PublicKey, readPublicKeys } from "#lib/crypto/public-key.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+
+const MAX_AGE_MS = 300_000;
+/** After a provider has not answered. */
+const RETRY_MS = 30_000;
+
+export interface KeySetPlace {
+  readonly url: string;
+  readonly caPem: string;
+  /** The configured address whose answer names `url`. Absent: the configuration itself does. */
+  readonly namedBy?: string;
+}
+
+type PublishedKeys = ReturnType<typeof createLocalJWKSet>;
+
+interface Kept {
+  readonly place: string;
+  readonly fetchedAtMs: number;
+  readonly keys: PublishedKeys;
+  /** Keys that no warning has named yet. Anyone can attempt a login, so each is named once per fetch. */
+  readonly unreported: Set<JWK>;
+}
+
+export class KeySet {
+  readonly #outside: Outside;
+  readonly #logger: Logger;
+  #kept: Kept | undefined;
+  /** All who need the keys now wait for the same answer. */
+  #fetching: { readonly place: string; readonly kept: Promise<Kept> } | undefined;
+
+  constructor(outside: Outside, logger: Logger) {
+    this.#outside = outside;
+    this.#logger = logger;
+  }
+
+  /**
+   * The claims, if a published key has signed them.
+   * @param isRenewed whether the provider is asked for newer keys when those that are known do not fit
+   * @throws VaultError upstream_failed when there are no keys to be had
+   */
+  async verify(
+    token: string,
+    algorithms: readonly string[],
+    at: KeySetPlace,
+    isRenewed = true,
+  ): Promise<JsonObject | undefined> {
+    const place = JSON.stringify(at);
+    const known = this.#kept?.place === place ? this.#kept : undefined;
+    const kept = await this.#current(known, at);
+    const claims = await claimsBy(kept.keys, token, algorithms);
+    if (claims !== "no key fits") return claims;
+    this.#explain(kept, token);
+    if (kept !== known || !isRenewed) return undefined;
+    const renewed = await claimsBy((await this.fetch(at)).keys, token, algorithms);
+    return renewed === "no key fits" ? undefined : renewed;
+  }
+
+  /** Logs why the key that the token names was not tried. */
+  #explain({ unreported }: Kept, token: string): void {
+    const { kid, alg } = decodeProtectedHeader(token);
+    for (const key of unreported) {
+      const reason = kid === undefined || key.kid === kid ? whyUnusable(key, alg) : undefined;
+      if (reason === undefined) continue;
+      unreported.delete(key);
+      this.#logger.warn("a key of the provider cannot verify the token", { kid: String(key.kid), reason });
+    }
+  }
+
+  /** Keys that are too old serve on while the provider is unreachable, and few logins wait for him. */
+  async #current(known: Kept | undefined, at: KeySetPlace): Promise<Kept> {
+    if (known && performance.now() - known.fetchedAtMs < MAX_AGE_MS) return known;
+    try {
+      return await this.fetch(at);
+    } catch (error) {
+      if (!known) throw error;
+      this.#kept = { ...known, fetchedAtMs: performance.now() - MAX_AGE_MS + RETRY_MS };
+      return this.#kept;
+    }
+  }
+
+  async fetch(at: KeySetPlace): Promise<Kept> {
+    const place = JSON.stringify(at);
+    if (this.#fetching?.place === place) return await this.#fetching.kept;
+    const fetching = { place, kept: this.#ask(at, place) };
+    this.#fetching = fetching;
+    try {
+      this.#kept = await fetching.kept;
+      return this.#kept;
+    } finally {
+      if (this.#fetching === fetching) this.#fetching = undefined;
+    }
+  }
+
+  async #ask({ url, caPem, namedBy }: KeySetPlace, place: string): Promise<Kept> {
+    try {
+      const { status, text } = await this.#outside.request({ method: "GET", url, caPem, namedBy });
+      if (status !== 200) throw new Error(`the JWKS server responded with ${status}`);
+      const published = JSON.parse(text, withoutEmptyMembers) as JSONWebKeySet;
+      const all = createLocalJWKSet(published).jwks().keys.map(asSigningKey);
+      const keys = createLocalJWKSet({ keys: all });
+      return { place, fetchedAtMs: performance.now(), keys, unreported: new Set(all) };
+    } catch (error) {
+      const reason = error instanceof SyntaxError ? "the response is not JSON" : (error as Error).message;
+      this.#logger.warn("cannot fetch the provider's keys", { reason });
+      throw new VaultError(
+        "upstream_failed",
+        "the provider returned no keys; see the server's log for the reason",
+      );
+    }
+  }
+}
+
+/** Many write members that a key lacks, as in `"use": null`, which jose takes for wrong values. */
+function withoutEmptyMembers(name: string, value: unknown): unknown {
+  const isEmpty = value === null || value === "" || (Array.isArray(value) && value.length === 0);
+  return isEmpty && name !== "keys" ? undefined : value;
+}
+
+/** SPIFFE bundles use `jwt-svid`, and some providers list the operations of the whole key pair. */
+function asSigningKey(key: JWK): JWK {
+  const signs = Array.isArray(key.key_ops) && key.key_ops.some((one) => one === "sign" || one === "verify");
+  return { ...key, ...(key.use === "jwt-svid" && { use: "sig" }), ...(signs && { key_ops: ["verify"] }) };
+}
+
+function whyUnusable(key: JWK, algorithm: string | undefined): string | undefined {
+  if (key.use !== undefined && key.use !== "sig") return `its use is ${JSON.stringify(key.use)}`;
+  if (key.key_ops !== undefined && key.key_ops[0] !== "verify") return "its key_ops do not include verify";
+  if (key.alg !== undefined && key.alg !== algorithm) return `it is only for ${JSON.stringify(key.alg)}`;
+  return undefined;
+}
+
+async function claimsBy(
+  keys: PublishedKeys,
+  token: string,
+  algorithms: readonly string[],
+): Promise<JsonObject | undefined | "no key fits"> {
+  const options = { algorithms: [...algorithms] };
+  const claimsOf = async (verified: Promise<{ payload: Uint8Array }>) =>
+    JSON.parse(utf8Text((await verified).payload)) as JsonObject;
+  try {
+    return await claimsOf(compactVerify(token, keys, options));
+  } catch (error) {
+    const isOtherKey =
+      error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed;
+    if (isOtherKey) return "no key fits";
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return undefined;
+    // The token does not say which key has signed it.
+    for await (const key of error) {
+      const claims = await claimsOf(compactVerify(token, key, options)).catch(() => undefined);
+      if (claims) return claims;
+    }
+    return "no key fits";
+  }
+}
+
+/** No symmetric algorithm: a public key must never serve as a shared secret. */
+export const SIGNATURE_ALGORITHMS: readonly string[] = [
+  ...["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512"],
+  "EdDSA",
+];
+
+/** A token that is longer is none: those with hundreds of groups have some kilobytes. */
+const MAX_TOKEN_LENGTH = 256 * 1024;
+
+/** @throws VaultError invalid_request that names the field */
+export function parsePublicKeys(field: string, pems: readonly string[]): PublicKey[] {
+  return pems.flatMap((pem, at) => {
+    const keys = readPublicKeys(pem);
+    return keys ?? refuse(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`);
+  });
+}
+
+/**
+ * The claims, without a look at the signature; `undefined`: this is no JWT. One in which a claim stands twice
+ * is none either: programs differ in which of the two counts.
+ */
+export function claimsOf(token: string): JsonObject | undefined {
+  if (token.length > MAX_TOKEN_LENGTH || !/^[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) return undefined;
+  try {
+    const payload = decodeBase64Url(token.split(".")[1] ?? "") ?? new Uint8Array();
+    new JsonScanner(payload, DEFAULT_JSON_LIMITS).members();
+    return decodeJwt(token) as JsonObject;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Signatures of JSON Web Tokens, which jose checks. Claims are judged by who asks. The claims, if one of
+ * `keys` has signed them.
+ */
+export async function signedClaims(
+  token: string,
+  keys: readonly PublicKey[],
+  algorithms: readonly string[] = SIGNATURE_ALGORITHMS,
+): Promise<JsonObject | undefined> {
+  if (claimsOf(token) === undefined) return undefined;
+  for (const key of keys) {
+    try {
+      const { payload } = await compactVerify(token, key, { algorithms: [...algorithms] });
+      return JSON.parse(utf8Text(payload)) as JsonObject;
+    } catch {
+      // Another key may have signed it.
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,49 @@
+// The keys of several providers, any of which may have signed a token.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { KeySet, KeySetPlace } from "./key-set.ts";
+
+export class KeySets {
+  readonly #makeSet: () => KeySet;
+  readonly #sets = new Map<string, KeySet>();
+
+  constructor(makeSet: () => KeySet) {
+    this.#makeSet = makeSet;
+  }
+
+  /**
+   * The claims, if a key of any provider has signed them. One that does not answer stops no others.
+   * @throws VaultError upstream_failed when only those that do not answer may have signed it
+   */
+  async verify(
+    token: string,
+    algorithms: readonly string[],
+    places: readonly KeySetPlace[],
+  ): Promise<JsonObject | undefined> {
+    const sets = this.#setsAt(places);
+    let failure: unknown;
+    // Providers are only asked for newer keys when the known ones of none fit.
+    for (const isRenewed of [false, true]) {
+      for (const [place, set] of sets) {
+        try {
+          const claims = await set.verify(token, algorithms, place, isRenewed);
+          if (claims) return claims;
+        } catch (error) {
+          failure = error;
+        }
+      }
+    }
+    if (failure !== undefined) throw failure;
+    return undefined;
+  }
+
+  #setsAt(places: readonly KeySetPlace[]): readonly (readonly [KeySetPlace, KeySet])[] {
+    const names = places.map((place) => JSON.stringify(place));
+    for (const name of this.#sets.keys()) if (!names.includes(name)) this.#sets.delete(name);
+    return places.map((place, at) => {
+      const name = names[at] ?? "";
+      const set = this.#sets.get(name) ?? this.#makeSet();
+      this.#sets.set(name, set);
+      return [place, set];
+    });
+  }
+}

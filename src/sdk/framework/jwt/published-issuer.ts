@@ -1,0 +1,66 @@
+// An issuer of tokens who publishes a document about himself and his keys (OpenID Connect Discovery 1.0, §4).
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+import { claimsOf, KeySet } from "./key-set.ts";
+
+const MAX_AGE_MS = 600_000;
+/** After he has not answered. */
+const RETRY_MS = 30_000;
+
+interface Published {
+  readonly url: string;
+  readonly readAtMs: number;
+  readonly issuer: string;
+  readonly keysUrl: string;
+}
+
+export class PublishedIssuer {
+  readonly #outside: Outside;
+  readonly #logger: Logger;
+  readonly #keys: KeySet;
+  #published: Published | undefined;
+
+  constructor(outside: Outside, logger: Logger) {
+    this.#outside = outside;
+    this.#logger = logger;
+    this.#keys = new KeySet(outside, logger);
+  }
+
+  /**
+   * The claims, if he has signed and issued them. When the token is good, and for whom, is not checked.
+   * @param url of the document. @throws VaultError upstream_failed
+   */
+  async verify(url: string, token: string, algorithms: readonly string[]): Promise<JsonObject | undefined> {
+    if (claimsOf(token) === undefined) return undefined;
+    const { issuer, keysUrl } = await this.#read(url);
+    const claims = await this.#keys.verify(token, algorithms, { url: keysUrl, caPem: "", namedBy: url });
+    return claims?.iss === issuer ? claims : undefined;
+  }
+
+  /** An old document serves on while he cannot be reached, and few logins wait for him. */
+  async #read(url: string): Promise<Published> {
+    const known = this.#published?.url === url ? this.#published : undefined;
+    if (known && performance.now() - known.readAtMs < MAX_AGE_MS) return known;
+    try {
+      const { status, text } = await this.#outside.request({ method: "GET", url });
+      const { issuer, jwks_uri: keysUrl } = status === 200 ? JSON.parse(text) : {};
+      if (typeof issuer !== "string" || typeof keysUrl !== "string" || !URL.canParse(keysUrl))
+        throw new Error(`the response has status ${status} and names no issuer with keys`);
+      this.#published = { url, readAtMs: performance.now(), issuer, keysUrl };
+      return this.#published;
+    } catch (error) {
+      if (known) {
+        this.#published = { ...known, readAtMs: performance.now() - MAX_AGE_MS + RETRY_MS };
+        return this.#published;
+      }
+      const reason = error instanceof SyntaxError ? "the response is not JSON" : (error as Error).message;
+      this.#logger.warn("cannot fetch the token issuer's discovery document", { reason });
+      throw new VaultError(
+        "upstream_failed",
+        "the token's issuer returned an unexpected response; see the server's log for the reason",
+      );
+    }
+  }
+}

@@ -1,0 +1,82 @@
+// Queues operations with private keys. Each thread uses one at a time, and all threads together as many as
+// there are slots: libuv's pool has four threads, and LevelDB's writes need one of them. Making an RSA key of
+// 4096 bits takes seconds, so new keys have a queue and threads of their own.
+
+import { generateRsaOnPool, type RsaGenerator } from "#lib/crypto/rsa-generation.ts";
+import { requireAwaited, type Waiting } from "#sdk/logical/awaited-request.ts";
+import type { KeyWork } from "#sdk/logical/mount-context.ts";
+import { SharedSlots, slotsForCores, WorkQueue } from "./work-queue.ts";
+
+/** About a second of signatures. */
+const MAX_WAITING_USES = 512;
+const MAX_WAITING_MAKES = 32;
+const MAX_MAKES = 4;
+
+/** Memory shared by all threads of the process (`SharedSlots.forSlots`). */
+export interface KeyWorkSlots {
+  uses: SharedArrayBuffer;
+  makes: SharedArrayBuffer;
+  makesBesideRequests: SharedArrayBuffer;
+}
+
+export interface KeyWorkQueueOptions {
+  readonly generateRsa: RsaGenerator;
+  /** Whether requests keep this thread busy now. */
+  readonly isBusy: () => boolean;
+}
+
+export class KeyWorkQueue implements KeyWork {
+  readonly #uses: WorkQueue;
+  readonly #makes: WorkQueue;
+  readonly #makesBesideRequests: WorkQueue;
+  readonly #options: KeyWorkQueueOptions;
+
+  constructor(
+    { uses, makes, makesBesideRequests }: KeyWorkSlots,
+    options: KeyWorkQueueOptions = { generateRsa: generateRsaOnPool, isBusy: () => false },
+  ) {
+    this.#options = options;
+    this.#uses = new WorkQueue({
+      slots: uses,
+      maxWaiting: MAX_WAITING_USES,
+      what: "uses of a private key",
+    });
+    this.#makes = new WorkQueue({
+      slots: makes,
+      maxWaiting: MAX_WAITING_MAKES,
+      takesSeveral: true,
+      what: "new keys",
+    });
+    this.#makesBesideRequests = new WorkQueue({
+      slots: makesBesideRequests,
+      maxWaiting: MAX_MAKES,
+      what: "new keys",
+    });
+  }
+
+  /** Slots for a process with this number of cores. */
+  static slotsFor(cores: number): KeyWorkSlots {
+    return {
+      uses: SharedSlots.forSlots(slotsForCores(cores)),
+      makes: SharedSlots.forSlots(Math.min(cores, MAX_MAKES)),
+      makesBesideRequests: SharedSlots.forSlots(1),
+    };
+  }
+
+  use<T>(work: () => Promise<T>): Promise<T> {
+    return this.#uses.run(work);
+  }
+
+  /** Uses every core of a small machine, but only one while requests need the others. */
+  make<T>(work: (generateRsa: RsaGenerator) => Promise<T>, request: Waiting = {}): Promise<T> {
+    const { generateRsa, isBusy } = this.#options;
+    const start = async () => {
+      requireAwaited(request);
+      return work(generateRsa);
+    };
+    return this.#makes.run(() => (isBusy() ? this.#makesBesideRequests.run(start) : start()));
+  }
+}
+
+/** For mounts on a thread that shares no slots with others. */
+export const ownKeyWork: KeyWork = new KeyWorkQueue(KeyWorkQueue.slotsFor(1));

@@ -1,0 +1,52 @@
+// Names in storage: the fields of the operation "list", which returns one folder, and the operation "scan",
+// which returns all names at any depth.
+import { refuse } from "#lib/base/vault-error.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { ListOptions, ReadView } from "#sdk/logical/view.ts";
+
+/** Their values are options of `ReadView.list`. */
+export const listFields = {
+  after: text("List keys after this one."),
+  limit: integer("Maximum number of keys to list."),
+};
+
+export interface NamesPath {
+  readonly pattern: string;
+  readonly summary: string;
+  readonly list: (call: ReadCall<typeof listFields>) => Promise<string[]>;
+}
+
+/** A path that only lists what its records are called. */
+export function namesPath<Mount>({ pattern, summary, list }: NamesPath): AnyPath<Mount> {
+  return definePath<Mount>()(listFields, {
+    pattern,
+    summary,
+    operations: {
+      list: reads(async (_mount, call) => ({
+        data: { keys: await list(call) },
+      })),
+    },
+  });
+}
+
+/** As many as one answer can hold without blocking the thread. */
+const MAX_NAMES = 100_000;
+
+/**
+ * @param folder "" or with its slash
+ * @param part names after this one, and so many at most; by default all of them
+ * @returns names relative to the folder, without folders. @throws VaultError for too many
+ */
+export async function scanNames(
+  storage: ReadView,
+  folder: string,
+  { after = "", limit = 0 }: ListOptions = {},
+): Promise<string[]> {
+  const most = limit > 0 ? Math.min(limit, MAX_NAMES) : MAX_NAMES + 1;
+  // After a folder comes what follows all of its names.
+  const last = after.endsWith("/") ? `${after}\u{10ffff}` : after;
+  const found = await storage.scan(folder, { after: last, limit: most });
+  if (found.length > MAX_NAMES) refuse(`more than ${MAX_NAMES} names: scan one prefix at a time`);
+  return found;
+}

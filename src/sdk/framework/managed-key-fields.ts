@@ -1,0 +1,26 @@
+// Parameters that name a managed key, the same in all engines.
+import { refuse } from "#lib/base/vault-error.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
+import type { FindManagedKey, ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
+
+export const managedKeyFields = {
+  managed_key_name: text("Name of the managed key."),
+  managed_key_id: text("ID of the managed key. An alternative to its name."),
+};
+
+export function managedKeyIn(fields: {
+  readonly managed_key_name?: string;
+  readonly managed_key_id?: string;
+}): ManagedKeyReference {
+  return { name: fields.managed_key_name, id: fields.managed_key_id };
+}
+
+/** For a signature that does not match the stored public key. @throws VaultError */
+export function rejectChangedKey({ name }: Pick<ManagedKey, "name">): never {
+  refuse(
+    `the managed key ${name} no longer refers to the key that this mount uses: check its key_label and key_id`,
+  );
+}
+
+/** For mounts of a server without hardware modules. */
+export const withoutManagedKeys: FindManagedKey = () => refuse("this server has no managed keys");

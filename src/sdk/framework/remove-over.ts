@@ -1,0 +1,25 @@
+// Removes what is over from a folder of a mount's storage, in steps that are short enough for a transaction.
+import type { RecordKind } from "#sdk/logical/record.ts";
+import type { View } from "#sdk/logical/view.ts";
+
+const NAMES_A_STEP = 256;
+
+interface Step<T> {
+  readonly folder: string;
+  readonly record: RecordKind<T>;
+  readonly after: string | undefined;
+}
+
+/** @returns where the next step continues; `undefined`: done */
+export async function removeOver<T>(
+  storage: View,
+  { folder, record, after }: Step<T>,
+  isOver: (stored: T) => boolean,
+): Promise<string | undefined> {
+  const names = await storage.list(folder, { after, limit: NAMES_A_STEP });
+  for (const name of names) {
+    const stored = storage.read(record, folder + name);
+    if (stored && isOver(stored)) storage.delete(folder + name);
+  }
+  return names.length === NAMES_A_STEP ? names.at(-1) : undefined;
+}

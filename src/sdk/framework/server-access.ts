@@ -1,0 +1,80 @@
+// How a server with an HTTP API and tokens is reached, as Consul and Nomad are.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
+import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { ApiServer } from "./server-api.ts";
+import { kept, secretHalf } from "./stored-secret.ts";
+import { addressOf, isWebAddress } from "./web-address.ts";
+
+export interface ServerAccess {
+  /** Usually with http:// or https://. */
+  readonly url: string;
+  readonly token: string;
+  readonly caPem: string;
+  /** "": none is shown. */
+  readonly certificatePem: string;
+  readonly keyPem: string;
+}
+
+export const ACCESS_FIELDS = {
+  address: text("Address of the server, such as https://server.example.org:8501."),
+  token: secretText("Token that Coffer uses. It must be allowed to manage tokens. Never returned."),
+  ca_cert: text("PEM CA certificates that verify the server's certificate."),
+  client_cert: text("PEM client certificate to present to the server."),
+  client_key: secretText("PEM private key of the client certificate. Never returned."),
+};
+
+/**
+ * Settings that the request lacks stay as they were. The token goes to no other server. What cannot work yet
+ * is accepted with a warning, and refused once it is used.
+ */
+export function withAccessFields(
+  before: ServerAccess | undefined,
+  sent: FieldValues<typeof ACCESS_FIELDS>,
+  warn: (warning: string) => void,
+): ServerAccess {
+  const url = sent.address ?? before?.url ?? "";
+  const access = {
+    url,
+    token: sent.token ?? kept(before?.url === url, before?.token),
+    caPem: sent.ca_cert ?? before?.caPem ?? "",
+    certificatePem: sent.client_cert ?? before?.certificatePem ?? "",
+    keyPem: secretHalf({ shown: sent.client_cert, secret: sent.client_key }, before?.keyPem),
+  };
+  if (!isWebAddress(addressOf(url))) refuse("address: expected one like https://server.example.org:8501");
+  if (!isWebAddress(url)) warn("address has neither http:// nor https://: https:// is used");
+  if (access.token === "") refuse("token is missing: provide one that can create and delete tokens");
+  if (/[^\x21-\x7e]/.test(access.token)) refuse("token contains invalid characters");
+  const fault = certificateFault(access);
+  if (fault !== undefined) warn(`The server cannot be reached yet: ${fault}`);
+  return access;
+}
+
+function certificateFault({ caPem, certificatePem, keyPem }: ServerAccess): string | undefined {
+  if (caPem !== "" && !holdsCertificates(caPem)) return "ca_cert: expected certificates as PEM";
+  if ((certificatePem === "") !== (keyPem === "")) return "client_cert and client_key must be set together";
+  if (certificatePem === "") return undefined;
+  const fault = inspectCertificatePair({ certificatePem, keyPem, passphrase: undefined });
+  return typeof fault === "string" ? `client_cert, client_key: ${fault}` : undefined;
+}
+
+/** Without secrets. */
+export function describeAccess({ url, caPem, certificatePem }: ServerAccess): JsonObject {
+  return { address: url, ca_cert: caPem, client_cert: certificatePem };
+}
+
+/** @param header that the token goes in. */
+export function serverOf(access: ServerAccess, product: string, header: string): ApiServer {
+  const { url, token, caPem, certificatePem, keyPem } = access;
+  const fault = certificateFault(access);
+  if (fault !== undefined) refuse(`config/access cannot be used: ${fault}`);
+  return {
+    product,
+    url: addressOf(url),
+    headers: { [header]: token },
+    caPem,
+    ...(certificatePem !== "" && { identity: { certificatePem, keyPem } }),
+  };
+}

@@ -1,0 +1,142 @@
+// Calls of the HTTP APIs that administer other servers, within an act: JSON, and refusals in their own words.
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import {
+  OutsideError,
+  type OutsideExchange,
+  type OutsideExchangeRequest,
+  UNSENT_FAILURES,
+} from "#sdk/logical/outside.ts";
+import { plainReason } from "./plain-reason.ts";
+
+export interface ApiServer
+  extends Pick<OutsideExchangeRequest, "caPem" | "certifiedName" | "headers" | "identity" | "isUnverified"> {
+  /** What people call it, such as `RabbitMQ`. */
+  readonly product: string;
+  /** What all paths begin with. */
+  readonly url: string;
+  /** Whether an answer with status 500 is a refusal all the same. */
+  readonly isRefusal?: (reason: string) => boolean;
+}
+
+export interface ApiCall {
+  readonly method: OutsideExchangeRequest["method"];
+  /** With its leading slash. */
+  readonly path: string;
+  readonly body?: object;
+  /** In place of a body: fields as a web form sends them. */
+  readonly form?: Readonly<Record<string, string>>;
+}
+
+/** The server has answered, and changed nothing. */
+export class ApiRefusal extends RefusedAct {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super("refused", message);
+    this.name = "ApiRefusal";
+    this.status = status;
+  }
+}
+
+/** @returns the answer's JSON; `undefined` when a change has none. @throws ApiRefusal, OutsideError */
+export async function callApi(
+  outside: Pick<OutsideExchange, "exchange">,
+  server: ApiServer,
+  { method, path, body, form }: ApiCall,
+  { signal }: Pick<Act, "signal">,
+): Promise<unknown> {
+  const { url, headers, caPem, certifiedName, identity, isUnverified } = server;
+  const sent = form ? utf8(new URLSearchParams(form).toString()) : body && utf8(JSON.stringify(body));
+  const type = form ? "application/x-www-form-urlencoded" : "application/json";
+  const request: OutsideExchangeRequest = {
+    method,
+    url: `${withoutLastSlashes(url)}${path}`,
+    headers: { Accept: "application/json", ...(sent && { "Content-Type": type }), ...headers },
+    body: sent,
+    caPem,
+    certifiedName,
+    identity,
+    isUnverified,
+    signal,
+  };
+  const answer = await outside.exchange(request).finally(() => sent?.fill(0));
+  const text = utf8Text(answer.bytes);
+  answer.bytes.fill(0);
+  const json = jsonIn(text);
+  const isDone = answer.status >= 200 && answer.status < 300;
+  // Half an answer, or the page of a proxy, must not pass for an empty list.
+  if (isDone && method === "GET" && json === undefined)
+    throw new OutsideError("unusable answer", `${placeOf(server)} did not return valid JSON`);
+  if (isDone) return json;
+  throw failureOf(server, answer.status, (reasonIn(json) ?? text).trim());
+}
+
+/** A server that is overloaded or out of order has decided nothing: it is asked again later. */
+function failureOf(server: ApiServer, status: number, reason: string): Error {
+  const message = plainReason(`${placeOf(server)} returned ${status}: ${reason || "no reason given"}`);
+  const mayPass = (status >= 500 || status === 429) && !server.isRefusal?.(reason);
+  return mayPass ? new OutsideError("unusable answer", message) : new ApiRefusal(status, message);
+}
+
+function placeOf({ product, url }: ApiServer): string {
+  return `${product} at ${new URL(url).host}`;
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Servers give it under one of these names, some as a list that begins with the word for it. */
+function reasonIn(json: unknown): string | undefined {
+  const { message, reason, error } = (json ?? {}) as Record<string, unknown>;
+  const { reason: inner } = (error ?? {}) as { reason?: unknown };
+  const words = [message, reason, inner, error].flat();
+  return words.find((word): word is string => typeof word === "string" && word !== "");
+}
+
+/** What is gone already, or was never made. */
+export function isAbsent(error: unknown): boolean {
+  return error instanceof ApiRefusal && error.status === 404;
+}
+
+/** Deletes something that may be gone already. */
+export async function unlessAbsent(work: Promise<unknown>): Promise<"absent" | undefined> {
+  try {
+    await work;
+    return undefined;
+  } catch (error) {
+    if (!isAbsent(error)) throw error;
+    return "absent";
+  }
+}
+
+/** Whether a read finds something. */
+export async function isFound(read: Promise<unknown>): Promise<boolean> {
+  try {
+    await read;
+    return true;
+  } catch (error) {
+    if (isAbsent(error)) return false;
+    throw error;
+  }
+}
+
+/** Steps after the first of a creation: if one fails without any effect, the core takes back the others. */
+export async function afterFirstStep<T>(steps: () => Promise<T>): Promise<T> {
+  try {
+    return await steps();
+  } catch (error) {
+    const isHalfDone =
+      error instanceof RefusedAct ||
+      error instanceof VaultError ||
+      (error instanceof OutsideError && UNSENT_FAILURES.has(error.failure));
+    throw isHalfDone ? new RefusedAct("half done", error.message, { cause: error }) : error;
+  }
+}

@@ -1,0 +1,17 @@
+// A request may wait in several queues. When its client was told that it timed out, it must not be executed
+// later, perhaps over a newer write. Every step that begins work therefore checks this first.
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "./request.ts";
+
+export type Waiting = Pick<Request, "remainingMs">;
+
+/** Whether the client still waits for the answer. */
+export function isAwaited({ remainingMs }: Waiting): boolean {
+  return remainingMs === undefined || remainingMs() > 0;
+}
+
+/** @throws VaultError not_executed when the client does not wait any more */
+export function requireAwaited(request: Waiting): void {
+  if (isAwaited(request)) return;
+  throw new VaultError("not_executed", "not executed: the client is no longer waiting");
+}

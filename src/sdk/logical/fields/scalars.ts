@@ -1,0 +1,121 @@
+// Fields for single values.
+import { parseBoolean } from "#lib/base/boolean-text.ts";
+import { parseDurationSeconds } from "#lib/base/duration.ts";
+import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { Parameter } from "../request.ts";
+import type { Field } from "./field.ts";
+
+/** The JSON value of a parameter; query parameters are strings. */
+export function jsonOf(parameter: Parameter): JsonValue {
+  return parameter instanceof RawJson ? parameter.parse() : parameter;
+}
+
+/** A kind of fields that is told by what their JSON value means. */
+export function fieldOf<T>(
+  type: Field<T>["type"],
+  expected: string,
+  read: (value: JsonValue) => T | undefined,
+): (description: string) => Field<T> {
+  return (description) => ({ type, description, expected, parse: (parameter) => read(jsonOf(parameter)) });
+}
+
+/** Text. Numbers and booleans are converted. */
+export const text = fieldOf("string", "a string", (value) => {
+  if (typeof value === "string") return value;
+  if (typeof value === "number" || typeof value === "boolean") return String(value);
+  return value === null ? "" : undefined;
+});
+
+/** A text that names several things, with commas between them, and is kept as it is. */
+export function commaText(description: string): Field<string> {
+  return { ...text(description), hasCommas: true };
+}
+
+/** Text that no message repeats. */
+export function secretText(description: string): Field<string> {
+  return { ...text(description), sensitive: true };
+}
+
+export const integer = fieldOf("integer", "an integer", (value) => {
+  if (typeof value === "boolean") return value ? 1 : 0;
+  if (value === null || value === "") return 0;
+  if (typeof value === "string" && !/^[+-]?\d{1,16}$/.test(value)) return undefined;
+  const whole = Number(value);
+  return Number.isSafeInteger(whole) && typeof value !== "object" ? whole : undefined;
+});
+
+/** A decimal number, also as text. */
+export const number = fieldOf("number", "a number", (value) => {
+  if (value === null || value === "") return 0;
+  if (typeof value === "string" && !/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(value)) return undefined;
+  const parsed = Number(value);
+  const isNumber = typeof value !== "object" && typeof value !== "boolean" && Number.isFinite(parsed);
+  return isNumber ? parsed : undefined;
+});
+
+/** Accepts what Go's strconv.ParseBool accepts, numbers and null. */
+export const boolean = fieldOf("boolean", "a boolean", booleanOf);
+
+export function booleanOf(value: JsonValue): boolean | undefined {
+  if (typeof value === "boolean") return value;
+  if (typeof value === "number") return value !== 0;
+  if (value === null || value === "") return false;
+  return typeof value === "string" ? parseBoolean(value) : undefined;
+}
+
+/** Seconds, from an integer, a numeric string, a Go duration or whole days. */
+export const seconds = fieldOf("duration", 'a duration in seconds or like "1h30m"', (value) => {
+  if (value === null) return 0;
+  if (typeof value !== "string" && typeof value !== "number") return undefined;
+  const parsed = parseDurationSeconds(value);
+  return typeof parsed === "number" ? parsed : undefined;
+});
+
+/** A parameter of Vault that this server does without. @param what such as "Of licensed versions of Vault" */
+export function ignored(what: string): Field<undefined> {
+  return {
+    type: "any",
+    description: `${what}; has no effect.`,
+    expected: "a value",
+    parse: () => undefined,
+    isIgnored: true,
+  };
+}
+
+/** Any JSON, kept as the bytes of the request. */
+export function json(description: string): Field<RawJson> {
+  return {
+    type: "any",
+    description,
+    expected: "JSON",
+    parse: (parameter) => (parameter instanceof RawJson ? parameter : undefined),
+  };
+}
+
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+
+/**
+ * Secret text, copied from the request's bytes into a Secret without becoming a string. Each run of a handler
+ * gets a new copy, so it may wipe it.
+ */
+export function secret(description: string): Field<Secret> {
+  const asText = text(description);
+  return {
+    ...asText,
+    sensitive: true,
+    parse(parameter) {
+      const bytes = parameter instanceof RawJson ? plainContent(parameter.bytes) : undefined;
+      if (bytes) return new Secret(bytes);
+      const value = asText.parse(parameter);
+      return value === undefined ? undefined : Secret.ofText(value);
+    },
+  };
+}
+
+/** A copy of the text between the quotes; `undefined` when it contains escapes. */
+function plainContent(json: Uint8Array): Uint8Array | undefined {
+  const isPlain = json.length >= 2 && json[0] === QUOTE && !json.includes(BACKSLASH);
+  return isPlain ? new Uint8Array(json.subarray(1, -1)) : undefined;
+}

@@ -1,0 +1,51 @@
+// Grants of auth methods and engines, for which the core issues tokens and leases.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+
+export type TokenType = "service" | "batch";
+
+/** The `token_*` settings of a role or user. Durations in seconds; 0 means the mount's setting. */
+export interface TokenSettings {
+  policies: readonly string[];
+  ttlSeconds: number;
+  maxTtlSeconds: number;
+  explicitMaxTtlSeconds: number;
+  periodSeconds: number;
+  numUses: number;
+  boundCidrs: readonly string[];
+  noDefaultPolicy: boolean;
+  type: TokenType | "default" | "default-service" | "default-batch";
+  /** For the custom metadata of the login's entity alias. */
+  aliasMetadata?: Readonly<Record<string, string>>;
+}
+
+/** A successful login. Only this lets an auth method grant a token. The policies never contain `root`. */
+export interface AuthGrant {
+  settings: TokenSettings;
+  /** Without the mount's name, which the core adds. */
+  displayName: string;
+  metadata: Readonly<Record<string, string>>;
+  /** Name of the user in the auth method, for the entity alias. */
+  alias: { name: string; metadata: Readonly<Record<string, string>> };
+  renewable: boolean;
+  /** Stored with the token and passed to `renew`. */
+  internal: JsonObject;
+  /** Of a renewal: `internal` takes the place of what was stored. Absent: that stays. */
+  replacesInternal?: true;
+  /** Names of external groups that this login reported. */
+  groupAliases?: readonly string[];
+  /** Those that the directory reported, without the ones that a user's record adds. Absent: all. */
+  directoryGroups?: readonly string[];
+}
+
+/** A secret that gets a lease with its answer. The lease stores `internal` for renewal and revocation. */
+export interface SecretGrant {
+  /** The name of the engine's secret, which renews and revokes it. */
+  kind: string;
+  /** The server that keeps it, as in `Connection`. Absent: it lies in the mount's own storage. */
+  connection?: string;
+  /** Of the role; undefined: the mount's. */
+  ttlSeconds?: number | undefined;
+  maxTtlSeconds?: number | undefined;
+  renewable: boolean;
+  internal: JsonObject;
+}

@@ -1,0 +1,325 @@
+// Each path is declared once, with all that the server must know of it. Router, policies, OpenAPI, help and
+// completion on the command line read that declaration; no other file matches paths by name.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Act } from "./effects/act.ts";
+import type { Credentials, ReadCredentials } from "./effects/credentials.ts";
+import type { Intent, Validity } from "./effects/intent.ts";
+import type { Fields, FieldValues } from "./fields/field.ts";
+import type { DeclaredOperation, Operation } from "./operation.ts";
+import type { Grantee, Holder, OtherPaths } from "./other-paths.ts";
+import type { Reply } from "./reply.ts";
+import type { Caller, Request } from "./request.ts";
+import type { JobStarter, ReadView, View } from "./view.ts";
+
+/**
+ * Who may call a path:
+ * - `token`: a token whose policies have the capability; `sudo`: they must also have `sudo`.
+ * - `self`: any valid token of this or a parent namespace, unless a policy denies the path.
+ * - `node`: cluster members only. No token is accepted, not even a root token.
+ * - `none`: anyone.
+ */
+export type Access = "token" | "sudo" | "self" | "node" | "none";
+
+/**
+ * Which node serves a path: the leader; the node that was asked, which answers for itself, sealed or not; or
+ * any node for what only reads, once its state is as new as the leader's was when it was asked. The outcome
+ * of such reads follows from the state alone: not from a wall clock, nor from the leader's memory.
+ */
+export type ServingNode = "leader" | "asked" | "any";
+
+/** A listener's setting that opens paths to callers without a token (core/model/tokenless-access.ts decides). */
+export type ListenerOpening = "metrics" | "in-flight requests" | "rekey" | "generate-root";
+
+/** How a body that is neither JSON nor a form reaches the handler. */
+export interface RawBody {
+  /** In lower case. Bodies of other types are read as JSON. Absent, only below `sys/`: every body is raw. */
+  readonly contentType?: string;
+  /**
+   * The field that gets the bytes, in base64. Absent: `request.rawBody` streams them, of any size.
+   */
+  readonly field?: string;
+}
+
+interface CallBase<F extends Fields> {
+  readonly request: Request;
+  readonly fields: FieldValues<F>;
+  /** Undefined on paths without a token. */
+  readonly caller: Caller | undefined;
+  /** As decided: an `update` of something new is a `create`. */
+  readonly operation: Operation;
+  /** Log time, which decides about TTLs, in milliseconds since the epoch. */
+  readonly nowMs: number;
+  /** Adds a warning to the answer. */
+  warn(warning: string): void;
+  /** Other paths of the API, with the caller's permissions. @throws VaultError if there is no caller */
+  otherPaths(): OtherPaths;
+  /**
+   * The same for the holder of a token, or for a client that the handler has authenticated.
+   * @throws VaultError permission_denied if the token is not valid
+   */
+  otherPathsOf(client: Grantee | Holder): Promise<OtherPaths>;
+  /** Only on a path with a `lockoutName`. */
+  readonly login?: LoginAttempt | undefined;
+}
+
+export interface ReadCall<F extends Fields = Fields> extends CallBase<F> {
+  readonly storage: ReadView;
+  /** Storage for records that every thread caches. */
+  readonly settings: ReadView;
+  /** Passwords that the engine changes on other servers. */
+  readonly credentials: ReadCredentials;
+}
+
+export interface WriteCall<F extends Fields = Fields> extends CallBase<F>, JobStarter {
+  readonly storage: View;
+  readonly settings: View;
+  readonly credentials: Credentials;
+  /**
+   * Tells subscribers what this call changes, once its writes are committed.
+   * @param type such as `kv-v2/data-write`
+   */
+  announce(type: string, details?: EventDetails): void;
+}
+
+/** None of it may be secret: it stands in the log without encryption. */
+export interface EventDetails {
+  /**
+   * Path in the mount under which the changed data are read. Policies are asked whether a subscriber may know
+   * of it. Absent: the path of the request.
+   */
+  readonly dataPath?: string;
+  /** False: data were only used. Default: true. */
+  readonly isModified?: boolean;
+  /** Further members of the event's metadata. */
+  readonly metadata?: Readonly<Record<string, string>>;
+}
+
+/** A handler may run again after a conflict, so it has no effects besides its writes and its reply. */
+export type ReadHandler<E, F extends Fields> = (
+  engine: E,
+  call: ReadCall<F>,
+) => MaybePromise<Reply | undefined>;
+export type WriteHandler<E, F extends Fields> = (
+  engine: E,
+  call: WriteCall<F>,
+) => MaybePromise<Reply | undefined>;
+
+/** Work on another server: what a handler prepares, instead of a reply. Helpers in `effects/` make it. */
+export interface Effect {
+  readonly intent: Intent;
+  /** Outside any transaction, once, with a deadline. */
+  act(engine: unknown, act: Act, validity: Validity): Promise<unknown>;
+  /** In a transaction that also checks the caller's rights again. */
+  settle(engine: unknown, made: unknown, call: WriteCall): MaybePromise<Reply | undefined>;
+  undo?(engine: unknown, call: WriteCall): MaybePromise<void>;
+  /** Of a delegated request whose outcome cannot be committed: ends what was made. */
+  withdraw?(engine: unknown, made: unknown, act: Act): Promise<void>;
+}
+/** It may also answer at once, when nothing is to be done outside. */
+type EffectHandler<E, F extends Fields> = (
+  engine: E,
+  call: WriteCall<F>,
+) => MaybePromise<Effect | Reply | undefined>;
+
+interface OperationOptions {
+  summary?: string;
+  /** Overrides the access of the path. */
+  access?: Access;
+  /** The operation reduces the stored data, so it is served on nearly full disks. `delete` always is. */
+  freesSpace?: true;
+  /** It only writes where the existence check finds nothing: otherwise it is served like a read. */
+  writesOnlyNew?: true;
+}
+
+export type OperationDeclaration<E, F extends Fields> =
+  | (OperationOptions & { writes: false; isOutside?: false; run: ReadHandler<E, F> })
+  | (OperationOptions & { writes: true; isOutside?: false; run: WriteHandler<E, F> })
+  /** Declared by `makesSecret`, `changesCredential` and `asksOutside`, for reads too. */
+  | (OperationOptions & { writes: true; isOutside: true; run: EffectHandler<E, F> });
+
+export interface PathDeclaration<E, F extends Fields = Fields> {
+  /**
+   * `literal/:segment/:rest*`. `:rest*` matches any number of segments, even none. If literal segments follow
+   * it, it matches at least one.
+   */
+  pattern: string;
+  /** Parameters in the path, the query and the body. */
+  fields: F;
+  operations: Partial<Record<DeclaredOperation, OperationDeclaration<E, F>>>;
+  /**
+   * Restores the object from `request.recovery.source`, also at another path. Default: a `read` in the
+   * snapshot and an `update` here, which commits only if it stores the same records (core/model/exact-recovery.ts).
+   */
+  recover?: OperationDeclaration<E, F>;
+  /** A read returns all of the object, and the record differs only by its version and modification time. */
+  recoversAsNewVersion?: true;
+  /** An update enables the mount named by the captured `path`, so `recover` restores that mount. */
+  enablesMount?: "secret" | "auth";
+  /**
+   * The paths of an item in the `key_info` of a list, its main one first. A deny rule on any of them hides the
+   * item's details (core/model/denied-details.ts). Default: the key below the path of the list.
+   */
+  itemPaths?: (item: ListedItem) => readonly string[];
+  /** Defaults of a new record, by the names of fields. Forms and documentation show it. */
+  defaults?: JsonObject;
+  /** Default "token". */
+  access?: Access;
+  /** Default "leader". */
+  runsOn?: ServingNode;
+  /**
+   * For `runsOn: "asked"`: without a leader, tokens are checked against the node's own state, which may miss
+   * revocations. "after-contact": only if the node has known a leader since it started. Default: 503.
+   */
+  withoutLeader?: "always" | "after-contact";
+  /** Default "refuse". A path that serves while sealed cannot use encrypted storage. */
+  whenSealed?: "refuse" | "serve";
+  /** Makes a write of something new a "create" for policies. Without it every write is an "update". */
+  exists?: (engine: E, call: ReadCall<F>) => MaybePromise<boolean>;
+  /**
+   * The parameter that names the token on which the path works. Without it that is the request's own token:
+   * the handler checks it, and no policy is asked.
+   */
+  tokenParameter?: keyof F & string;
+  /** The parameter that holds the caller's token when the header has none, as Vault's clients do. */
+  callerToken?: keyof F & string;
+  /** `update` on this full path also permits every write here, unless a policy denies the request's path. */
+  alsoPermittedBy?: string;
+  /**
+   * The answer of a path that needs no token depends on the caller: a token that is sent must be valid, and
+   * the audit log names its owner. No policy is asked, and no use of the token is counted.
+   */
+  knowsCaller?: true;
+  /** Cluster members may also call it for themselves, without a token. */
+  servesNodes?: true;
+  /** For listeners that serve the path without a token when they are configured to. */
+  opening?: ListenerOpening;
+  /** A path of `sys/` in all namespaces. The others concern the whole cluster, and only the root has them. */
+  inNamespaces?: true;
+  /** HEAD is a read whose answer has no body. */
+  answersHead?: true;
+  rawBody?: RawBody;
+  /** Captured names that may hold colons, such as the serial numbers of certificates (`17:a4:…`). */
+  colons?: readonly (keyof F & string)[];
+  /**
+   * Captured names that may hold all letters, digits and signs of Unicode, and blanks between words, as names
+   * in directories do; those of `:rest*` slashes too. Letters that have several encodings are captured in one
+   * of them (NFC). Blanks at the ends, double ones and signs that nobody sees are refused: directories ignore
+   * them, so a name would have many spellings.
+   */
+  printable?: readonly (keyof F & string)[];
+  /** `:rest*` is base64. A slash is a letter of it, so two of them do not enclose an empty segment. */
+  restIsBase64?: true;
+  /** Headers of answers without which the path's protocol does not work. Others need the mount's setting. */
+  answerHeaders?: readonly string[];
+  /** Lower-case names of headers that the path reads, whatever the mount lets through. */
+  requestHeaders?: readonly string[];
+  /** Old clients look for the data at the top level of the answer too. */
+  dataAtTop?: true;
+  /**
+   * Sent twice, a request changes nothing more than once. So when a leader is lost that may have executed it,
+   * it is sent again to the next one, instead of telling the client that nobody knows.
+   */
+  isRepeatable?: true;
+  /** A write may enable the first audit device: that device then records this request too. */
+  enablesAudit?: true;
+  /** A write changes permissions. Implied by a field with `givesRights`. The activity search uses it. */
+  changesRights?: true;
+  /** A write seals the node: audit devices are closed before the answer, and record the request alone. */
+  seals?: true;
+  /** The body is the client's own data: every parameter is taken, as it came, from `request.parameters`. */
+  takesAnyParameter?: true;
+  /** Keys of the seal or a root token pass here: every audit device hashes them, `log_raw` or not. */
+  carriesKeys?: true;
+  /**
+   * A write stores its body as it came, in one entry of the log. A larger body than an entry may be is
+   * refused before it is read.
+   */
+  storesBody?: true;
+  /**
+   * Policies of the stored record, where any change passes them on, as that of a password does. A change that
+   * sends none of them (`givesRights` of a field) then needs these.
+   */
+  storedPolicies?: (engine: E, call: ReadCall<F>) => readonly string[] | undefined;
+  /** The same for the path of which the stored record lets others use what is read there. */
+  storedSource?: (engine: E, call: ReadCall<F>) => string | undefined;
+  /**
+   * What it writes bounds what others may do. So a parameter that it does not know, but that may be one more
+   * bound, misspelt or of another version, is refused. Any other is dropped with a warning, as on all paths
+   * (core/model/unknown-parameter.ts).
+   */
+  takesBounds?: true;
+  /** Whether parameters are allowed that the path does not know: the handler takes `request.parameters`. */
+  keepsOthers?: (fields: FieldValues<F>) => boolean;
+  /** Names of parameters are read in any case, as Go's JSON decoder does for fields of a struct. */
+  anyCase?: true;
+  /**
+   * Captured names without case: single segments, or printable ones. They are lower-cased once, before
+   * anything is decided. Policies must allow the name as it was written and in lower case
+   * (GHSA-fg5x-7whg-6c28).
+   */
+  caseless?: readonly (keyof F & string)[];
+  /** Marks a login path. Failures are counted, and users locked out, by the returned name. */
+  lockoutName?: (fields: FieldValues<F>) => string;
+  /** Marks the login of a method with roles. Rate limits can count the logins of one role. */
+  loginRole?: LoginRole<keyof F & string>;
+  summary: string;
+  description?: string;
+}
+
+export interface ListedItem {
+  readonly key: string;
+  readonly info: JsonObject;
+  /** Path of the mount, with trailing slash. */
+  readonly mount: string;
+}
+
+/** How a login says which role it asks for. */
+interface LoginRole<Name extends string> {
+  readonly parameter: Name;
+  /** Finds the name of the role. Default: the parameter is the name. */
+  readonly nameOf?: (given: string, views: Pick<ReadCall, "storage" | "settings">) => string | undefined;
+}
+
+/** A path of engine `E` with unknown fields. */
+// biome-ignore lint/suspicious/noExplicitAny: the fields' types are checked inside the declaration
+export type AnyPath<E> = PathDeclaration<E, any>;
+
+type WithoutFields<E, F extends Fields> = Omit<PathDeclaration<E, F>, "fields">;
+
+/** Declares a path of engine `E`. Its fields, if it has any, come first: the types of its handlers follow. */
+interface DeclarePath<E> {
+  (path: WithoutFields<E, Record<never, never>>): AnyPath<E>;
+  <const F extends Fields>(fields: F, path: WithoutFields<E, F>): AnyPath<E>;
+}
+
+export function definePath<E>(): DeclarePath<E> {
+  return (...given: [WithoutFields<E, Fields>] | [Fields, WithoutFields<E, Fields>]) =>
+    given.length === 1 ? { fields: {}, ...given[0] } : { ...given[1], fields: given[0] };
+}
+
+export function reads<E, F extends Fields>(
+  run: ReadHandler<E, F>,
+  options: OperationOptions = {},
+): OperationDeclaration<E, F> {
+  return { ...options, writes: false, run };
+}
+
+/** It may write. A call that leaves nothing behind costs no more than a read. */
+export function writes<E, F extends Fields>(
+  run: WriteHandler<E, F>,
+  options: OperationOptions = {},
+): OperationDeclaration<E, F> {
+  return { ...options, writes: true, run };
+}
+
+/** A login on a path with a `lockoutName`. */
+export interface LoginAttempt {
+  /**
+   * Checks the lockout again, before slow work that had to wait for its turn.
+   * @throws VaultError permission_denied when other failures have locked the name in the meantime
+   */
+  requireOpen(): MaybePromise<void>;
+  /** Delays the answer to a refused login until `due` resolves. The failure is counted at once. */
+  refuseWhen(due: () => Promise<void>): void;
+}

@@ -1,0 +1,102 @@
+// A request as the core and the engines see it, without HTTP.
+import type { Connection } from "#lib/base/connection.ts";
+import type { RawJson } from "#lib/base/json/raw-json.ts";
+import type { Secret } from "#lib/base/secret.ts";
+import type { Operation } from "./operation.ts";
+import type { ReadView } from "./view.ts";
+
+/** A parameter as received: JSON from the body, or text from the query or path (a list when repeated). */
+export type Parameter = RawJson | string | readonly string[];
+
+/** Names are lower-case, and token headers are left out. Engines see those that their mount passes on. */
+export interface RequestHeaders {
+  get(name: string): string | undefined;
+  names(): readonly string[];
+}
+
+export interface Redaction {
+  readonly addresses: boolean;
+  readonly clusterName: boolean;
+  readonly version: boolean;
+}
+
+export interface Request {
+  /** UUID of the request in answers, logs and audit entries. */
+  id: string;
+  operation: Operation;
+  /** A read that came as HEAD. */
+  isHead?: true;
+  /** Another node only asks whether the client may do this there, before it reads the body. */
+  admits?: "update" | "patch";
+  /** Another node asks this of this one itself, as JSON (apps/server/request/forwarding/ask-member.ts). */
+  question?: string;
+  /** The path with its query as the client has sent them, for signatures over them. */
+  target?: string;
+  /** Normalised, without `v1/` or a leading slash. Ends in `/` for a list. */
+  path: string;
+  /** Id of the namespace. That of the root until the pipeline has located the request. */
+  namespace: string;
+  /** Path of the namespace, with trailing slash; "": the root. Absent: the request is not located yet. */
+  namespacePath?: string;
+  /** The namespace that the client named in a header, without outer slashes. Absent: none, or the root. */
+  askedNamespace?: string;
+  parameters: ReadonlyMap<string, Parameter>;
+  token: Secret | undefined;
+  /**
+   * A cluster member sends this for itself, or its listener serves the path without a token. Only paths that
+   * declare so accept it in place of a token (core/model/tokenless-access.ts).
+   */
+  isFromNode?: true;
+  /** Parts of answers without a token that the listener hides. */
+  redaction?: Redaction;
+  connection: Connection;
+  headers: RequestHeaders;
+  /** A body that is not JSON (snapshot upload, OCSP). */
+  rawBody?: AsyncIterable<Uint8Array>;
+  /** In seconds; the client wants the answer wrapped. */
+  wrapTtlSeconds?: number;
+  /** Set on the sub-requests of a recovery. Policies must allow `recover` in place of their operation. */
+  recovery?: { readonly source?: RecoverySource };
+  /** The parameters are not known yet, so policy rules about them are skipped. */
+  isWithoutBody?: true;
+  /** Of a sub-request: the ID of the request whose handler made it. */
+  parentId?: string;
+  /** Of a sub-request: how many requests led to it. */
+  depth?: number;
+  /** Milliseconds that the client still waits. 0: it has disconnected, or was told of a timeout. */
+  remainingMs?(): number;
+}
+
+/** What an engine's `recover` handler restores. */
+export interface RecoverySource {
+  /** The captured `path` of the source. */
+  readonly name: string;
+  /** The source mount's storage in the snapshot. */
+  readonly storage: ReadView;
+  /** The target is another path. Then the handler may use only what a plain read of the source returns. */
+  readonly isCopy: boolean;
+}
+
+/** The identified caller of a request. */
+export interface Caller {
+  /** "" for a batch token. */
+  accessor: string;
+  displayName: string;
+  /** Policies of the token and its identity. */
+  policies: readonly string[];
+  isRoot: boolean;
+  entityId: string;
+  metadata: Readonly<Record<string, string>>;
+  tokenType: "service" | "batch";
+  /** Log time; 0: never. */
+  expiresAtMs: number;
+  /** The token is good for a number of requests. */
+  hasCountedUses: boolean;
+  /** Id of the token's cubbyhole; undefined for a batch token. */
+  cubbyholeId: string | undefined;
+  /**
+   * The value of a template's expression, such as `identity.entity.name`. `undefined`: the caller has none.
+   * People may choose some of these values themselves, so an engine must not read them as patterns or lists.
+   */
+  identityValue(expression: string): string | undefined;
+}

@@ -1,0 +1,26 @@
+// What an engine provides for the search through all mounts: names of secrets, their custom metadata, and the
+// paths whose policies decide who may see them.
+import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import type { ReadView } from "./view.ts";
+
+export interface SearchedNames {
+  /** Storage prefix in the mount, with a trailing slash. There is one record for each secret below it. */
+  readonly storedBelow: string;
+  /** The API path in the mount that lists a folder. @param folder "" or with a trailing slash */
+  listedAt(folder: string): string;
+  /** The API paths in the mount that concern a secret or folder. Absent: only the one with its name. */
+  pathsOf?(name: string): readonly string[];
+  /** Absent: the secrets have none. */
+  readonly metadata?: {
+    /** The API path in the mount that reads it. */
+    readAt(name: string): string;
+    of(storage: ReadView, name: string): SecretMetadata | undefined;
+  };
+}
+
+export interface SecretMetadata {
+  readonly custom: RawJson | undefined;
+  readonly changedMs: number;
+  /** As the answers of the engine name its author; `undefined`: unknown. */
+  changedBy(): JsonObject | RawJson | undefined;
+}

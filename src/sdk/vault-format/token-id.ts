@@ -1,0 +1,28 @@
+// The ids that Vault 1.10 and later give out contain the stored one: `hvs.`, then in base64url a signed
+// message of version (1), HMAC (2) and content (3), whose first field is the id. The HMAC need not be
+// checked, since the id alone is the secret.
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { Message } from "./message.ts";
+
+/** Shorter ids are the stored ones. */
+const MIN_SIGNED_LETTERS = 60;
+const PREFIX = utf8("hvs.");
+/** Of 200,000 random ids one begins like this too, so that the others need not be read. */
+const SIGNED_PREFIX = utf8("hvs.CAE");
+
+/** The stored id in an id as clients hold it; `undefined`: it is no such id. */
+export function vaultTokenId(shown: Uint8Array): Uint8Array | undefined {
+  if (shown.length < MIN_SIGNED_LETTERS || !startsWith(shown, SIGNED_PREFIX)) return undefined;
+  try {
+    const signed = new Message(Buffer.from(utf8Text(shown.subarray(PREFIX.length)), "base64url"));
+    const id = signed.number(1) === 1 ? signed.message(3)?.bytes(1) : undefined;
+    return id && startsWith(id, PREFIX) ? id : undefined;
+  } catch {
+    // Random letters, as Coffer's own ids have them.
+    return undefined;
+  }
+}
+
+function startsWith(id: Uint8Array, prefix: Uint8Array): boolean {
+  return prefix.every((byte, at) => id[at] === byte);
+}

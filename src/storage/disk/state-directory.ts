@@ -1,0 +1,77 @@
+// Locates the state inside the data directory. Each installed snapshot gets a directory of its own, and
+// `state.json` names the one in use: replacing that file replaces the state atomically.
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { utf8 } from "#lib/base/bytes.ts";
+import { UnknownFormatError } from "#storage/entry-payload.ts";
+import { NodeDisk } from "./node-disk.ts";
+
+const FIRST = "state";
+const POINTER = "state.json";
+const FORMAT = 1;
+const FOLDER = /^state(-\d+)?$/;
+
+/** The directory in use, which may not exist yet. @throws UnknownFormatError */
+export function stateDirectory(dataDirectory: string): string {
+  return join(dataDirectory, nameInUse(dataDirectory));
+}
+
+/** The path of a directory that does not exist yet. */
+export function newStateDirectory(dataDirectory: string): string {
+  const numbers = folders(dataDirectory).map((name) => Number(name.split("-")[1] ?? 0));
+  return join(dataDirectory, `${FIRST}-${Math.max(0, ...numbers) + 1}`);
+}
+
+/** Makes `directory`, whose content must be durable, the one in use. */
+export function adoptStateDirectory(dataDirectory: string, directory: string): void {
+  const disk = new NodeDisk();
+  const path = join(dataDirectory, POINTER);
+  const temporary = `${path}.new`;
+  if (disk.exists(temporary)) disk.unlink(temporary);
+  const file = disk.open(temporary, "create");
+  const folder = directory.slice(dataDirectory.length + 1);
+  file.write([utf8(`${JSON.stringify({ format: FORMAT, folder })}\n`)], 0);
+  file.sync();
+  file.close();
+  disk.rename(temporary, path);
+  disk.syncDirectory(dataDirectory);
+}
+
+/** Data of an import that was not finished (request/import/import-service.ts). */
+const UNFINISHED_IMPORT = /^import-[0-9a-f]{16}(\.[a-z-]+)?$/;
+
+/**
+ * Copies of loaded snapshots, with the end of their lives; 0: they are not complete
+ * (request/snapshots/loaded/loaded-record.ts).
+ */
+const LOADED = /^loaded-(\d+)-/;
+
+function isEndedCopy(name: string): boolean {
+  return Number(LOADED.exec(name)?.[1] ?? Infinity) <= Date.now();
+}
+
+/** Deletes replaced states, and what an interrupted installation or import left behind. */
+export function removeOtherStates(dataDirectory: string): void {
+  for (const name of readdirSync(dataDirectory).filter(
+    (one) => UNFINISHED_IMPORT.test(one) || isEndedCopy(one),
+  ))
+    rmSync(join(dataDirectory, name), { recursive: true, force: true });
+  const inUse = nameInUse(dataDirectory);
+  for (const name of folders(dataDirectory)) {
+    if (name !== inUse) rmSync(join(dataDirectory, name), { recursive: true, force: true });
+  }
+}
+
+function folders(dataDirectory: string): string[] {
+  return readdirSync(dataDirectory).filter((name) => FOLDER.test(name));
+}
+
+function nameInUse(dataDirectory: string): string {
+  const path = join(dataDirectory, POINTER);
+  if (!existsSync(path)) return FIRST;
+  const { format, folder } = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; folder?: unknown };
+  if (format !== FORMAT) throw new UnknownFormatError(path, Number(format));
+  if (typeof folder !== "string" || !FOLDER.test(folder))
+    throw new TypeError(`${path} does not name a state`);
+  return folder;
+}

@@ -1,0 +1,148 @@
+// Lets an engine fill a mount with the data that the old server has stored for it.
+
+import { credentialPrefix, writeCredential } from "#core/effects/credential-entry.ts";
+import { canonicalPath } from "#lib/http/request-target.ts";
+import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
+import { storageKey } from "#storage/key-areas.ts";
+import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { Came } from "./bring-mounts.ts";
+import { onlyGrants, type WatchedRecord } from "./dropped-restrictions.ts";
+import type { FormerMounts } from "./former-mounts.ts";
+import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
+import { LocalChanges } from "./local-changes.ts";
+import { changeStorage, mountData } from "./mount-access.ts";
+import { reportLostWrites } from "./replaced-mounts.ts";
+
+/** What the mount is to be filled with; `undefined`: nothing has changed since the last import. */
+async function sourceFor(
+  part: ImportPart,
+  { old, entry, presentData }: Came,
+  importer: VaultImport,
+  { isSame, local }: { readonly isSame: boolean; readonly local: LocalChanges },
+): Promise<StoredVault | undefined> {
+  const { core, vault } = part;
+  const prefixes = (["logical", "settings"] as const).map((area) =>
+    storageKey(area, core.namespace, `${entry.uuid}/`),
+  );
+  if (presentData === "keep") return undefined;
+  if (presentData === "replace" || !isSame) {
+    if (!presentData && vault.before) await reportLostWrites(part, entry);
+    await forgetCredentials(core, entry, () => true);
+    if (presentData || vault.before) core.replaceWhole(...prefixes);
+    return vault.whole;
+  }
+  if (importer.takesChanges) {
+    // Hidden records need no memory, unlike those that the importer deletes one by one.
+    if (!vault.isIncremental && !importer.editsInPlace) core.replace(...prefixes);
+    return vault;
+  }
+  if (!vault.before || !(await vault.hasChanged(old.prefix))) return undefined;
+  for await (const { isGone } of vault.changes(old.prefix))
+    if (isGone) part.report.removed(`storage entries in ${core.namespacePath}${entry.path}`);
+  await local.find(importer, vault.before);
+  await forgetCredentials(core, entry, (key) => !core.isChangedHere(key));
+  core.replace(...prefixes);
+  return vault.whole;
+}
+
+/** Deletes stored passwords of the mount, with their scheduled rotations. */
+async function forgetCredentials(
+  core: ImportPart["core"],
+  { accessor }: Came["entry"],
+  isReplaced: (key: string) => boolean,
+): Promise<void> {
+  const { namespace } = core;
+  const prefix = `${credentialPrefix(namespace)}${accessor}/`;
+  const { result: pages } = await core.run((transaction) => Array.fromAsync(transaction.allKeys(prefix)));
+  for (const key of pages.flat().filter(isReplaced)) {
+    const [kind = "", ...name] = key.slice(prefix.length).split("/");
+    const place = { namespace, accessor, kind, name: name.join("/") };
+    await core.run((transaction) => writeCredential(transaction, place, undefined));
+  }
+}
+
+export async function fillMount(part: ImportPart, came: Came, former: FormerMounts): Promise<void> {
+  const { core, report } = part;
+  const { old, entry } = came;
+  const local = new LocalChanges(part, came);
+  const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
+  const source = importer && (await sourceFor(part, came, importer, { isSame: former.isSame(old), local }));
+  if (!importer || !source) return;
+  if (!came.presentData && former.get(old.entry) && !former.isSame(old))
+    report.warning(
+      `the old server has upgraded ${core.namespacePath}${entry.path}, so this import replaces all changes to it in this cluster`,
+    );
+  const mount = importedMount(part, came, source, local);
+  // Whatever the importer did not reach may restrict what it has written.
+  await attemptRestriction(report, `a part of ${entry.path}`, () => importer.fill(mount));
+}
+
+function importedMount(
+  { core, report }: ImportPart,
+  { old, entry }: Came,
+  source: StoredVault,
+  local: LocalChanges,
+): ImportedMount {
+  /** Path of the last write, if it stays behind: it is not counted. */
+  let refused: string | undefined;
+  /** Whether the last write failed: then nothing of its record was imported. */
+  let hasFailed = false;
+  /** Whether the last import had the record that is being converted. */
+  let wasImported = false;
+  const visit = (name?: string): void => {
+    wasImported = name !== undefined && source.before?.has(old.prefix + name) === true;
+  };
+  const leave = (name: string, watched: WatchedRecord | undefined): void => {
+    if (!watched) return;
+    const dropped = watched.dropped();
+    if (dropped.length > 0 && !hasFailed)
+      report.restrictionLost(entry.path + name, `Coffer does not import ${dropped.join(", ")}`);
+    hasFailed = false;
+  };
+  return {
+    data: mountData(source, old.prefix, { enter: (name) => local.admits(name), leave, visit }),
+    options: entry.options ?? {},
+    backendUuid: old.backendUuid,
+    write: async (path, parameters) => {
+      local.checkWrite(path);
+      const isWritten = await (onlyGrants(entry, path) ? attempt : attemptRestriction)(
+        report,
+        `${entry.path}${path}`,
+        async () => {
+          await core.request("update", entry.path + path, parameters);
+        },
+      );
+      refused = isWritten ? undefined : path;
+      hasFailed = !isWritten;
+      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + path);
+    },
+    change: async (work, path) => {
+      local.checkWrite(path);
+      if (path !== refused) refused = undefined;
+      const result = await changeStorage(core, entry, work);
+      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + (path ?? ""));
+      return result;
+    },
+    came(kind, count) {
+      if (refused === undefined) report.came(kind, count);
+      refused = undefined;
+    },
+    removed: (kind, count) => report.removed(kind, count),
+    canName: (path) => {
+      const fault = faultInName(path);
+      if (fault) report.left(entry.path + path, `${fault}: copy it to another name on the old server`);
+      return !fault;
+    },
+    left: (what, reason) => report.left(`${what} in ${entry.path}`, reason),
+  };
+}
+
+/** The error that clients would get. */
+function faultInName(path: string): string | undefined {
+  try {
+    canonicalPath(encodeURIComponent(path));
+    return undefined;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}

@@ -1,0 +1,89 @@
+// The OIDC provider of the old server. Clients keep their ids and secrets, so users can still log in to them.
+
+import {
+  ALLOW_ALL,
+  assignments,
+  deleteClient,
+  providers,
+  saveClient,
+  scopes,
+} from "#core/identity/oidc/provider/provider-records.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import type { View } from "#sdk/logical/view.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
+import { jsonOf, type StoredJson } from "#vault-import/reader/stored-vault.ts";
+import type { ImportPart } from "./import-part.ts";
+
+interface Kind {
+  readonly folder: string;
+  readonly title: string;
+  write(storage: View, name: string, stored: StoredJson): void;
+  remove(storage: View, name: string): void;
+}
+
+const KINDS: readonly Kind[] = [
+  {
+    folder: "assignment/",
+    title: "OIDC assignments",
+    write: (storage, name, { entity_ids, group_ids }) =>
+      assignments.write(storage, name, { entityIds: listOf(entity_ids), groupIds: listOf(group_ids) }),
+    remove: (storage, name) => assignments.delete(storage, name),
+  },
+  {
+    folder: "scope/",
+    title: "OIDC scopes",
+    write: (storage, name, { description = "", template = "" }) =>
+      scopes.write(storage, name, { description, template }),
+    remove: (storage, name) => scopes.delete(storage, name),
+  },
+  {
+    folder: "client/",
+    title: "OIDC clients",
+    write: (storage, name, stored) =>
+      saveClient(storage, name, {
+        clientId: stored.client_id,
+        secret: stored.client_secret ?? "",
+        key: stored.key,
+        redirectUris: listOf(stored.redirect_uris),
+        assignments: listOf(stored.assignments),
+        idTokenSeconds: secondsOf(stored.id_token_ttl),
+        accessTokenSeconds: secondsOf(stored.access_token_ttl),
+      }),
+    remove: deleteClient,
+  },
+  {
+    folder: "provider/",
+    title: "OIDC providers",
+    write: (storage, name, { issuer = "", allowed_client_ids, scopes_supported }) =>
+      providers.write(storage, name, {
+        issuer,
+        allowedClientIds: listOf(allowed_client_ids),
+        scopes: listOf(scopes_supported),
+      }),
+    remove: (storage, name) => providers.delete(storage, name),
+  },
+];
+
+/** @param identityPrefix prefix of the identity store in the old storage */
+export async function importApplications(
+  { core, vault, report }: ImportPart,
+  identityPrefix: string,
+): Promise<void> {
+  const mount = core.parts.mounts.at(core.namespace, "identity/");
+  if (!mount) return;
+  for (const { folder, title, write, remove } of KINDS) {
+    const prefix = `${identityPrefix}oidc_provider/${folder}`;
+    for await (const { name, value, isGone } of vault.changedEntries(prefix)) {
+      // It is built in here.
+      if (name === ALLOW_ALL) continue;
+      await core.run((transaction) => {
+        const { storage } = viewsOfMount(transaction, { namespace: core.namespace, uuid: mount.uuid });
+        if (isGone) remove(storage, name);
+        else write(storage, name, jsonOf(value));
+      });
+      if (core.takeOverwritten(vault.before?.has(prefix + name)))
+        report.overwritten(`identity/oidc/${folder}${name}`);
+      if (!isGone) report.came(title);
+    }
+  }
+}

@@ -1,0 +1,284 @@
+// Entities and groups of an old server.
+import { type Alias, type Entity, entityKey } from "#core/identity/entity.ts";
+import { type Group, groupKey } from "#core/identity/group.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { Message } from "#sdk/vault-format/message.ts";
+import { storageKey } from "#storage/key-areas.ts";
+import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import {
+  type DeletedIdentity,
+  GroupGraph,
+  gainsEnforcement,
+  idsBy,
+  type StoredGroup,
+  successorsOf,
+} from "./deleted-identities.ts";
+import type { ImportPart } from "./import-part.ts";
+import { ENFORCEMENTS, storedEnforcements } from "./imported-factors.ts";
+import { type LocalAliases, localAliases, withLocalAliases } from "./local-aliases.ts";
+import {
+  dropChangedIdentities,
+  type IdentityKind,
+  protectOwnIdentities,
+  relinkOwnGroups,
+  yieldToEntity,
+  yieldToGroup,
+} from "./local-identities.ts";
+
+export interface IdentityImportOptions extends ImportPart {
+  /** The imported mounts by their old accessor. */
+  readonly mounts: ReadonlyMap<string, MountEntry>;
+  /** Prefix of the identity store in the old storage. */
+  readonly prefix: string;
+}
+
+const ENTITY = "identity.Entity";
+const LOCAL_ALIASES = "identity.LocalAliases";
+const GROUP = "identity.Group";
+
+export async function importIdentity(options: IdentityImportOptions): Promise<void> {
+  const { core, vault, report, prefix } = options;
+  const hasChanged = await vault.hasChanged(`${prefix}packer/`);
+  if (!hasChanged && !(await vault.hasChanged(ENFORCEMENTS))) return;
+  const deleted = await deletedHere(options);
+  const allGroups = await storedGroups(options);
+  const graph = new GroupGraph(allGroups, await storedEnforcements(vault));
+  if (!hasChanged && !gainsEnforcement(deleted, graph)) return;
+  const admits = (kind: string, stored: Entity | Group): boolean => {
+    const former = deleted.get(stored.id);
+    if (former === undefined) return true;
+    const isChanged =
+      !vault.isIncremental ||
+      former.fingerprint !== graph.fingerprint(stored) ||
+      former.successors.some((id) => !own.entities.has(id) && !own.groups.has(id));
+    if (isChanged) report.overwritten(`the ${kind} ${stored.name}`);
+    else report.left(`the ${kind} ${stored.name}`, "it was deleted in this cluster");
+    return isChanged;
+  };
+  const local = await addedAliases(options);
+  const own = await ownIdentities(options);
+  const groups = allGroups.filter(({ group }) => admits("group", group));
+  const groupIds = new Set(groups.map(({ group }) => group.id));
+  const identity = core.parts.identity;
+  const childrenOf = idsBy(groups, ({ group }) => group.parentGroupIds);
+  for (const { group } of groups) {
+    const memberGroupIds = childrenOf.get(group.id) ?? [];
+    const parentGroupIds = group.parentGroupIds.filter((id) => groupIds.has(id) || !deleted.has(id));
+    const linked = { ...group, memberGroupIds, parentGroupIds };
+    await core.run((transaction) => {
+      const records = identity.records(transaction, core.namespace);
+      yieldToGroup(records, linked, { own: own.groups, report });
+      records.groups.save(undefined, linked);
+    });
+    if (core.takeOverwritten()) report.overwritten(`the group ${group.name}`);
+    report.came("groups");
+  }
+  await relinkOwnGroups(options, own.groups);
+  const groupsOf = idsBy(groups, ({ members }) => members);
+  await importEntities(options, groupsOf, (entity) => admits("entity", entity), { own: own.entities, local });
+}
+
+async function addedAliases(options: IdentityImportOptions): Promise<LocalAliases> {
+  const { before } = options.vault;
+  if (!before) return new Map();
+  return await localAliases(options, {
+    before: () => storedIdentities({ ...options, vault: before }),
+    now: () => storedIdentities(options),
+  });
+}
+
+/** Removes the entities and groups that the import replaces. @returns IDs of the remaining ones */
+async function ownIdentities(
+  options: IdentityImportOptions,
+): Promise<Record<"entities" | "groups", ReadonlySet<string>>> {
+  const { core, vault } = options;
+  const sources = [options, ...(vault.before ? [{ ...options, vault: vault.before }] : [])];
+  const recordsIn = (transaction: Transaction) => core.parts.identity.records(transaction, core.namespace);
+  const groups: IdentityKind<Group> = {
+    title: "group",
+    recordsIn: (transaction) => recordsIn(transaction).groups,
+    async *imported() {
+      for (const source of sources) for (const { group } of await storedGroups(source)) yield group;
+    },
+  };
+  const entities: IdentityKind<Entity> = {
+    title: "entity",
+    recordsIn: (transaction) => recordsIn(transaction).entities,
+    async *imported() {
+      for (const source of sources) yield* storedIdentities(source);
+    },
+  };
+  // Without the last import's data, its records cannot be told from this cluster's.
+  const restores = vault.before
+    ? [
+        await protectOwnIdentities(options, groups, { keyOf: (id) => groupKey(core.namespace, id) }),
+        await protectOwnIdentities(options, entities, {
+          keyOf: (id) => entityKey(core.namespace, id),
+          // One that gave up its last alias holds only test tokens, whose user may be disabled by now.
+          isKept: ({ aliases }) => aliases.length > 0,
+        }),
+      ]
+    : [];
+  core.replace(
+    ...(["identity", "identity-index"] as const).map((area) => storageKey(area, core.namespace, "")),
+  );
+  for (const restore of restores) await restore();
+  return {
+    groups: await dropChangedIdentities(options, groups),
+    entities: await dropChangedIdentities(options, entities),
+  };
+}
+
+/** @param groupsOf IDs of groups by the IDs of their entities @param own this cluster's entities */
+async function importEntities(
+  options: IdentityImportOptions,
+  groupsOf: ReadonlyMap<string, string[]>,
+  admits: (entity: Entity) => boolean,
+  { own, local }: { readonly own: ReadonlySet<string>; readonly local: LocalAliases },
+): Promise<void> {
+  const { core, report } = options;
+  const { identity } = core.parts;
+  for await (const stored of storedIdentities(options)) {
+    if (!admits(stored)) continue;
+    const entity = { ...withLocalAliases(stored, local), groupIds: groupsOf.get(stored.id) ?? [] };
+    await core.run((transaction) => {
+      const records = identity.records(transaction, core.namespace);
+      for (const { mountUuid, name } of entity.aliases) {
+        const other = records.entityByAlias(mountUuid, name);
+        if (other && own.has(other.id)) yieldToEntity(records, { holder: other, mountUuid }, entity, report);
+        else if (other && other.id !== entity.id)
+          report.restrictionLost(
+            `the alias ${name} of the entity ${entity.name}`,
+            `the entity ${other.name} has the same alias, ignoring case`,
+          );
+      }
+      // Names in different cases are one name here.
+      const owner = records.entityByName(entity.name);
+      const isTaken = owner !== undefined && owner.id !== entity.id;
+      const name = isTaken ? `${entity.name}_${entity.id.slice(0, 8)}` : entity.name;
+      if (isTaken)
+        report.left(
+          `the name of the entity ${entity.name}`,
+          `another entity already has this name: it was renamed to ${name}`,
+        );
+      records.entities.save(records.entities.byId(entity.id), { ...entity, name });
+    });
+    if (core.takeOverwritten()) report.overwritten(`the entity ${entity.name}`);
+    report.came("entities");
+  }
+}
+
+/** Entities and groups of the last import that this cluster no longer has, by their IDs. */
+async function deletedHere(options: IdentityImportOptions): Promise<Map<string, DeletedIdentity>> {
+  const { core, vault } = options;
+  const deleted = new Map<string, DeletedIdentity>();
+  if (!vault.before) return deleted;
+  const before = { ...options, vault: vault.before };
+  const groups = await storedGroups(before);
+  const graph = new GroupGraph(groups, await storedEnforcements(vault.before));
+  const note = async (kind: "entities" | "groups", stored: Entity | Group) => {
+    await core.run((transaction) => {
+      const records = core.parts.identity.records(transaction, core.namespace);
+      if (records[kind].byId(stored.id)) return;
+      deleted.set(stored.id, {
+        fingerprint: graph.fingerprint(stored),
+        enforcements: graph.enforcementsOf(stored.id),
+        successors: successorsOf(records, stored),
+      });
+    });
+  };
+  for (const { group } of groups) await note("groups", group);
+  for await (const entity of storedIdentities(before)) await note("entities", entity);
+  return deleted;
+}
+
+export async function storedGroups(options: IdentityImportOptions): Promise<StoredGroup[]> {
+  const groups: StoredGroup[] = [];
+  for await (const message of storedOf(options.vault.whole, `${options.prefix}packer/`, GROUP))
+    groups.push({ group: groupOf(options, message), members: message.texts(5) });
+  return groups;
+}
+
+/** The entities, without their groups. Aliases on local mounts are stored apart from their entity. */
+export async function* storedIdentities(options: IdentityImportOptions): AsyncGenerator<Entity> {
+  const { vault, prefix } = options;
+  const local: Message[] = [];
+  for await (const message of storedOf(vault.whole, `${prefix}packer/local-aliases/`, LOCAL_ALIASES))
+    local.push(...message.messages(1));
+  const localOf = Map.groupBy(local, (alias) => alias.text(2));
+  for await (const message of storedOf(vault.whole, `${prefix}packer/`, ENTITY))
+    yield entityOf(options, message, localOf.get(message.text(2)) ?? []);
+}
+
+/** There may be more entities than fit into memory, so each kind is read by itself. */
+async function* storedOf(vault: StoredVault, prefix: string, wanted: string): AsyncGenerator<Message> {
+  for await (const [, bucket] of vault.entries(prefix))
+    for (const { type, message } of itemsOf(new Message(bucket))) if (type === wanted) yield message;
+}
+
+function* itemsOf(bucket: Message): Generator<{ type: string; message: Message }> {
+  const items = [...bucket.messages(2), ...bucket.messages(3)].map((item) => item.message(2));
+  for (const item of items) {
+    if (!item) continue;
+    const type = item.text(1);
+    yield { type: type.slice(type.lastIndexOf("/") + 1), message: new Message(item.bytes(2)) };
+  }
+}
+
+function metadataOf(message: Message, number: number): Record<string, string> | null {
+  return message.has(number) ? message.textMap(number) : null;
+}
+
+/** `undefined`: its mount is gone. */
+function aliasOf({ mounts }: IdentityImportOptions, message: Message): Alias[] {
+  const mount = mounts.get(message.text(4));
+  if (!mount) return [];
+  return [
+    {
+      id: message.text(1),
+      name: message.text(7),
+      mountAccessor: mount.accessor,
+      mountUuid: mount.uuid,
+      metadata: metadataOf(message, 6),
+      customMetadata: metadataOf(message, 12),
+      mergedFrom: message.texts(10),
+      createdAtMs: message.timeMs(8),
+      updatedAtMs: message.timeMs(9),
+    },
+  ];
+}
+
+function entityOf(options: IdentityImportOptions, message: Message, local: readonly Message[]): Entity {
+  const aliases = new Map([...message.messages(1), ...local].map((alias) => [alias.text(1), alias]));
+  return {
+    id: message.text(2),
+    name: message.text(3),
+    metadata: metadataOf(message, 4),
+    policies: message.texts(8),
+    isDisabled: message.isSet(11),
+    aliases: [...aliases.values()].flatMap((alias) => aliasOf(options, alias)),
+    mergedIds: message.texts(7),
+    groupIds: [],
+    createdAtMs: message.timeMs(5),
+    updatedAtMs: message.timeMs(6),
+  };
+}
+
+function groupOf(options: IdentityImportOptions, message: Message): Group {
+  const stored = message.message(11);
+  const [alias] = stored ? aliasOf(options, stored) : [];
+  return {
+    id: message.text(1),
+    name: message.text(2),
+    type: message.text(12) === "external" ? "external" : "internal",
+    metadata: metadataOf(message, 6),
+    policies: message.texts(3),
+    memberGroupIds: [],
+    parentGroupIds: message.texts(4),
+    modifyIndex: message.number(9),
+    createdAtMs: message.timeMs(7),
+    updatedAtMs: message.timeMs(8),
+    ...(alias && { alias }),
+  };
+}

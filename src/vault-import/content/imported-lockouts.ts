@@ -1,0 +1,34 @@
+// Users who are locked out on the old server stay locked out for the rest of their lockout.
+
+import { lockoutRuleOf } from "#core/lockout/lockout-rule.ts";
+import { StoredLocks } from "#core/lockout/stored-locks.ts";
+import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import { decompressed } from "#sdk/vault-format/compression.ts";
+import type { Came } from "./bring-mounts.ts";
+import type { ImportPart } from "./import-part.ts";
+
+/** Keys end in `<mount accessor>/<alias name>`; values are the Unix time of the last failed login. */
+const LOCKED_USERS = "core/login/lockedUsers/";
+
+export async function importLockouts(
+  { core, vault, report }: ImportPart,
+  came: readonly Came[],
+): Promise<void> {
+  const { thread } = core;
+  const hasher = new TokenIdHasher(thread.cache);
+  const locks = new StoredLocks({ ...thread, hashText: (text) => hasher.nameOf(text) });
+  for await (const [key, value] of vault.entries(LOCKED_USERS)) {
+    const { entry } = came.find((one) => `/${key}`.includes(`/${one.entry.accessor}/`)) ?? {};
+    const rule = entry && lockoutRuleOf(entry, thread.lockouts);
+    if (!entry || !rule) continue;
+    const name = key.slice(key.indexOf(`${entry.accessor}/`) + entry.accessor.length + 1).toLowerCase();
+    const failedAtMs = Number(utf8Text(decompressed(value))) * 1000;
+    const leftMs = Number.isNaN(failedAtMs)
+      ? rule.durationMs
+      : failedAtMs + rule.durationMs - thread.clock.wallMs();
+    if (leftMs <= 0) continue;
+    if (await locks.add({ mount: entry.accessor, name }, leftMs)) report.came("user lockouts");
+    else return report.restrictionLost("a user lockout", "too many users are locked out");
+  }
+}

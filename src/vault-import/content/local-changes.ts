@@ -1,0 +1,149 @@
+// Finds what this cluster has deleted or changed in a mount that is converted again as a whole. The last
+// import is repeated as a dry run: what it would create was deleted here, and what it would replace was
+// changed here. The changed records are discarded, so that the import treats them like the unchanged ones.
+
+import type { DryRun, LocalState } from "#backup/staging/dry-run.ts";
+import { EMPTY_BYTES, sameBytes } from "#lib/base/bytes.ts";
+import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
+import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { Came } from "./bring-mounts.ts";
+import { attemptRestriction, failureOf, type ImportPart } from "./import-part.ts";
+import { changeStorage, mountData, type RecordVisitor } from "./mount-access.ts";
+
+interface LocalChange {
+  /** Below the mount. */
+  readonly path: string;
+  readonly isDeleted: boolean;
+}
+
+const UUID = /^\/[\da-f-]{36}$/;
+
+export class LocalChanges {
+  readonly #part: ImportPart;
+  readonly #came: Came;
+  /** By the name of the old server's record. */
+  readonly #records = new Map<string, LocalChange>();
+  /** Paths of deleted data that the importer does not convert record by record. */
+  readonly #others = new Set<string>();
+  readonly #changedKeys = new Set<string>();
+  /** Paths of deleted records whose write changes nothing, as for a user whose login has renewed the hash. */
+  readonly #untraced: string[] = [];
+  #shared: RegExp | undefined;
+  #decided: string | undefined;
+
+  constructor(part: ImportPart, came: Came) {
+    this.#part = part;
+    this.#came = came;
+  }
+
+  /** To be called while the mount's present data is still visible. */
+  async find(importer: VaultImport, before: StoredVault): Promise<void> {
+    const { core, report } = this.#part;
+    const { entry } = this.#came;
+    this.#shared = importer.sharedRecords;
+    const failure = await failureOf(() => core.dryRun((run) => importer.fill(this.#dryMount(run, before))));
+    if (failure !== undefined)
+      report.obstacle(
+        `cannot determine what this cluster has deleted in ${core.namespacePath}${entry.path} (${failure}): run a full import`,
+      );
+    core.discard(this.#changedKeys);
+    for (const path of this.#untraced)
+      await attemptRestriction(report, `the deletion of ${entry.path}${path}`, async () => {
+        await core.request("delete", entry.path + path, {});
+        if (core.takeOverwritten()) report.overwritten(entry.path + path);
+      });
+  }
+
+  /** Whether to import the record. Lists it if that undoes a change in this cluster. */
+  admits(name: string): boolean {
+    const found = this.#records.get(name);
+    if (!found) return true;
+    const { vault, report } = this.#part;
+    const { old, entry } = this.#came;
+    const read = (from?: StoredVault): Uint8Array => from?.bytes(old.prefix + name) ?? EMPTY_BYTES;
+    const staysDeleted = found.isDeleted && vault.isIncremental && sameBytes(read(vault), read(vault.before));
+    if (staysDeleted) report.left(entry.path + found.path, "it was deleted in this cluster");
+    else report.overwritten(entry.path + found.path);
+    return !staysDeleted;
+  }
+
+  /** Stops the import if writing this path restores deleted data that cannot be skipped separately. */
+  checkWrite(path = ""): void {
+    const { core, vault, report } = this.#part;
+    if (vault.isIncremental && this.#others.delete(path))
+      report.obstacle(
+        `-since would restore data that this cluster has deleted at ${core.namespacePath}${this.#came.entry.path}${path}: delete it on the old server too, or run a full import`,
+      );
+  }
+
+  #dryMount(run: DryRun, before: StoredVault): ImportedMount {
+    const { core } = this.#part;
+    const { old, entry } = this.#came;
+    const open: string[] = [];
+    const visitor: RecordVisitor = { enter: (name) => open.push(name) > 0, leave: () => void open.pop() };
+    const ignore = (): void => {};
+    return {
+      data: mountData(before, old.prefix, visitor),
+      options: entry.options ?? {},
+      backendUuid: old.backendUuid,
+      write: async (path, parameters) => {
+        // A rejected write creates nothing, as in the last import.
+        const failure = await failureOf(
+          async () => void (await core.request("update", entry.path + path, parameters)),
+        );
+        const hasWritten = this.#note(run, open.at(-1), path);
+        if (failure === undefined && !hasWritten && this.#isGone(open.at(-1))) this.#untraced.push(path);
+      },
+      change: async (work, path) => {
+        const result = await changeStorage(core, entry, work);
+        this.#note(run, open.at(-1), path);
+        return result;
+      },
+      canName: () => true,
+      came: ignore,
+      removed: ignore,
+      left: ignore,
+    };
+  }
+
+  /**
+   * The first write for a record decides: later ones only add to what it has created.
+   * @returns whether anything was written
+   */
+  #note(run: DryRun, record: string | undefined, path: string | undefined): boolean {
+    const written = run.takeStates();
+    const states = new Set(written.values());
+    if (states.size === 0) return false;
+    this.#discardChanged(written, record, path);
+    if (record === undefined) {
+      if (states.has("deleted")) this.#others.add(path ?? "");
+    } else if (record !== this.#decided) {
+      this.#decided = record;
+      // Some writes always add a record, as to a log, so one absent record among others is no deletion.
+      // That does not apply to the record that has its ID, such as an issuer next to the list of issuers.
+      const name = record.slice(record.lastIndexOf("/"));
+      const isDeleted =
+        (states.size === 1 && states.has("deleted")) ||
+        written
+          .entries()
+          .some(([key, state]) => state === "deleted" && UUID.test(name) && key.endsWith(name));
+      if (isDeleted || states.has("changed")) this.#records.set(record, { path: path ?? record, isDeleted });
+    }
+    return true;
+  }
+
+  #isGone(record: string | undefined): boolean {
+    return record !== undefined && !this.#part.vault.bytes(this.#came.old.prefix + record);
+  }
+
+  #discardChanged(written: ReadonlyMap<string, LocalState>, record = "", path?: string): void {
+    const id = record.slice(record.lastIndexOf("/"));
+    for (const [key, state] of written) {
+      const name = key.split("/").slice(3).join("/");
+      const isOfOthers = this.#shared?.test(name) && !(UUID.test(id) && name.endsWith(id));
+      if (state !== "changed" || isOfOthers) continue;
+      this.#changedKeys.add(key);
+      this.#part.report.overwritten(this.#came.entry.path + (path ?? record));
+    }
+  }
+}

@@ -1,0 +1,133 @@
+// Separates this cluster's own entities and groups from those of an earlier import that it has changed, as a
+// login does. The changed ones are deleted, so that the import writes them again with all of their indexes.
+import type { Entity } from "#core/identity/entity.ts";
+import type { Group } from "#core/identity/group.ts";
+import type { IdentityRecords } from "#core/identity/identity-records.ts";
+import type { IndexedRecords } from "#core/identity/indexed-records.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import type { ImportPart } from "./import-part.ts";
+
+interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
+export interface IdentityKind<T extends Named> {
+  readonly title: string;
+  readonly recordsIn: (transaction: Transaction) => IndexedRecords<T>;
+  /** Those that the old server has, or had at the last import. */
+  readonly imported: () => AsyncIterable<Named>;
+}
+
+/**
+ * This cluster's own entities and groups that an import has rewritten, as to move an alias, have its version,
+ * so they are hidden with its records. Call before that. @returns a function that writes them again
+ */
+export async function protectOwnIdentities<T extends Named>(
+  { core }: ImportPart,
+  { recordsIn, imported }: IdentityKind<T>,
+  { keyOf, isKept = () => true }: { keyOf(id: string): string; isKept?(value: T): boolean },
+): Promise<() => Promise<void>> {
+  const own = new Set<string>();
+  await core.run(async (transaction) => {
+    for await (const { id } of recordsIn(transaction).all()) own.add(id);
+  });
+  if (own.size > 0) for await (const { id } of imported()) own.delete(id);
+  const rewritten = new Map<string, T>();
+  for (const id of own) {
+    if (core.isChangedHere(keyOf(id))) continue;
+    const { result } = await core.run((transaction) => recordsIn(transaction).byId(id));
+    if (result && isKept(result)) rewritten.set(id, result);
+  }
+  return async () => {
+    for (const id of own)
+      await core.run((transaction) => {
+        const records = recordsIn(transaction);
+        const present = records.byId(id);
+        if (!present || !records.isIndexed(present)) records.save(undefined, present ?? rewritten.get(id));
+      });
+    // Their content is unchanged.
+    core.takeOverwritten();
+  };
+}
+
+/** Call once the unchanged records of the earlier import are hidden. @returns IDs of this cluster's own */
+export async function dropChangedIdentities<T extends Named>(
+  { core, report }: ImportPart,
+  { title, recordsIn, imported }: IdentityKind<T>,
+): Promise<ReadonlySet<string>> {
+  const own = new Set<string>();
+  const changed: string[] = [];
+  await core.run(async (transaction) => {
+    const records = recordsIn(transaction);
+    for await (const one of records.all()) {
+      if (records.isIndexed(one)) own.add(one.id);
+      else changed.push(one.id);
+    }
+  });
+  if (own.size > 0) for await (const { id } of imported()) if (own.delete(id)) changed.push(id);
+  for (const id of changed) {
+    const { result: name } = await core.run((transaction) => {
+      const records = recordsIn(transaction);
+      const present = records.byId(id);
+      records.save(present, undefined);
+      return present?.name;
+    });
+    if (core.takeOverwritten()) report.overwritten(`the ${title} ${name}`);
+  }
+  return own;
+}
+
+/**
+ * The user's first login happened on both servers, so this cluster's entity gives up the alias. It is disabled
+ * with the imported one, since the tokens of that login still belong to it.
+ */
+export function yieldToEntity(
+  { entities }: IdentityRecords,
+  { holder, mountUuid }: { readonly holder: Entity; readonly mountUuid: string },
+  imported: Entity,
+  report: ImportPart["report"],
+): void {
+  const aliases = holder.aliases.filter((alias) => alias.mountUuid !== mountUuid);
+  entities.save(holder, { ...holder, aliases, isDisabled: holder.isDisabled || imported.isDisabled });
+  report.overwritten(`the alias of the entity ${holder.name}, which now belongs to ${imported.name}`);
+  if (imported.isDisabled && !holder.isDisabled)
+    report.overwritten(`the entity ${holder.name}, which is now disabled like ${imported.name}`);
+}
+
+/** This cluster's own groups give up the name and the alias of an imported group. */
+export function yieldToGroup(
+  records: IdentityRecords,
+  { name, alias }: Group,
+  { own, report }: Pick<ImportPart, "report"> & { readonly own: ReadonlySet<string> },
+): void {
+  const namesake = records.groupByName(name);
+  if (namesake && own.has(namesake.id)) {
+    const renamed = `${namesake.name}_${namesake.id.slice(0, 8)}`;
+    records.groups.save(namesake, { ...namesake, name: renamed });
+    report.overwritten(`the name of the group ${namesake.name}, which is now ${renamed}`);
+  }
+  const holder = alias && records.groupByAlias(alias.mountUuid, alias.name);
+  if (holder && own.has(holder.id)) {
+    const { alias: _, ...withoutAlias } = holder;
+    records.groups.save(holder, withoutAlias);
+    report.overwritten(`the alias of the group ${holder.name}, which now belongs to ${name}`);
+  }
+}
+
+/** Nesting is stored in both groups. Removes this cluster's half where the import has replaced the other. */
+export async function relinkOwnGroups({ core, report }: ImportPart, own: ReadonlySet<string>): Promise<void> {
+  for (const id of own) {
+    const { result: name } = await core.run((transaction) => {
+      const { groups } = core.parts.identity.records(transaction, core.namespace);
+      const group = groups.byId(id);
+      if (!group) return undefined;
+      const parentGroupIds = group.parentGroupIds.filter((one) => own.has(one));
+      const memberGroupIds = group.memberGroupIds.filter((one) => own.has(one));
+      if ([...group.parentGroupIds, ...group.memberGroupIds].some((one) => !own.has(one)))
+        groups.save(group, { ...group, parentGroupIds, memberGroupIds });
+      return group.name;
+    });
+    if (core.takeOverwritten()) report.overwritten(`the group ${name}`);
+  }
+}

@@ -1,0 +1,97 @@
+// `-only` imports an auth method without its policies. The import stops if its logins would lose a rule that
+// restricts them on the old server, or would get a different policy of the same name.
+
+import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
+import { parsePolicy } from "#core/policies/document/parse-policy.ts";
+import type { Rule } from "#core/policies/document/rule.ts";
+import { policyKey } from "#core/policies/policy-record.ts";
+import { readForChange } from "#core/policies/policy-store.ts";
+import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
+import { failureOf, type ImportPart } from "./import-part.ts";
+import { POLICIES } from "./imported-settings.ts";
+import { isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
+
+export interface LoginPolicies {
+  /** Named by the roles and users, which are imported. */
+  readonly direct: ReadonlySet<string>;
+  /** Named by entities and groups, which are not. */
+  readonly ofIdentities: ReadonlySet<string>;
+}
+
+type RulesByName = ReadonlyMap<string, readonly Rule[]>;
+
+/** Vault's default policy has one more rule than Coffer's. */
+const BUILT_IN_TEXT = `${DEFAULT_POLICY_TEXT}\npath "sys/control-group/request" { capabilities = ["update"] }`;
+
+export async function checkLoginPolicies(
+  part: ImportPart,
+  { direct, ofIdentities }: LoginPolicies,
+): Promise<void> {
+  const { report } = part;
+  const attached = new Set([DEFAULT_POLICY, ...direct]);
+  const names = attached.union(ofIdentities);
+  const present = await presentRules(part, attached);
+  const old = await oldRules(part, names);
+  // Includes the old server's rules, because the operator may copy them after the import.
+  const reachable = [...present.values(), ...old.values()].flat();
+  const builtIn = parsePolicy(BUILT_IN_TEXT).rules;
+  warnOfWiderDefault(part, present, [...builtIn, ...(old.get(DEFAULT_POLICY) ?? [])]);
+  for (const name of names) {
+    const isDefault = name === DEFAULT_POLICY;
+    const [here, there] = [present.get(name), old.get(name)];
+    const restricting = without(there ?? [], isDefault ? builtIn : []).filter(
+      (rule) => isExplicitRestriction(rule) || mayOverride(rule, reachable),
+    );
+    const [missing] = without(restricting, here ?? []);
+    const isTemplated = restricting.some(({ pattern }) => pattern.isTemplate);
+    const stop = (what: string, advice: string): void =>
+      report.obstacle(`${what} may restrict logins to a chosen auth method, but -only ${advice}`);
+    if (isTemplated || (restricting.length > 0 && !isDefault && ofIdentities.has(name)))
+      stop(`the policy ${name}`, "does not import the entities and groups that it needs: run a full import");
+    else if (missing)
+      stop(
+        `line ${missing.line} of the policy ${name}`,
+        "does not import policies: write the policy with that rule in this cluster first, or run a full import",
+      );
+    else if (here && !isDefault && without(here, there ?? []).length > 0)
+      report.obstacle(
+        `logins to a chosen auth method would get this cluster's policy ${name}, which has rules that the old server's lacks: give it the same rules on both servers, or rename it in this cluster`,
+      );
+    else if (there && !here) report.left(`the policy ${name}`, "-only does not import policies");
+  }
+}
+
+/** Not an obstacle: a live cluster can neither rename this policy nor change it for one import. */
+function warnOfWiderDefault({ report }: ImportPart, present: RulesByName, known: readonly Rule[]): void {
+  const [added] = without(present.get(DEFAULT_POLICY) ?? [], known);
+  if (added)
+    report.warning(
+      `logins to a chosen auth method get this cluster's default policy, which has rules that the old server's lacks, starting at line ${added.line}`,
+    );
+}
+
+function without(rules: readonly Rule[], others: readonly Rule[]): Rule[] {
+  return rules.filter((rule) => !others.some((other) => isSameRule(rule, other)));
+}
+
+export async function presentRules({ core }: ImportPart, names: Iterable<string>): Promise<RulesByName> {
+  const found = new Map<string, readonly Rule[]>();
+  for (const name of names) {
+    core.dependOn(policyKey(core.namespace, name));
+    const { result } = await core.run((transaction) => readForChange(transaction, core.namespace, name));
+    if (result) found.set(name, parsePolicy(result.text).rules);
+  }
+  return found;
+}
+
+/** An unparsable policy stops the import. */
+async function oldRules({ vault, report }: ImportPart, names: Iterable<string>): Promise<RulesByName> {
+  const found = new Map<string, readonly Rule[]>();
+  for (const name of names) {
+    const text = vault.json(POLICIES.folder + name)?.Raw;
+    if (text === undefined) continue;
+    const failure = await failureOf(async () => void found.set(name, parsePolicy(String(text)).rules));
+    if (failure !== undefined) report.restrictionLost(`the policy ${name}`, failure);
+  }
+  return found;
+}

@@ -1,0 +1,78 @@
+// An importer's access to the old server's data of a mount, and to the storage of the new mount.
+
+import { viewsOfMount } from "#core/state/mount-view.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
+import type { ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { decompressed } from "#sdk/vault-format/compression.ts";
+import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { Came } from "./bring-mounts.ts";
+import { ACCESS_RECORDS, WatchedRecord } from "./dropped-restrictions.ts";
+import type { ImportPart } from "./import-part.ts";
+
+export interface RecordVisitor {
+  /** @returns whether the importer gets the record */
+  enter(name: string): boolean;
+  /** The importer is done with the record. @param watched set for roles and users */
+  leave(name: string, watched: WatchedRecord | undefined): void;
+  /** The importer begins to convert a changed record; `undefined`: it is done. */
+  visit?(name?: string): void;
+}
+
+export function mountData(vault: StoredVault, prefix: string, visitor: RecordVisitor): VaultMountData {
+  const bytes = (name: string): Uint8Array | undefined => {
+    const stored = vault.bytes(prefix + name);
+    return stored && decompressed(stored);
+  };
+  return {
+    bytes,
+    json: (name) => {
+      const stored = vault.bytes(prefix + name);
+      return stored && jsonOf(stored);
+    },
+    async *names(below) {
+      for await (const name of vault.names(prefix + below)) {
+        // An importer that lists the whole mount copies opaque entries, which cannot be skipped one by one.
+        if (below === "") yield name;
+        else if (visitor.enter(below + name)) {
+          yield name;
+          visitor.leave(below + name, undefined);
+        }
+      }
+    },
+    async *changes(below) {
+      for await (const change of vault.changedEntries(prefix + below)) {
+        visitor.visit?.(below + change.name);
+        yield change;
+        visitor.visit?.();
+      }
+    },
+    formerJson: (name) => vault.before?.json(prefix + name),
+    hasChanged: (name) => vault.hasChanged(prefix + name),
+    async *records(below, names) {
+      for await (const [name, value] of vault.entries(prefix + below)) {
+        if (names?.has(name) === false || !visitor.enter(below + name)) continue;
+        visitor.visit?.(below + name);
+        const record: VaultRecord = JSON.parse(utf8Text(value));
+        const watched = record && ACCESS_RECORDS.test(below) ? new WatchedRecord(record) : undefined;
+        yield [name, watched?.record ?? record] as const;
+        visitor.visit?.();
+        visitor.leave(below + name, watched);
+      }
+    },
+  };
+}
+
+export async function changeStorage<T>(
+  core: ImportPart["core"],
+  entry: Came["entry"],
+  work: (views: ImportViews) => T,
+) {
+  const { result } = await core.run((transaction) => {
+    const open = core.parts.router.findMount(core.namespace, entry.path);
+    if (!open) throw new TypeError("opened an imported mount");
+    const credentials = core.parts.outside.effects.credentials(transaction, core.namespace, open);
+    const where = { namespace: core.namespace, uuid: entry.uuid };
+    return work({ ...viewsOfMount(transaction, where, core.thread.cache), credentials });
+  });
+  return result;
+}

@@ -1,0 +1,118 @@
+// Deleting a policy cuts off its holders, who keep its name. The import stops if this cluster has a policy of
+// such a name, because they would get its access, or has deleted a policy that restricts them.
+import { parsePolicy } from "#core/policies/document/parse-policy.ts";
+import type { Rule } from "#core/policies/document/rule.ts";
+import { storedNames } from "#core/policies/policy-store.ts";
+import { timeMsOf } from "#sdk/vault-format/values.ts";
+import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { Came } from "./bring-mounts.ts";
+import { failureOf, type ImportPart } from "./import-part.ts";
+import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
+import { POLICIES } from "./imported-settings.ts";
+import { isExplicitRestriction, mayOverride } from "./policy-reach.ts";
+
+type Options = Omit<IdentityImportOptions, "prefix">;
+
+/** Any list of policies but a token role's denylist. GitHub's mappings store theirs as `value`. */
+const GRANTING = /^(?!disallowed).*policies$|^value$/i;
+
+/** Names of the policies that this cluster has and the old server does not. */
+export async function ownPolicies({ core, vault }: ImportPart): Promise<string[]> {
+  const { result: present } = await core.run((transaction) => storedNames(transaction, core.namespace, ""));
+  return present.filter((name) => name !== "default" && !vault.bytes(POLICIES.folder + name));
+}
+
+/** Call after the policies are imported. */
+export async function checkPolicyNames(options: Options, came: readonly Came[]): Promise<void> {
+  const { core, vault, report } = options;
+  const own = new Set(await ownPolicies(options));
+  const named = await namedAmong(own, options, came);
+  // A name that the last import already brought was given its policy here on purpose.
+  const known = vault.before ? await namedAmong(named, { ...options, vault: vault.before }, came) : new Set();
+  for (const name of named.difference(known))
+    report.obstacle(
+      `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: rename it in this cluster, then import again`,
+    );
+  await checkDeletedPolicies(options, came);
+}
+
+async function checkDeletedPolicies(options: Options, came: readonly Came[]): Promise<void> {
+  const { core, vault, report } = options;
+  if (!vault.isIncremental) return;
+  const deleted = await deletedRestrictions(options);
+  if (deleted.size === 0) return;
+  // A changed policy or group can grant more to a holder whose own record is unchanged.
+  const identity = came.filter(({ old }) => old.entry.type === "identity");
+  const mayGrant = await vault.hasChanged(
+    POLICIES.folder,
+    ...identity.map(({ old }) => `${old.prefix}packer/`),
+  );
+  for (const name of await namedAmong(deleted, { ...options, vault: mayGrant ? vault.whole : vault }, came))
+    report.obstacle(
+      `the policy ${core.namespacePath}${name} was deleted in this cluster, but may restrict tokens, roles, users, entities or groups of the old server: write it again in this cluster, import, and then delete it`,
+    );
+}
+
+/** Policies of the last import that only the old server still has, and that may restrict their holders. */
+async function deletedRestrictions({ core, vault }: ImportPart): Promise<Set<string>> {
+  const { result: present } = await core.run((transaction) => storedNames(transaction, core.namespace, ""));
+  const names = new Set(await Array.fromAsync(vault.names(POLICIES.folder))).difference(
+    POLICIES.builtIn ?? new Set(),
+  );
+  const missing = names.difference(new Set(present));
+  if (missing.size === 0) return missing;
+  const rulesOf = new Map<string, readonly Rule[]>();
+  for (const name of names) {
+    const { Raw: text, Expiration: expiration } = vault.json(POLICIES.folder + name) ?? {};
+    const expiresAtMs = timeMsOf(expiration);
+    if (expiresAtMs > 0 && expiresAtMs <= core.thread.clock.wallMs()) continue;
+    // An unparsable policy has already stopped the import.
+    await failureOf(async () => void rulesOf.set(name, parsePolicy(String(text)).rules));
+  }
+  const all = [...rulesOf.values()].flat();
+  const restricts = (rule: Rule): boolean => isExplicitRestriction(rule) || mayOverride(rule, all);
+  return new Set([...missing].filter((name) => rulesOf.get(name)?.some(restricts)));
+}
+
+async function namedAmong(
+  wanted: ReadonlySet<string>,
+  options: Options,
+  came: readonly Came[],
+): Promise<Set<string>> {
+  const found = new Set<string>();
+  if (wanted.size === 0) return found;
+  for await (const policies of policyLists(options, came))
+    for (const name of policies.map((one) => one.trim().toLowerCase())) if (wanted.has(name)) found.add(name);
+  return found;
+}
+
+async function* policyLists(options: Options, came: readonly Came[]): AsyncGenerator<readonly string[]> {
+  yield* listsBelow(options.vault, "sys/token/id/");
+  yield* listsBelow(options.vault, "sys/token/roles/");
+  for (const { old } of came) {
+    if (old.entry.kind === "auth" && old.entry.type !== "token") yield* listsBelow(options.vault, old.prefix);
+    if (old.entry.type !== "identity") continue;
+    const identity = { ...options, prefix: old.prefix };
+    if (!(await options.vault.hasChanged(`${old.prefix}packer/`))) continue;
+    for (const { group } of await storedGroups(identity)) yield group.policies;
+    for await (const { policies } of storedIdentities(identity)) yield policies;
+  }
+}
+
+/** The policies that changed records below the prefix name. */
+export async function* listsBelow(vault: StoredVault, prefix: string): AsyncGenerator<readonly string[]> {
+  for await (const { value, isGone } of vault.changedEntries(prefix)) {
+    if (isGone) continue;
+    for (const [field, list] of Object.entries(recordIn(value)))
+      if (GRANTING.test(field)) yield [list ?? []].flat().flatMap((names) => String(names).split(","));
+  }
+}
+
+function recordIn(value: Uint8Array): object {
+  try {
+    return jsonOf(value) ?? {};
+  } catch {
+    // Salts and plugins' entries need not be JSON.
+    return {};
+  }
+}

@@ -1,0 +1,74 @@
+// Which mounts of the old server are imported, and to which paths.
+
+import { mountPath, requireFreeName } from "#core/mounts/mount-names.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import type { VaultMount } from "./content/imported-mounts.ts";
+
+export interface ImportChoice {
+  /** Paths of mounts; empty: import everything. Otherwise only these mounts are imported. */
+  readonly only: readonly string[];
+  /** New paths of mounts by their old ones. */
+  readonly renamed: ReadonlyMap<string, string>;
+  /** Paths of mounts that were imported before and cannot be merged: whose data wins as a whole. */
+  readonly replace: readonly string[];
+  readonly keep: readonly string[];
+  /** With `only`: the operator confirms that the old server no longer manages the mounts' credentials. */
+  readonly allowsRotation: boolean;
+}
+
+export const EVERY_MOUNT: ImportChoice = {
+  only: [],
+  renamed: new Map(),
+  replace: [],
+  keep: [],
+  allowsRotation: false,
+};
+
+export interface GivenChoice {
+  readonly only?: readonly string[];
+  /** Pairs such as `old/=new/`. */
+  readonly rename?: readonly string[];
+  readonly replace?: readonly string[];
+  readonly keep?: readonly string[];
+  readonly allow_rotation?: boolean;
+}
+
+const AUTH = "auth/";
+
+export function readChoice(given: GivenChoice): ImportChoice {
+  const { rename = [], allow_rotation } = given;
+  const slashed = (path: string): string => (path.endsWith("/") ? path : `${path}/`);
+  const pairs = rename.map((pair) => {
+    const [from = "", to = ""] = pair.split("=");
+    if (from === "" || to === "") refuse("rename: expected pairs such as old/=new/");
+    return [slashed(from), slashed(to)] as const;
+  });
+  for (const [from, to] of pairs) requireSameKind(from, to);
+  const [only = [], replace = [], keep = []] = [given.only, given.replace, given.keep].map((paths) =>
+    paths?.map(slashed),
+  );
+  for (const path of [...replace, ...keep]) {
+    if (replace.includes(path) && keep.includes(path)) refuse(`${path} is in both replace and keep`);
+    if (only.length > 0 && !only.includes(path)) refuse(`only: add ${path} to replace or keep it`);
+  }
+  return { only, renamed: new Map(pairs), replace, keep, allowsRotation: allow_rotation === true };
+}
+
+/** Auth methods stay below `auth/`. */
+function requireSameKind(from: string, to: string): void {
+  if (!from.startsWith(AUTH)) requireFreeName(mountPath(to), "mount");
+  else if (to.startsWith(AUTH)) mountPath(to.slice(AUTH.length));
+  else refuse(`rename: ${from} is an auth method: its new path must begin with ${AUTH}`);
+}
+
+/** @param mounts that can be imported @throws VaultError invalid_request for others, which may be mistyped */
+export function requireKnown(
+  { only, renamed, replace, keep }: ImportChoice,
+  mounts: readonly VaultMount[],
+): void {
+  const known = new Set(mounts.map(({ entry }) => entry.path));
+  for (const [setting, paths] of Object.entries({ only, replace, keep, rename: [...renamed.keys()] })) {
+    const unknown = paths.find((path) => !known.has(path));
+    if (unknown !== undefined) refuse(`${setting}: the old server has no mount at ${unknown} to import`);
+  }
+}

@@ -1,0 +1,113 @@
+// What an import contains and what it leaves out: names and numbers, never a value.
+
+import type { NamespaceRecord } from "#core/state/namespace-record.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+
+interface LeftBehind {
+  readonly what: string;
+  readonly reason: string;
+}
+
+/** More lines than anybody reads. */
+const MAX_LEFT = 1000;
+
+/** Of all namespaces. */
+interface Found {
+  readonly came: Map<string, number>;
+  readonly removed: Map<string, number>;
+  readonly overwritten: Set<string>;
+  readonly left: LeftBehind[];
+  readonly obstacles: string[];
+  readonly warnings: string[];
+  unlisted: number;
+}
+
+export class ImportReport {
+  readonly #found: Found;
+  /** Added to each name. */
+  readonly #place: string;
+
+  constructor(found?: Found, place = "") {
+    this.#found = found ?? {
+      came: new Map(),
+      removed: new Map(),
+      overwritten: new Set(),
+      left: [],
+      obstacles: [],
+      warnings: [],
+      unlisted: 0,
+    };
+    this.#place = place;
+  }
+
+  /** Adds to the same report what belongs to a namespace. */
+  in({ path }: Pick<NamespaceRecord, "path">): ImportReport {
+    return new ImportReport(this.#found, ` in the namespace ${path}`);
+  }
+
+  /** @param kind in the plural, such as `secrets` */
+  came(kind: string, count = 1): void {
+    add(this.#found.came, kind, count);
+  }
+
+  /** Data of an earlier import that the old server no longer has. */
+  removed(kind: string, count = 1): void {
+    add(this.#found.removed, kind, count);
+  }
+
+  /** It was created or changed in this cluster. @param what its kind and name, or its path */
+  overwritten(what: string): void {
+    const { overwritten } = this.#found;
+    if (overwritten.size < MAX_LEFT) overwritten.add(what + this.#place);
+  }
+
+  left(what: string, reason: string): void {
+    const { left } = this.#found;
+    if (left.length < MAX_LEFT) left.push({ what: what + this.#place, reason });
+    else this.#found.unlisted++;
+  }
+
+  /** A consequence that the operator must know before confirming the plan. */
+  warning(text: string): void {
+    const { warnings } = this.#found;
+    if (warnings.length < MAX_LEFT) warnings.push(text);
+  }
+
+  /** Without this the new cluster would be less secure than the old server, so nothing is imported. */
+  obstacle(reason: string): void {
+    const { obstacles } = this.#found;
+    if (obstacles.length < MAX_LEFT) obstacles.push(reason);
+  }
+
+  /** Something that restricts access cannot be imported, which stops the import. */
+  restrictionLost(what: string, reason: string): void {
+    this.obstacle(
+      `${what}${this.#place} cannot be imported, and skipping it could widen access (${reason}): change or delete it on the old server, then import again`,
+    );
+  }
+
+  get isBlocked(): boolean {
+    return this.#found.obstacles.length > 0;
+  }
+
+  describe(): JsonObject {
+    const { came, removed, overwritten, left, obstacles, warnings, unlisted } = this.#found;
+    return {
+      imported: sorted(came),
+      ...(removed.size > 0 && { removed: sorted(removed) }),
+      ...(overwritten.size > 0 && { overwritten: [...overwritten].sort() }),
+      left_behind: left.map(({ what, reason }) => ({ what, reason })),
+      ...(unlisted > 0 && { left_behind_unlisted: unlisted }),
+      ...(warnings.length > 0 && { warnings }),
+      obstacles,
+    };
+  }
+}
+
+function add(counts: Map<string, number>, kind: string, count: number): void {
+  counts.set(kind, (counts.get(kind) ?? 0) + count);
+}
+
+function sorted(counts: ReadonlyMap<string, number>): JsonObject {
+  return Object.fromEntries([...counts].sort(([a], [b]) => a.localeCompare(b)));
+}

@@ -1,0 +1,272 @@
+// Imports the data of a Vault in two steps. The first converts it next to the cluster's own data and returns
+// a plan. The second commits it on all nodes at once. A failure before that leaves the cluster unchanged.
+import { mkdir } from "node:fs/promises";
+import { ArchiveStaging } from "#backup/archive-staging.ts";
+import { StagedCore } from "#backup/staging/staged-core.ts";
+import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
+import type { Mounts } from "#core/mounts/mounts.ts";
+import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreServices } from "#core/pipeline/core-services.ts";
+import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
+import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
+import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { secureRandom } from "#lib/crypto/secure-random.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { isNoSpace } from "#storage/disk/disk-space.ts";
+import { sizeOfFiles } from "#storage/disk/free-bytes.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
+import {
+  encodeContentEnd,
+  encodeContentHeader,
+  encodeContentRecords,
+} from "#storage/snapshot/state-content.ts";
+import { ArchiveError } from "#storage/storage-errors.ts";
+import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { ImportProgress, progressAt } from "./import-progress.ts";
+import { ImportReport } from "./import-report.ts";
+import { clusterIdOf, importVault } from "./import-vault.ts";
+import { BASE, PlanFolders } from "./plan-folders.ts";
+import { KeptSource } from "./source/kept-source.ts";
+import type { OpenSeal } from "./source/old-seal.ts";
+import { IMPORT_STORE, readImportRequest, receiveVault } from "./source/received-vault.ts";
+import { addedAtOnce } from "./staged/added-at-once.ts";
+import { changesSincePlan } from "./staged/changes-since-plan.ts";
+import {
+  type EarlierImport,
+  earlierImport,
+  IMPORTED_KEY,
+  importedRecord,
+  importedServers,
+  requireNotOlder,
+} from "./staged/earlier-import.ts";
+import { type CommitGuard, commitIfCurrent, recordBase } from "./staged/plan-base.ts";
+
+export interface ImportServiceOptions {
+  readonly thread: ThreadResources;
+  readonly dataDirectory: string;
+  readonly maxEntryBytes: number;
+  readonly record: { readonly nodeId: string };
+  readonly openSeal: OpenSeal;
+  /** Wires a core on other resources than the thread's own. */
+  readonly assemble: (thread: ThreadResources) => CoreServices;
+  /** Names of members whose version does not know namespaces, which an import may contain. */
+  readonly outdatedMembers: () => readonly string[];
+}
+
+interface Remembered {
+  readonly id: string;
+  readonly vault: StoredVault;
+  readonly index: number | undefined;
+  readonly changed: EarlierImport | undefined;
+}
+
+type Caller = Pick<Request, "rawBody" | "remainingMs">;
+
+/** Steps of a commit that has failed, to be undone. */
+interface Undo {
+  keep?: () => Promise<void>;
+  distribute?: () => Promise<void>;
+}
+
+export class ImportService {
+  readonly #options: ImportServiceOptions;
+  readonly #plans: PlanFolders;
+  readonly #kept: KeptSource;
+  /** The mounts of the running cluster. */
+  #mounts: Mounts | undefined;
+
+  constructor(options: ImportServiceOptions) {
+    this.#options = options;
+    this.#plans = new PlanFolders(options.dataDirectory);
+    this.#kept = new KeptSource(options.dataDirectory, options.record.nodeId);
+  }
+
+  /** Converts the data in the body. @returns the plan, and the id for `finish` @throws VaultError */
+  async prepare(request: Caller): Promise<JsonObject> {
+    requireUpgraded(this.#options.outdatedMembers());
+    await this.#plans.removeForgotten();
+    const received = await readImportRequest(request.rawBody ?? nothing());
+    const { thread, assemble } = this.#options;
+    const { since } = received.keys;
+    const before = since ? this.#kept.find(thread.cache) : this.#kept.findIfKept(thread.cache);
+    const id = received.keys.id ?? encodeHex(secureRandom.bytes(8));
+    await mkdir(this.#plans.path(id), { mode: 0o700 }).catch(() =>
+      refuse("id: an import with this id already exists"),
+    );
+    const report = new ImportReport();
+    using progress = this.#progressOf(id, request);
+    try {
+      const place = {
+        directory: this.#plans.path(id, "source"),
+        before,
+        openSeal: this.#options.openSeal,
+        progress,
+      };
+      await using source = await receiveVault(received, place);
+      await using staged = await this.#open(id);
+      await using base = await this.#open(id, false, BASE);
+      await using live = thread.store.snapshot();
+      const isWhole = source.choice.only.length === 0;
+      const earlier = isWhole ? this.#earlierImport(source.vault) : undefined;
+      if (since && !earlier)
+        refuse("since: the last import was from another server, or was not a full import");
+      if (since && earlier) requireNotOlder(earlier, source.index);
+      const vault = earlier ? source.vault : source.vault.whole;
+      const core = StagedCore.of({ thread, staged, assemble, earlier });
+      await importVault({ core, vault, report }, source.choice);
+      // The report may hold failures that would not happen again, such as those of a node that lost the lead.
+      progress.check();
+      if (isWhole) await this.#remember(core, { id, vault, index: source.index, changed: earlier });
+      await core.end();
+      if (!report.isBlocked) await recordBase({ live, staged, base }, core.dependencies);
+    } catch (error) {
+      await this.discard(id);
+      if (isNoSpace(error)) throw this.#diskFull(error);
+      throw error instanceof ArchiveError ? refusalOf(error) : error;
+    }
+    if (report.isBlocked) await this.discard(id);
+    else this.#plans.removeWhenForgotten(thread.logger);
+    return { ...report.describe(), ...(!report.isBlocked && { id }) };
+  }
+
+  /** `undefined`: the first import of this server. @throws VaultError if there is nothing to compare with */
+  #earlierImport(vault: StoredVault): EarlierImport | undefined {
+    const { cache } = this.#options.thread;
+    const clusterId = clusterIdOf(vault);
+    if (!importedServers(cache).includes(clusterId)) return undefined;
+    return (vault.before && earlierImport(cache, clusterId)) ?? this.#kept.rejectRepetition(cache, clusterId);
+  }
+
+  /** How far `prepare` or `finish` is; `undefined`: neither is under way. */
+  progress(id: string): JsonObject | undefined {
+    return progressAt(this.#plans.path(id, "progress"));
+  }
+
+  /** What was created or changed after the plan, and `finish` would overwrite. @throws VaultError */
+  async changesSincePlan(id: string): Promise<readonly string[]> {
+    const { thread } = this.#options;
+    await using staged = await this.#open(id, true);
+    if (!this.#mounts) return [];
+    await using base = await this.#open(id, true, BASE);
+    return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
+  }
+
+  /** Commits the converted data. If that fails, they are deleted. @throws VaultError */
+  async finish(id: string, request: Caller): Promise<void> {
+    requireUpgraded(this.#options.outdatedMembers());
+    const undo: Undo = {};
+    try {
+      await using staged = await this.#open(id, true);
+      if (staged.getRaw(IMPORTED_KEY) !== undefined)
+        undo.keep = await this.#kept.keep(id, this.#plans.path(id, "source"));
+      await this.#commit(id, staged, { request, undo });
+    } catch (error) {
+      // If the commit may have succeeded, the next import needs the entries.
+      if (!(error instanceof VaultError && error.code === "outcome_unknown")) await undo.keep?.();
+      // First, so that a full disk has room for the other deletions.
+      await this.discard(id);
+      await undo.distribute?.();
+      throw error;
+    }
+    if (undo.keep) await this.#kept.removeOthers(id);
+    // Other plans say what differs from the state before.
+    await this.#plans.discardAll();
+    this.#options.thread.logger.warn("imported the data of another Vault");
+  }
+
+  async #commit(
+    id: string,
+    staged: LevelStore,
+    { request, undo }: { readonly request: Caller; readonly undo: Undo },
+  ): Promise<void> {
+    const { thread, maxEntryBytes } = this.#options;
+    using progress = this.#progressOf(id, request);
+    await using base = await this.#open(id, true, BASE);
+    const guard: CommitGuard = (commit) => commitIfCurrent(thread, { staged, base }, commit);
+    if (await addedAtOnce(thread, staged, { maxEntryBytes, guard })) return;
+    progress.begin("distributing", await sizeOfFiles(this.#plans.path(id)));
+    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes });
+    undo.distribute = () => staging.discard();
+    await staging.add(encodeContentHeader(thread.logTimeMs()));
+    let records = 0;
+    for await (const page of staged.rawPages("")) {
+      records += page.length;
+      const content = encodeContentRecords(page);
+      await staging.add(content);
+      progress.advance(content.length);
+    }
+    await staging.add(encodeContentEnd(records));
+    await staging.flush();
+    progress.begin("replacing", 0);
+    await guard((checks) => staging.putInPlace("kept", checks));
+  }
+
+  async discard(id: string): Promise<void> {
+    await this.#plans.discard(id);
+  }
+
+  /** Once this cluster works on other servers in place of the old one, no more changes come from there. */
+  watch(parts: CoreServices): void {
+    const { barrier, cache, logger } = this.#options.thread;
+    this.#mounts = parts.mounts;
+    cache.onChange("core", (key) => {
+      if (key !== OWNER_KEY || barrier.isSealed || parts.outside.effectsOwner.holdReason()) return;
+      this.#kept.removeOthers().catch((error: unknown) => {
+        logger.warn("cannot delete the data of an earlier import", { error: String(error) });
+      });
+    });
+  }
+
+  /** For a later import of the same server. @param changed the import that this one only adds changes to */
+  async #remember(core: StagedCore, { id, vault, index, changed }: Remembered): Promise<void> {
+    const { nodeId: node } = this.#options.record;
+    const clusterId = clusterIdOf(vault);
+    const others = importedServers(this.#options.thread.cache).filter((one) => one !== clusterId);
+    const record = { clusterId, id, node, index, before: [...(changed?.versions ?? [])], others };
+    await core.run((transaction) => transaction.write(importedRecord, IMPORTED_KEY, record));
+  }
+
+  #progressOf(id: string, request: Caller): ImportProgress {
+    const { thread } = this.#options;
+    const term = thread.status.openLeaderTerm;
+    return new ImportProgress({
+      path: this.#plans.path(id, "progress"),
+      monotonicMs: thread.monotonicMs,
+      requireUseful: () => {
+        if (request.remainingMs?.() === 0)
+          throw new VaultError("not_executed", "not imported: the client has disconnected");
+        if (thread.status.openLeaderTerm !== term)
+          throw new VaultError("not_executed", "not imported: another node became active; import again");
+        // Earlier than the disk is really full: the cluster's own writes need some room.
+        if (thread.status.get("diskRoom") > 0) throw this.#diskFull();
+      },
+    });
+  }
+
+  #diskFull(cause?: unknown): VaultError {
+    const advice = "an import needs several times the size of the old data";
+    const reason = `not imported: ${nameOfDisk(this.#options)} is full: ${advice}`;
+    return new VaultError("disk_full", reason, { cause });
+  }
+
+  #open(id: string, mustExist = false, suffix = ""): Promise<LevelStore> {
+    const directory = this.#plans.path(id, suffix);
+    return LevelStore.open({ directory, ...IMPORT_STORE, mustExist }).catch((error: unknown) => {
+      if (!mustExist) throw error;
+      return refuse("import not found on this node: the active node may have changed; import again");
+    });
+  }
+}
+
+function refusalOf({ message, isTooLarge }: ArchiveError): VaultError {
+  return new VaultError(
+    isTooLarge ? "too_large" : "invalid_request",
+    `this is not a Vault snapshot: ${message}`,
+  );
+}
+
+async function* nothing(): AsyncGenerator<Uint8Array> {
+  yield EMPTY_BYTES;
+}

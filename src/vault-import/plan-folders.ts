@@ -1,0 +1,64 @@
+// The folders of a node with converted data that an import has planned and not committed.
+import { readdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { Logger } from "#lib/base/logger.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+
+const PLAN = "import-";
+const FOLDER = /^import-[0-9a-f]{16}$/;
+/** The store with the versions of the cluster's records that the plan is based on. */
+export const BASE = "base";
+/** How long they are kept for a plan that is neither confirmed nor refused. */
+const KEPT_MS = 24 * 60 * 60 * 1000;
+/** For clocks that were set back a little. */
+const MARGIN_MS = 60_000;
+
+export class PlanFolders {
+  readonly #dataDirectory: string;
+
+  constructor(dataDirectory: string) {
+    this.#dataDirectory = dataDirectory;
+  }
+
+  /** @throws VaultError when `id` cannot be that of a plan */
+  path(id: string, suffix = ""): string {
+    const name = PLAN + id;
+    if (!FOLDER.test(name)) refuse("id: expected the id from the plan");
+    return join(this.#dataDirectory, suffix ? `${name}.${suffix}` : name);
+  }
+
+  async discard(id: string): Promise<void> {
+    for (const suffix of ["", "source", BASE])
+      await rm(this.path(id, suffix), { recursive: true, force: true });
+  }
+
+  async discardAll(): Promise<void> {
+    for (const id of await this.#ids()) await this.discard(id);
+  }
+
+  /** Deletes plans whose client has disconnected without an answer. */
+  async removeForgotten(): Promise<void> {
+    for (const id of await this.#ids()) {
+      // Its files change as long as it is written. Another request may have just deleted it.
+      const changedMs = await stat(this.path(id)).then(
+        ({ mtimeMs }) => mtimeMs,
+        () => Number.POSITIVE_INFINITY,
+      );
+      if (Date.now() - changedMs > KEPT_MS) await this.discard(id);
+    }
+  }
+
+  /** For a plan that was just made. */
+  removeWhenForgotten(logger: Logger): void {
+    const remove = (): void =>
+      void this.removeForgotten().catch((error: unknown) => {
+        logger.warn("cannot delete the data of an unconfirmed import", { error: String(error) });
+      });
+    setTimeout(remove, KEPT_MS + MARGIN_MS).unref();
+  }
+
+  async #ids(): Promise<string[]> {
+    const names = (await readdir(this.#dataDirectory)).filter((name) => FOLDER.test(name));
+    return names.map((name) => name.slice(PLAN.length));
+  }
+}

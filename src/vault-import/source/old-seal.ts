@@ -1,0 +1,92 @@
+// The root key of an old server that unsealed itself, from the same key service or the same key.
+
+import type { NamedSeal, SealOptions } from "#config/seal.ts";
+import { readSealsOfText } from "#config/seal-text.ts";
+import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { refuse } from "#lib/base/vault-error.ts";
+import { EnvelopeSeal } from "#seals/envelope-seal.ts";
+import { sealedByOpenBao } from "#seals/pkcs11/sealed-by-token.ts";
+import { nodeKeySources, readStaticKey } from "#seals/static-key.ts";
+import { textOf } from "#seals/static-seal.ts";
+import { openWrapped, rootKeyIn, type WrappedKey } from "#vault-import/reader/root-key.ts";
+
+export type OpenSeal = (named: NamedSeal) => Promise<{ readonly seal: unknown }>;
+
+interface OldSeal {
+  readonly type: string;
+  /** HCL or JSON. */
+  readonly text: string | undefined;
+}
+
+export async function rootKeyOfSeal(
+  wrapped: readonly WrappedKey[],
+  { type, text }: OldSeal,
+  openSeal: OpenSeal,
+): Promise<Uint8Array | undefined> {
+  if (text === undefined)
+    refuse(
+      `the old server is unsealed by ${type}: its recovery keys cannot decrypt the data; pass its seal block with -seal`,
+    );
+  const named = sealIn(text, type);
+  for (const one of wrapped) {
+    const rootKey = await opened(one, named, openSeal);
+    if (rootKey) return rootKey;
+  }
+  return undefined;
+}
+
+function sealIn(text: string, type: string): NamedSeal {
+  const { seals, problem } = readSealsOfText(text, process.env);
+  const found = seals.find(({ options }) => options.type === type);
+  if (found) return found;
+  // Units of systemd often keep the token of the seal apart from its block.
+  const advice =
+    "if the old server has this setting in its environment, such as vault.env, write it into the block";
+  return refuse(
+    problem ? `the seal block cannot be used: ${problem}; ${advice}` : `it has no seal "${type}"`,
+  );
+}
+
+async function opened(
+  wrapped: WrappedKey,
+  named: NamedSeal,
+  openSeal: OpenSeal,
+): Promise<Uint8Array | undefined> {
+  const { options } = named;
+  if (options.type === "static") {
+    const text = textOf(options.current.key);
+    const secret = readStaticKey({ setting: "current_key", text }, nodeKeySources(process.env), () => {});
+    return openWrapped(secret.reveal(), wrapped);
+  }
+  const { seal } = await openSeal(named);
+  if (!(seal instanceof EnvelopeSeal)) return undefined;
+  try {
+    if (options.type === "transit") {
+      const ciphertext = utf8Text(wrapped.ciphertext);
+      return rootKeyIn(await seal.decryptForeign({ ciphertext, keyId: wrapped.keyId }));
+    }
+    if (options.type === "pkcs11")
+      return rootKeyIn(await seal.decryptForeign(sealedByOpenBao(wrapped, options)));
+    return openWrapped(await dataKey(seal, wrapped, options), wrapped);
+  } catch (error) {
+    return refuse(
+      `the seal ${options.type} cannot decrypt the old server's root key: ${(error as Error).message}`,
+    );
+  } finally {
+    await seal.close();
+  }
+}
+
+/** AWS and Google give bytes, the others text. */
+async function dataKey(
+  seal: EnvelopeSeal<unknown>,
+  { encryptedKey, keyId }: WrappedKey,
+  options: SealOptions,
+): Promise<Uint8Array> {
+  if (options.type === "azurekeyvault")
+    return seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId: `${options.keyName}/${keyId}` });
+  if (options.type !== "alicloudkms")
+    return seal.decryptForeign({ ciphertext: encodeBase64(encryptedKey), keyId });
+  const answer = await seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId });
+  return answer.length === 32 ? answer : (decodeBase64(utf8Text(answer)) ?? answer);
+}

@@ -1,0 +1,25 @@
+// The description of an engine for the engine contract.
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { Outside } from "#sdk/logical/outside.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestMount } from "#test/core-harness/test-mount.ts";
+
+export interface EngineSubject {
+  /** In the names of the cases. */
+  name: string;
+  engine: AnyEngine;
+  mount: TestMount;
+  /** Right values by field, of the path and of the body alike. */
+  samples: Readonly<Record<string, unknown>>;
+  /** By path: further values without which other settings have no effect. */
+  settings?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** Answers what the engine asks of other servers. Default: they are unreachable. */
+  outside?: () => Outside;
+  /** Makes what the samples name. */
+  prepare(core: TestCore): Promise<void>;
+}
+
+export interface EngineCase {
+  name: string;
+  check(): Promise<void>;
+}

@@ -1,0 +1,124 @@
+// The command as a process: its files, signals and exit codes.
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
+import { PrintingProcess, START_MS } from "#test/server/printing-process.ts";
+import { until } from "#test/until.ts";
+
+const LAUNCHER = join(import.meta.dirname, "../../../../bin/vault");
+const folder = mkdtempSync(join(tmpdir(), "coffer-agent-"));
+const config = join(folder, "agent.hcl");
+const secrets = new FakeSecrets();
+let vault: FakeVault;
+
+before(async () => {
+  vault = await FakeVault.start(secrets.handle);
+  secrets.token = "given";
+  secrets.secrets.set("a", { url: "hidden-value" });
+  writeFileSync(join(folder, "given"), "given");
+});
+
+after(async () => {
+  await vault[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
+
+function configure(more: string): void {
+  writeFileSync(
+    config,
+    `pid_file = "${folder}/pid"
+     auto_auth { method "token_file" { config { token_file_path = "${folder}/given" } } }
+     ${more}`,
+  );
+}
+
+const template = (name: string) =>
+  `template { destination = "${folder}/${name}" contents = "{{ with secret \\"kv/a\\" }}{{ .Data.data.url }}{{ end }}" }`;
+
+test("it takes a changed configuration automatically, and SIGTERM ends it cleanly", async () => {
+  configure(template("one"));
+  const agent = new PrintingProcess(LAUNCHER, ["agent", `-config=${config}`, `-address=${vault.address}`]);
+  try {
+    const isThere = (name: string) => () => existsSync(join(folder, name)) || undefined;
+    await until("the first file", isThere("one"), START_MS);
+    assert.equal(readFileSync(join(folder, "pid"), "utf8"), `${agent.pid}\n`);
+    configure(template("two"));
+    await until("the second file", isThere("two"), START_MS);
+    assert.equal(await agent.end("SIGTERM"), 0, agent.output);
+  } finally {
+    await agent.end("SIGKILL");
+  }
+  assert.equal(existsSync(join(folder, "pid")), false);
+  assert.doesNotMatch(agent.output, /hidden-value/);
+});
+
+test("SIGHUP opens a rotated log anew, also beside a broken configuration", async () => {
+  const log = join(folder, "agent.log");
+  const logging = `log_file = "${log}"\n${template("logged")}`;
+  configure(logging);
+  const agent = new PrintingProcess(LAUNCHER, ["agent", `-config=${config}`, `-address=${vault.address}`]);
+  try {
+    await until("the file", () => existsSync(join(folder, "logged")) || undefined, START_MS);
+    configure(`${logging}\nlog_level = [`);
+    await until("a refusal", () => readFileSync(log, "utf8").includes("not reloaded") || undefined, START_MS);
+    renameSync(log, `${log}.1`);
+    process.kill(agent.pid, "SIGHUP");
+    const isLogged = () => existsSync(log) && readFileSync(log, "utf8").includes("not reloaded");
+    await until("the refusal in a new log", () => isLogged() || undefined);
+  } finally {
+    await agent.end("SIGTERM");
+  }
+});
+
+test("a wrong configuration is refused with file, line and key", async () => {
+  configure('template { destination = "/a" }');
+  const agent = new PrintingProcess(LAUNCHER, ["agent", "-config", config]);
+  await until("the end", () => agent.hasEnded || undefined, START_MS);
+  assert.match(agent.output, /agent\.hcl:3: template\.contents: is missing/);
+});
+
+test("a proxy without a login passes requests on with their own tokens, until SIGTERM", async () => {
+  const socket = join(folder, "proxy.sock");
+  const path = join(folder, "proxy.hcl");
+  writeFileSync(path, `listener "unix" { address = "${socket}" }\ncache {}`);
+  const proxy = new PrintingProcess(LAUNCHER, ["proxy", `-config=${path}`, `-address=${vault.address}`]);
+  try {
+    await until("the socket", () => existsSync(socket) || proxy.hasEnded || undefined, START_MS);
+    const client = new VaultClient({ address: `unix://${socket}`, token: Secret.ofText("given") });
+    const answer = await client.read("kv/data/a");
+    assert.deepEqual(answer?.data?.data, { url: "hidden-value" });
+    await assert.rejects(client.with({ token: Secret.ofText("other") }).read("kv/data/a"), /403/);
+    client.close();
+    assert.equal(await proxy.end("SIGTERM"), 0, proxy.output);
+  } finally {
+    await proxy.end("SIGKILL");
+  }
+  assert.match(proxy.output, /the proxy has exited/);
+});
+
+test("signals that programs use to open their logs anew reach the program of exec", async () => {
+  const seen = join(folder, "seen");
+  const script = `trap "echo usr1 >> ${seen}" USR1; trap "echo usr2 >> ${seen}" USR2; echo begun > ${seen}; while :; do sleep 0.05; done`;
+  configure(
+    `env_template "URL" { contents = "x" } exec { command = ["/bin/sh", "-c", ${JSON.stringify(script)}] }`,
+  );
+  const agent = new PrintingProcess(LAUNCHER, ["agent", `-config=${config}`, `-address=${vault.address}`]);
+  const shows = (text: string) => () =>
+    (existsSync(seen) && readFileSync(seen, "utf8") === text) || undefined;
+  try {
+    await until("the program", shows("begun\n"), START_MS);
+    process.kill(agent.pid, "SIGUSR1");
+    await until("the first signal", shows("begun\nusr1\n"), START_MS);
+    process.kill(agent.pid, "SIGUSR2");
+    await until("the second signal", shows("begun\nusr1\nusr2\n"), START_MS);
+  } finally {
+    await agent.end("SIGTERM");
+  }
+  assert.doesNotMatch(agent.output, /Debugger/);
+});

@@ -1,0 +1,132 @@
+// `broker add` keeps the credentials and policies of different mounts and hosts apart.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { brokerEngine } from "#engines/broker/broker-engine.ts";
+import { kvEngine } from "#engines/kv/kv-engine.ts";
+import type { TestRequest } from "#test/core-harness/test-request.ts";
+import { leasingCore } from "#test/effects/leasing-core.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { runCommand } from "#test/run-command.ts";
+
+/** @param held the policies that the token reports */
+async function aServer(held?: readonly string[]) {
+  const { core } = await leasingCore({ engines: [brokerEngine, kvEngine] });
+  const policies = new Map<string, string>();
+  const vault = await FakeVault.start(({ method, url, body, headers }, response) => {
+    const { pathname, searchParams } = new URL(url, "http://localhost");
+    const [, isPolicies, name] =
+      /^(\/v1\/sys\/policies\/acl)\/?(.*)/.exec(decodeURIComponent(pathname).toLowerCase()) ?? [];
+    if (isPolicies && !name) return { json: { data: { keys: [...policies.keys()] } } };
+    if (name && body) policies.set(name, JSON.parse(body).policy);
+    if (name)
+      return policies.has(name)
+        ? { json: { data: { policy: policies.get(name) } } }
+        : { status: 404, json: { errors: [] } };
+    if (held && pathname.endsWith("/lookup-self")) return { json: { data: { policies: held } } };
+    const token = String(headers["x-vault-token"]);
+    const request = {
+      method: (searchParams.has("list") ? "LIST" : method) as TestRequest["method"],
+      path: decodeURIComponent(pathname.slice("/v1/".length)),
+      token: token === "root" ? undefined : token,
+      ...(body && { body: JSON.parse(body) }),
+    };
+    void core
+      .request(request)
+      .then(({ status, body }) => response.writeHead(status).end(JSON.stringify(body)));
+    return undefined;
+  });
+  const run = (words: string, input = "") =>
+    runCommand(`broker ${words}`, {
+      input,
+      environment: { VAULT_ADDR: vault.address, VAULT_TOKEN: "root", PATH: process.env.PATH ?? "" },
+    });
+  return {
+    core,
+    vault,
+    policies,
+    run,
+    async add(words: string, credential: string) {
+      const { code, stderr } = await run(`add ${words}`, credential);
+      assert.equal(code, 0, stderr);
+    },
+    /** What the service `shop` sends, and where. */
+    async sent(mount = "broker") {
+      const { hosts, source } = (await core.get(`${mount}/services/shop`)).data;
+      return `${(await core.get(source)).data.data.credential} to ${hosts}`;
+    },
+    [Symbol.asyncDispose]: () => vault[Symbol.asyncDispose](),
+  };
+}
+
+test("services of one name in two mounts have separate credentials and policies", async () => {
+  for (const mounts of [
+    ["broker", "team/b"],
+    ["team-a", "broker"],
+  ]) {
+    await using server = await aServer();
+    for (const [at, mount] of mounts.entries())
+      await server.add(`-mount=${mount} shop hosts=h${at}.example`, `key-${at}`);
+    for (const [at, mount] of mounts.entries()) {
+      assert.equal(await server.sent(mount), `key-${at} to h${at}.example`);
+      assert.equal((await server.run(`run -mount=${mount} -- true`)).code, 0);
+      const created = server.vault.requests.filter(({ url }) => url.endsWith("token/create")).slice(-2);
+      assert.equal(created.length, 2);
+      for (const { body } of created) {
+        const policy = server.policies.get(JSON.parse(body).policies[0]) ?? "";
+        assert.ok(policy.startsWith(`path "${mount}/`), policy);
+      }
+    }
+  }
+});
+
+test("a command that fails leaves the service as it was", async () => {
+  await using server = await aServer();
+  await server.add("shop hosts=old.example", "old");
+  for (const words of [
+    "hosts=https://new.example",
+    "hosts=old.example place=nowhere",
+    "approval_ttl=never",
+  ]) {
+    assert.notEqual((await server.run(`add shop ${words}`, "new")).code, 0);
+    assert.equal(await server.sent(), "old to old.example");
+  }
+});
+
+test("a credential is replaced in place only for the same hosts", async () => {
+  await using server = await aServer();
+  const usual = async () => (await server.core.get("broker-credentials/data/shop")).data.data.credential;
+  await server.add("shop hosts=old.example", "first");
+  await server.add("shop hosts=old.example", "second");
+  assert.equal(await usual(), "second");
+  await server.add("shop hosts=new.example", "third");
+  await server.add("shop", "fourth");
+  assert.deepEqual([await usual(), await server.sent()], ["second", "fourth to new.example"]);
+});
+
+test("an administrator who holds another mount's service policy gets this mount's policies", async () => {
+  await using server = await aServer(["admin", "broker-use-shop"]);
+  for (const mount of ["broker", "team-b"]) await server.add(`-mount=${mount} shop hosts=h.example`, "key");
+  assert.equal((await server.run("run -mount=team-b -- true")).code, 0);
+  const created = server.vault.requests.filter(({ url }) => url.endsWith("token/create"));
+  assert.deepEqual(
+    created.map(({ body }) => JSON.parse(body).policies[0]),
+    ["broker-use-shop@team-b", "broker-proxy@team-b"],
+  );
+});
+
+test("after a rejected command, the corrected one stores the credential at the usual path", async () => {
+  await using server = await aServer();
+  assert.notEqual((await server.run("add shop hosts=https://h.example", "key")).code, 0);
+  await server.add("shop hosts=h.example", "key");
+  assert.equal((await server.core.get("broker/services/shop")).data.source, "broker-credentials/data/shop");
+});
+
+test("a service whose name differs only in case does not get another's policy", async () => {
+  await using server = await aServer();
+  await server.add("shop hosts=h.example", "key");
+  const { stderr } = await server.run("add Shop hosts=other.example", "other");
+  assert.match(stderr, /broker-use-shop is for broker\/use\/shop/);
+  assert.deepEqual((await server.core.request({ method: "LIST", path: "broker/services" })).data.keys, [
+    "shop",
+  ]);
+});

@@ -1,0 +1,84 @@
+// The storages of an old server are read as its own backends write them. MariaDB and PostgreSQL are real; etcd and Consul are fakes
+// that answer as those programs do.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { consulEntries } from "#apps/cli/commands/import/storages/consul-storage.ts";
+import { etcdEntries } from "#apps/cli/commands/import/storages/etcd-storage.ts";
+import { mysqlEntries } from "#apps/cli/commands/import/storages/mysql-storage.ts";
+import { postgresqlEntries } from "#apps/cli/commands/import/storages/postgresql-storage.ts";
+import { Mariadb, mariadbMissing } from "#test/databases/mariadb.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { access, assertAllRead, WRITTEN } from "#test/written-storage.ts";
+
+test("the table of a Vault in MySQL", { skip: mariadbMissing() }, async () => {
+  await using server = await Mariadb.start();
+  await server.query("CREATE DATABASE vault");
+  await server.query(
+    "CREATE TABLE vault.vault (vault_key varbinary(3072), vault_value mediumblob, PRIMARY KEY (vault_key))",
+  );
+  const rows = [...WRITTEN].map(([key, value]) => `(x'${Buffer.from(key).toHex()}', x'${value.toHex()}')`);
+  await server.query(`INSERT INTO vault.vault VALUES ${rows.join()}`);
+  const { username = "", password = "" } = server.config;
+  const settings = { address: `127.0.0.1:${server.port}`, username, password };
+  await assertAllRead(mysqlEntries(access(settings)));
+});
+
+test("the table of a Vault in PostgreSQL", { skip: postgresqlMissing() }, async () => {
+  await using server = await Postgresql.start();
+  await server.query("CREATE TABLE vault_kv_store (parent_path text, path text, key text, value bytea)");
+  const rows = [...WRITTEN].map(([key, value]) => {
+    const slash = key.lastIndexOf("/") + 1;
+    return `('', '/${key.slice(0, slash)}', '${key.slice(slash)}', '\\x${value.toHex()}')`;
+  });
+  await server.query(`INSERT INTO vault_kv_store VALUES ${rows.join()}`);
+  const { username, password, connection_url: url = "" } = server.config;
+  const address = url.replace("{{username}}:{{password}}", `${username}:${password}`);
+  await assertAllRead(postgresqlEntries(access({ connection_url: address })));
+});
+
+test("the keys of a Vault in etcd, as they were at the first page", async () => {
+  const stored = [...WRITTEN]
+    .map(([key, value]) => ({ key: Buffer.from(`/vault/${key}`), value }))
+    .sort((a, b) => Buffer.compare(a.key, b.key));
+  await using server = await FakeVault.start(({ url, body, headers }) => {
+    const asked = JSON.parse(body);
+    if (url === "/v3/auth/authenticate") return { json: { token: `${asked.name}:${asked.password}` } };
+    assert.equal(headers.authorization, "reader:pw");
+    const [from, to] = [asked.key, asked.range_end].map((text: string) => Buffer.from(text, "base64"));
+    if (!from || !to) return { status: 400 };
+    assert.equal(asked.revision, from.toString() === "/vault/" ? undefined : "42");
+    const found = stored.filter(({ key }) => Buffer.compare(key, from) >= 0 && Buffer.compare(key, to) < 0);
+    const kvs = found
+      .slice(0, asked.limit)
+      .map(({ key, value }) => ({ key: key.toBase64(), value: value.toBase64() }));
+    return { json: { header: { revision: "42" }, kvs, ...(found.length > kvs.length && { more: true }) } };
+  });
+  const settings = { address: `http://127.0.0.1:1,${server.address}`, username: "reader", password: "pw" };
+  await assertAllRead(etcdEntries(access(settings)));
+});
+
+test("the keys of a Vault in Consul, but one that is gone since it was listed", async () => {
+  await using server = await FakeVault.start(({ method, url, body, headers }) => {
+    assert.equal(headers["x-consul-token"], "secret");
+    const keys = [...WRITTEN.keys(), "logical/gone"].map((key) => `vault/${key}`);
+    if (method === "GET") {
+      const folder = decodeURIComponent(url.replace("/v1/kv/", "").replace("?keys&separator=/", ""));
+      if (folder === "vault/core/lock") return { json: [{ Key: folder, Session: "of an active server" }] };
+      const below = keys.filter((key) => key.startsWith(folder)).map((key) => key.slice(folder.length));
+      return { json: [...new Set(below.map((key) => folder + (/^[^/]*\/?/.exec(key)?.[0] ?? "")))] };
+    }
+    const operations: { KV: { Verb: string; Key: string } }[] = JSON.parse(body);
+    assert.ok(operations.length <= 64);
+    const gone = operations.findIndex(({ KV }) => KV.Key === "vault/logical/gone");
+    if (gone >= 0) return { status: 409, json: { Results: null, Errors: [{ OpIndex: gone, What: "gone" }] } };
+    const Results = operations.map(({ KV: { Key } }) => {
+      return { KV: { Key, Value: WRITTEN.get(Key.slice("vault/".length))?.toBase64() ?? null } };
+    });
+    return { json: { Results, Errors: null } };
+  });
+  const warnings: string[] = [];
+  const settings = { address: server.address, token: "secret" };
+  await assertAllRead(consulEntries(access(settings, (line) => warnings.push(line))));
+  assert.match(warnings.join(), /still running/);
+});

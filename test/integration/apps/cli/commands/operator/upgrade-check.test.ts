@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type RunningMember, upgradePlan } from "#apps/cli/commands/operator/upgrade-plan.ts";
+import { KNOWS_NAMESPACES, KNOWS_SITES } from "#lib/base/feature-levels.ts";
+import { COFFER_BUILD } from "#lib/base/version.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { runCommand } from "#test/run-command.ts";
+
+const OLD = { version: "0.1.0+old", featureLevel: KNOWS_NAMESPACES };
+const NEW = { version: "0.1.0+new", featureLevel: KNOWS_SITES };
+
+function plan(
+  program: typeof OLD,
+  running: readonly Partial<RunningMember>[],
+  failureTolerance = 1,
+): string[] {
+  const members = running.map((one, at) => {
+    const role = at === 0 ? ("leader" as const) : ("voter" as const);
+    return { name: `n${at + 1}`, role, isHealthy: true, ...OLD, ...one };
+  });
+  return upgradePlan(program, { members, failureTolerance }).map(
+    ({ name, status, message }) => `${status} ${name}: ${message}`,
+  );
+}
+
+test("a newer program replaces one member after the other, the leader last", () => {
+  assert.deepEqual(plan(NEW, [OLD, OLD, NEW]), [
+    "ok n1 (leader): 0.1.0+old, reads formats up to 4 of 5",
+    "ok n2 (voter): 0.1.0+old, reads formats up to 4 of 5",
+    "ok n3 (voter): 0.1.0+new, reads formats up to 5 of 5",
+    "ok this version: 0.1.0+new can join the cluster and replace any member",
+    "ok restarts: the cluster stays available while one member restarts",
+    "ok order: take a snapshot, then upgrade n2, then n1",
+    "ok until all are upgraded: unavailable: disaster recovery",
+  ]);
+});
+
+test("an older program is warned of members that may write what it cannot read", () => {
+  assert.equal(
+    plan(OLD, [OLD, NEW]).at(-1),
+    "warn this version: 0.1.0+old is older than n2, and exits at the first record it cannot read",
+  );
+});
+
+test("nothing begins while a member is missing", () => {
+  const lines = plan(NEW, [{}, { isHealthy: false }, {}], 0);
+  assert.equal(lines[1], "fail n2 (voter): 0.1.0+old, reads formats up to 4 of 5, not healthy");
+  assert.ok(lines.includes("fail restarts: the cluster cannot currently tolerate the loss of a voter"));
+});
+
+test("the command asks a cluster of a release that did not tell its formats yet", async () => {
+  const server = { name: "n1", status: "leader", version: "0.1.0+30824c2d1f0a", healthy: true };
+  const data = { servers: { n1: server }, failure_tolerance: 0 };
+  await using vault = await FakeVault.start(() => ({ json: { data } }));
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const { code, stdout } = await runCommand("operator upgrade-check", { environment });
+  assert.match(stdout, /n1 \(leader\): 0\.1\.0\+30824c2d1f0a\n/);
+  assert.ok(stdout.includes(`${COFFER_BUILD} can join the cluster and replace any member`), stdout);
+  assert.match(stdout, /clients wait while the only member restarts/);
+  assert.equal(code, 2);
+});

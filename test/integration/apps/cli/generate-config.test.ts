@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { loadSettings } from "#apps/agent/settings/load-settings.ts";
+import { nodeFiles } from "#config/files/file-access.ts";
+import { type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { runCommand } from "#test/run-command.ts";
+
+const ANSWERS: Readonly<Record<string, object>> = {
+  "/v1/secret/metadata/shop?list=true": { keys: ["db", "old/"] },
+  "/v1/secret/metadata/shop/old?list=true": { keys: ["db"] },
+  "/v1/secret/data/shop/db": { data: { "max.pool": "5", url: "hidden-value" } },
+  "/v1/secret/data/shop/old/db": { data: { url: "hidden-value" } },
+  "/v1/one/plain": { key: "hidden-value" },
+};
+
+function answer({ url }: FakeRequest) {
+  const [, mount] = /^\/v1\/sys\/internal\/ui\/mounts\/(secret|one)/.exec(url) ?? [];
+  const options = mount === "secret" ? { version: "2" } : null;
+  if (mount !== undefined) return { json: { data: { path: `${mount}/`, type: "kv", options } } };
+  const data = ANSWERS[url];
+  return data ? { json: { data } } : { status: 404, json: { errors: [] } };
+}
+
+test("the agent takes the configuration that is written for it, with a variable for each field", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-generate-"));
+  await using vault = await FakeVault.start(answer);
+  try {
+    const file = join(folder, "my.hcl");
+    const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+    const line = `agent generate-config -path=secret/shop/* -path=one/plain -exec=./app ${file}`;
+    const { code, stdout, stderr } = await runCommand(line, { environment });
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /^Successfully generated ".*my\.hcl" configuration file!$/m);
+    assert.doesNotMatch(readFileSync(file, "utf8"), /hidden-value/);
+
+    const { settings, errors, warnings } = loadSettings({ paths: [file], environment: {}, files: nodeFiles });
+    assert.deepEqual([errors, warnings], [[], []]);
+    assert.equal(settings?.vault.address, vault.address);
+    assert.deepEqual(settings?.exec?.command, ["./app"]);
+    const texts = settings?.envTemplates.map(({ name, contents }) => `${name} ${contents}`);
+    assert.deepEqual(texts, [
+      'DB_MAX_POOL {{ with secret "secret/data/shop/db" }}{{ index .Data.data "max.pool" }}{{ end }}',
+      'DB_URL {{ with secret "secret/data/shop/db" }}{{ .Data.data.url }}{{ end }}',
+      'DB_URL_2 {{ with secret "secret/data/shop/old/db" }}{{ .Data.data.url }}{{ end }}',
+      'PLAIN_KEY {{ with secret "one/plain" }}{{ .Data.key }}{{ end }}',
+    ]);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test("a path without a secret is named, and nothing is written", async () => {
+  await using vault = await FakeVault.start(answer);
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const { code, stderr } = await runCommand("agent generate-config -path=secret/none", { environment });
+  assert.equal(code, 2);
+  assert.match(stderr, /secret\/data\/none/);
+});

@@ -1,0 +1,92 @@
+// From an empty cluster to a program that uses a token of GitHub without holding it, by the commands of the
+// manual.
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { type Host, LittleInternet } from "#test/broker/little-internet.ts";
+import { runCommand } from "#test/run-command.ts";
+import { freePort } from "#test/server/free-port.ts";
+import { PrintingProcess } from "#test/server/printing-process.ts";
+import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { until } from "#test/until.ts";
+
+const REAL = "ghp_onlyTheClusterKnowsThisToken00000000";
+
+const github: Host = ({ headers }, outgoing) => {
+  const isKnown = headers.authorization === `Bearer ${REAL}`;
+  outgoing.writeHead(isKnown ? 200 : 401).end(isKnown ? "hello octo" : "Bad credentials");
+};
+
+describe("a program uses a secret that it never sees", () => {
+  const stack = new AsyncDisposableStack();
+  let server: UnsealedServer;
+  let environment: Record<string, string>;
+  let authorities = "";
+
+  before(async () => {
+    server = stack.use(await UnsealedServer.start({ tls: false }));
+    const internet = stack.use(await LittleInternet.start({ hosts: { "api.github.com": github } }));
+    authorities = join(server.process.folder, "internet.pem");
+    writeFileSync(authorities, internet.authority.own.pem);
+    environment = {
+      PATH: process.env.PATH ?? "",
+      VAULT_ADDR: server.process.address,
+      VAULT_TOKEN: server.rootToken,
+      HTTPS_PROXY: internet.proxy,
+      NO_PROXY: "127.0.0.1",
+    };
+    const { code, stderr, questions } = await runCommand("broker add github", {
+      environment,
+      answers: [REAL],
+    });
+    assert.deepEqual([code, questions[0]?.hidden], [0, true]);
+    assert.match(stderr, /stops working when your token expires or is revoked/);
+  });
+  after(() => stack[Symbol.asyncDispose]());
+
+  /** @returns the exit code, and what the API has answered */
+  async function ask(...options: readonly string[]): Promise<readonly [number, string]> {
+    const answer = join(server.process.folder, "answer");
+    const curl = `env > ${answer}.env; curl -sS -H "Authorization: Bearer $GITHUB_TOKEN" https://api.github.com/ > ${answer}; exit 7`;
+    const words = ["broker", "run", `-further-ca-cert=${authorities}`, ...options, "--", "sh", "-c", curl];
+    const { code, stderr } = await runCommand(words, { environment });
+    assert.equal(stderr, "");
+    const held = readFileSync(`${answer}.env`, "utf8");
+    assert.ok(!held.includes(REAL) && !held.includes(server.rootToken), held);
+    return [code, readFileSync(answer, "utf8")];
+  }
+
+  const tokens = async (): Promise<number> =>
+    (await server.root.list("/v1/auth/token/accessors")).expect(200).json.data.keys.length;
+
+  test("with a proxy of its own, whose tokens end with it", async () => {
+    const before = await tokens();
+    assert.deepEqual(await ask(), [7, "hello octo"]);
+    assert.equal(await tokens(), before);
+  });
+
+  test("a policy that does not exist is reported", async () => {
+    const { stderr } = await runCommand("broker run -policy=broker-use-shop -- true", { environment });
+    assert.match(stderr, /the policy broker-use-shop does not exist/);
+  });
+
+  test("with a proxy that others share", async () => {
+    const { folder, address } = server.process;
+    const body = { policies: ["broker-proxy"], no_default_policy: true };
+    const made = (await server.root.put("/v1/auth/token/create", body)).expect(200).json;
+    const [port, tokenFile] = [await freePort(), join(folder, "proxy-token")];
+    writeFileSync(tokenFile, made.auth.client_token);
+    const config = `vault { address = "${address}" }
+      auto_auth { method "token_file" { config = { token_file_path = "${tokenFile}" } } }
+      broker { address = "127.0.0.1:${port}" ca_file = "${authorities}" other_hosts = "none" }`;
+    writeFileSync(join(folder, "proxy.hcl"), config);
+    const launcher = join(import.meta.dirname, "../../../bin/coffer");
+    const env = { HTTPS_PROXY: environment.HTTPS_PROXY ?? "", NO_PROXY: "127.0.0.1" };
+    const proxy = new PrintingProcess(launcher, ["proxy", `-config=${folder}/proxy.hcl`], { env });
+    stack.defer(async () => void (await proxy.end("SIGTERM")));
+    await until("the proxy has logged in", () => /logged in/.test(proxy.output) || undefined);
+    assert.deepEqual(await ask(`-proxy=127.0.0.1:${port}`), [7, "hello octo"]);
+    assert.ok(existsSync(tokenFile));
+  });
+});

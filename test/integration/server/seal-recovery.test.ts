@@ -1,0 +1,119 @@
+// A node whose key service is lost for good: recovery keys unseal it where its operators chose so, and another seal takes the
+// lost one's place.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import { FakeAws } from "#test/aws/fake-aws.ts";
+import { startCluster } from "#test/cluster/start-cluster.ts";
+import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
+import { ServerProcess } from "#test/server/server-process.ts";
+import { clientOf } from "#test/server/unsealed-server.ts";
+import { until } from "#test/until.ts";
+
+const CLI = join(import.meta.dirname, "../../../bin/vault");
+const STATIC = `seal "static" {
+  current_key    = "${"5c".repeat(32)}"
+  current_key_id = "new"
+}`;
+/** No address of AWS itself is ever asked. */
+const awsSeal = (aws: FakeAws) => `seal "awskms" {
+  kms_key_id        = "alias/coffer"
+  region            = "${aws.region}"
+  endpoint          = "${aws.address}"
+  metadata_endpoint = "off"
+  access_key        = "AKIDEXAMPLE"
+  secret_key        = "canary-of-the-secret-access-key"
+}`;
+
+async function vault({ address }: ServerProcess, ...args: readonly string[]): Promise<string> {
+  const env = { ...process.env, VAULT_ADDR: address };
+  return (await promisify(execFile)(CLI, args, { env })).stdout;
+}
+
+test("the key service is gone: two recovery keys unseal, and from then on another seal does", async () => {
+  await using aws = await FakeAws.start();
+  await using server = await ServerProcess.start({ tls: false, config: awsSeal(aws) });
+  const anybody = clientOf(server);
+  const counts = ["-recovery-shares=3", "-recovery-threshold=2"];
+  const made = JSON.parse(
+    await vault(server, "operator", "init", ...counts, "-recovery-unseals", "-format=json"),
+  );
+  const [one, two, three] = made.recovery_keys_b64 as [string, string, string];
+  const root = anybody.with({ token: made.root_token });
+  const serves = () =>
+    until("it serves", async () => (await anybody.get("/v1/sys/health")).status === 200 || undefined, 20_000);
+  await serves();
+  (await root.put("/v1/sys/mounts/secret", { type: "kv" })).expect(204);
+  (await root.put("/v1/secret/a", { value: "kept" })).expect(204);
+  // The copy follows the root key.
+  const rotation = (await root.put("/v1/sys/rotate/root/init", {})).expect(200).data;
+  for (const key of [one, three]) {
+    (await root.put("/v1/sys/rotate/root/update", { key, nonce: rotation.nonce })).expect(200);
+  }
+
+  aws.keys.clear();
+  await server.restart("SIGKILL");
+  await server.printed(/cannot unseal automatically; will retry/);
+  const plain = await anybody.put("/v1/sys/unseal", { key: one });
+  plain.expect(200);
+  (await anybody.put("/v1/sys/unseal", { reset: true })).expect(200);
+  await vault(server, "operator", "unseal", "-recovery", one);
+  await vault(server, "operator", "unseal", "-recovery", two);
+  await serves();
+  assert.equal((await root.get("/v1/secret/a")).expect(200).data.value, "kept");
+
+  server.configure(STATIC);
+  await server.restart();
+  await vault(server, "operator", "unseal", "-recovery", two);
+  await vault(server, "operator", "unseal", "-recovery", three);
+  await server.printed(/moved the root key to the new seal: seal=static/);
+  await server.restart("SIGKILL");
+  await serves();
+  assert.equal((await root.get("/v1/secret/a")).expect(200).data.value, "kept");
+});
+
+test("the peer is lost while the node runs: a second seal takes over without the first, and unseals after a restart", async () => {
+  const peer = await UnsealPeer.start();
+  await using cluster = await startCluster({ nodes: 1, seal: { hcl: peer.seal() } });
+  const node = cluster.node(0);
+  await peer[Symbol.asyncDispose]();
+
+  const reload = async (config: string, answer: RegExp) => {
+    const from = node.output.length;
+    node.configure(config);
+    node.signal("SIGHUP");
+    await node.printed(answer, from);
+  };
+  const lost = peer.seal({ login: 'token = "lost"' });
+  await reload(`${lost}\n${STATIC}`, /priority: is required if several seals are enabled/);
+  await reload(STATIC, /the seals were not changed: none of the remaining seals has wrapped the root key/);
+  const [first, second] = [lost, STATIC].map((seal, at) => seal.replace("{", `{\n  priority = ${at + 1}`));
+  await reload(`${first}\n${second}`, /wrapped the root key with the seal's latest key/);
+  await reload(STATIC, /the seals were changed: seals=static/);
+  await node.restart("SIGKILL");
+  await cluster.whole();
+  (await cluster.root(node).get("/v1/sys/mounts")).expect(200);
+});
+
+test("where nobody chose so, recovery keys unseal nothing, and say why", async () => {
+  await using server = await ServerProcess.start({ tls: false, config: STATIC });
+  const anybody = clientOf(server);
+  const wrong = { recovery_shares: 0, recovery_threshold: 0, recovery_unseals: true };
+  assert.match(
+    (await anybody.put("/v1/sys/init", wrong)).expect(400).errors[0] ?? "",
+    /recovery_unseals requires/,
+  );
+  const made = (await anybody.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 })).expect(
+    200,
+  ).json;
+  await until(
+    "it serves",
+    async () => (await anybody.get("/v1/sys/health")).status === 200 || undefined,
+    20_000,
+  );
+  (await anybody.with({ token: made.root_token }).put("/v1/sys/seal")).expect(204);
+  const refused = await anybody.put("/v1/sys/unseal", { key: made.recovery_keys_base64[0], recovery: true });
+  assert.match(refused.expect(400).errors[0] ?? "", /it was initialized without recovery_unseals/);
+});

@@ -1,0 +1,244 @@
+// The agent in this process, against a server that can go away.
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
+import { Agent } from "#apps/agent/agent.ts";
+import { agentSettings } from "#test/agent-settings.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { until } from "#test/until.ts";
+
+class Place implements AsyncDisposable {
+  readonly folder = mkdtempSync(join(tmpdir(), "coffer-agent-"));
+  readonly secrets: FakeSecrets;
+  readonly log = recordingLogger();
+  readonly vault: FakeVault;
+  /** After which secrets are read again. */
+  interval = "1s";
+
+  constructor(vault: FakeVault, secrets: FakeSecrets) {
+    this.vault = vault;
+    this.secrets = secrets;
+    writeFileSync(join(this.folder, "password"), "correct-horse\n");
+  }
+
+  static async open(): Promise<Place> {
+    const secrets = new FakeSecrets();
+    return new Place(await FakeVault.start(secrets.handle), secrets);
+  }
+
+  settings(more: string, login = "") {
+    return agentSettings(
+      this.folder,
+      `vault { address = "${this.vault.address}" }
+       auto_auth {
+         method "userpass" {
+           ${login}
+           config { username = "app" password_file_path = "${this.folder}/password" }
+         }
+         sink "file" { config { path = "${this.folder}/token" } }
+       }
+       template_config { static_secret_render_interval = "${this.interval}" }
+       ${more}`,
+    );
+  }
+
+  agent(more: string, login = ""): Agent {
+    return new Agent(this.settings(more, login), this.log);
+  }
+
+  template(name: string, contents: string): string {
+    return `template { destination = "${this.folder}/${name}" contents = ${JSON.stringify(contents)} }\n`;
+  }
+
+  read(name: string): string | undefined {
+    const path = join(this.folder, name);
+    return existsSync(path) ? readFileSync(path, "utf8") : undefined;
+  }
+
+  async holds(name: string, text: string): Promise<void> {
+    await until(`${name} holds ${text}`, () => this.read(name) === text || undefined);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.vault[Symbol.asyncDispose]();
+    rmSync(this.folder, { recursive: true });
+  }
+}
+
+const URL_OF = (path: string) => `{{ with secret "kv/${path}" }}{{ .Data.data.url }}{{ end }}`;
+
+test("in init mode it logs in, writes token and files, and ends", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  place.secrets.secrets.set("b", { url: "two" });
+  const templates = place.template("a", URL_OF("a")) + place.template("b", URL_OF("b"));
+  assert.equal(await place.agent(`exit_after_auth = true ${templates}`).run(), 0);
+  assert.deepEqual([place.read("a"), place.read("b"), place.read("token")], ["one", "two", "token-1"]);
+  assert.equal(statSync(join(place.folder, "token")).mode & 0o777, 0o640);
+  assert.equal(place.read("password"), undefined, "the password's file is deleted once it was read");
+  const login = place.vault.requests.find(({ url }) => url === "/v1/auth/userpass/login/app");
+  assert.equal(login?.body, '{"password":"correct-horse"}');
+});
+
+test("a changed secret reaches the file; the previous file is kept while the server is away", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const agent = place.agent(place.template("a", URL_OF("a")));
+  const ended = agent.run();
+  await place.holds("a", "one");
+  place.secrets.isAway = true;
+  place.secrets.secrets.set("a", { url: "two" });
+  await until("a failure is logged", () =>
+    place.log.lines.find(({ message }) => /last good response/.test(message)),
+  );
+  assert.equal(place.read("a"), "one");
+  place.secrets.isAway = false;
+  await place.holds("a", "two");
+  await agent.stop("SIGTERM");
+  assert.equal(await ended, 0);
+});
+
+test("a server that tells of changes has them in the files at once, without reading the others again", async () => {
+  await using place = await Place.open();
+  place.secrets.hasEvents = true;
+  place.interval = "1h";
+  for (const name of ["a", "b"]) place.secrets.secrets.set(name, { url: "one" });
+  const agent = place.agent(place.template("a", URL_OF("a")) + place.template("b", URL_OF("b")));
+  const ended = agent.run();
+  await place.holds("b", "one");
+  await until("it listens", () => place.secrets.isListenedTo || undefined);
+  const readings = () => place.vault.requests.filter(({ url }) => url === "/v1/kv/data/b").length;
+  const before = readings();
+  place.secrets.change("a", { url: "two" });
+  await place.holds("a", "two");
+  assert.equal(readings(), before);
+  await agent.stop("SIGTERM");
+  await ended;
+});
+
+test("a token that was revoked is replaced by a new login, with the password it remembers", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const agent = place.agent(place.template("a", URL_OF("a")));
+  const ended = agent.run();
+  await place.holds("a", "one");
+  place.secrets.token = "revoked";
+  await place.holds("token", "token-2");
+  await agent.stop("SIGTERM");
+  await ended;
+});
+
+test("a token that events were followed with, and that has ended, is replaced at once", async () => {
+  await using place = await Place.open();
+  place.secrets.hasEvents = true;
+  place.interval = "1h";
+  place.secrets.secrets.set("a", { url: "one" });
+  const agent = place.agent(place.template("a", URL_OF("a")));
+  const ended = agent.run();
+  await until("it listens", () => place.secrets.isListenedTo || undefined);
+  place.secrets.token = "another";
+  place.secrets.change("of somebody else", {});
+  await place.holds("token", "token-2");
+  assert.ok(!place.log.lines.some(({ message }) => /polling for changed secrets instead/.test(message)));
+  await agent.stop("SIGTERM");
+  await ended;
+});
+
+test("a reload takes other templates and keeps the token; a broken one changes nothing", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const agent = place.agent(place.template("a", URL_OF("a")));
+  const ended = agent.run();
+  await place.holds("a", "one");
+  await assert.rejects(agent.reload(place.settings(place.template("b", "{{ nonsense }}"))), /nonsense/);
+  await agent.reload(place.settings(place.template("b", `now ${URL_OF("a")}`)));
+  await place.holds("b", "now one");
+  assert.equal(place.secrets.logins, 1);
+  await agent.stop("SIGTERM");
+  await ended;
+});
+
+test("a template that fails is rendered again when a secret or a file that it reads has changed", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const agent = place.agent(place.template("a", URL_OF("a")));
+  const ended = agent.run();
+  await place.holds("a", "one");
+  const port = `{{ (secret "kv/a").Data.data.port | parseInt }}`;
+  const text = `${port}{{ file "${place.folder}/unit" }}`;
+  // The secret is at hand already, and lacks the field.
+  await agent.reload(place.settings(place.template("a", text)));
+  place.secrets.secrets.set("a", { url: "one", port: "5432" });
+  await until("the file is missed", () => place.log.lines.find(({ message }) => /unit/.test(message)));
+  writeFileSync(join(place.folder, "unit"), "/tcp");
+  await place.holds("a", "5432/tcp");
+  writeFileSync(join(place.folder, "unit"), "/udp");
+  await place.holds("a", "5432/udp");
+  await agent.stop("SIGTERM");
+  await ended;
+});
+
+test("with exit_on_err a refused login ends the agent, and the log has the server's words", async () => {
+  await using place = await Place.open();
+  const agent = place.agent("", 'exit_on_err = true mount_path = "auth/nowhere" namespace = "x"');
+  place.secrets.isAway = true;
+  assert.equal(await agent.run(), 1);
+  assert.match(
+    place.log.lines.at(-1)?.message ?? "",
+    /the agent is exiting: PUT .*auth\/nowhere\/login\/app/,
+  );
+});
+
+test("a missing file with credentials is waited for, as in Vault's agent; with exit_on_err the agent ends", async () => {
+  await using place = await Place.open();
+  const password = join(place.folder, "password");
+  rmSync(password);
+  const ended = place.agent("exit_after_auth = true").run();
+  await until("the missing file is logged", () =>
+    place.log.lines.find(({ message }) => /password_file_path: .* cannot be read/.test(message)),
+  );
+  writeFileSync(password, "correct-horse");
+  assert.equal(await ended, 0);
+  assert.equal(place.read("password"), undefined);
+  // The agent would use a token that is still valid.
+  rmSync(join(place.folder, "token"));
+  assert.equal(await place.agent("exit_after_auth = true", "exit_on_err = true").run(), 1);
+});
+
+test("the program of exec gets secrets as variables, is restarted when they change, and its code is the agent's", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const script = `echo "$URL" >> ${place.folder}/runs; test "$URL" = two && exit 7; exec sleep 60`;
+  const agent = place.agent(`
+    env_template "URL" { contents = ${JSON.stringify(URL_OF("a"))} }
+    exec { command = ["/bin/sh", "-c", ${JSON.stringify(script)}] }`);
+  const ended = agent.run();
+  await place.holds("runs", "one\n");
+  place.secrets.secrets.set("a", { url: "two" });
+  assert.equal(await ended, 7);
+  assert.equal(place.read("runs"), "one\ntwo\n");
+});
+
+test("an agent that is stopped while a reload ends its program starts no other one", async () => {
+  await using place = await Place.open();
+  const settings = (name: string): string => {
+    const script = `cd ${place.folder}; trap 'echo ending >> runs; until test -e may-end; do sleep 0.02; done; exit 3' TERM; echo ${name} >> runs; while :; do sleep 0.02; done`;
+    return `env_template "URL" { contents = "x" } exec { command = ["/bin/sh", "-c", ${JSON.stringify(script)}] }`;
+  };
+  const agent = place.agent(settings("one"));
+  const ended = agent.run();
+  await place.holds("runs", "one\n");
+  const reloaded = agent.reload(place.settings(settings("two")));
+  await place.holds("runs", "one\nending\n");
+  const stopped = agent.stop("SIGTERM");
+  writeFileSync(join(place.folder, "may-end"), "");
+  await Promise.all([reloaded, stopped]);
+  assert.equal(await ended, 3);
+  await delay(200);
+  assert.equal(place.read("runs"), "one\nending\n");
+});

@@ -1,0 +1,178 @@
+// Programs of the pod that ask the same get the same account, as long as it lives.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { AnswerCache } from "#apps/agent/cache/answer-cache.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { type RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
+import type { HttpAnswer } from "#lib/http/exchange.ts";
+import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { until } from "#test/until.ts";
+
+interface Asked {
+  readonly method?: string;
+  readonly token?: string;
+  readonly body?: unknown;
+  readonly headers?: readonly (readonly [string, string])[];
+}
+
+/** A cache before a server that numbers its answers. */
+class Programs implements AsyncDisposable {
+  readonly vault: FakeVault;
+  readonly cache: AnswerCache;
+  readonly #client: VaultClient;
+  ownToken = "own";
+
+  private constructor(vault: FakeVault, maxAnswers: number) {
+    this.vault = vault;
+    this.#client = new VaultClient({ address: vault.address, retries: 0 });
+    this.cache = new AnswerCache({
+      client: () => this.#client,
+      token: () => this.ownToken,
+      logger: recordingLogger(),
+      limits: { maxAnswers, maxBytes: 1024 * 1024 },
+    });
+  }
+
+  static async open(answer: (request: FakeRequest) => FakeAnswer = leases(), most = 100): Promise<Programs> {
+    return new Programs(await FakeVault.start(answer), most);
+  }
+
+  /** @returns HIT or MISS, and the body */
+  async ask(path: string, { method = "GET", token = "own", body, headers = [] }: Asked = {}) {
+    const request = {
+      method,
+      target: `/v1/${path}`,
+      headers: [...headers, ["x-vault-token", token] as const],
+      body: body === undefined ? undefined : utf8(JSON.stringify(body)),
+    };
+    const answer = await this.cache.answer(request, (relayed) => this.#send(relayed));
+    const text = await new Response(answer.body as ConstructorParameters<typeof Response>[0]).text();
+    return { cache: answer.headers?.["x-cache"], age: answer.headers?.age, body: text && JSON.parse(text) };
+  }
+
+  async #send(request: RelayedRequest): Promise<HttpAnswer> {
+    const { status, body } = await this.#client.relay(request);
+    const chunks = await body.toArray();
+    const stream = new Blob(chunks).stream() as ReadableStream<Uint8Array>;
+    return { status, contentType: "application/json", body: stream };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.cache[Symbol.dispose]();
+    this.#client.close();
+    await this.vault[Symbol.asyncDispose]();
+  }
+}
+
+function leases(seconds = 3600) {
+  let count = 0;
+  return ({ url }: FakeRequest): FakeAnswer => {
+    count++;
+    if (url.includes("revoke")) return { status: 204 };
+    if (url.includes("leases/renew")) return { status: 400, json: { errors: ["lease not found"] } };
+    if (url.includes("kv/")) return { json: { data: { count } } };
+    if (url.includes("token/create"))
+      return {
+        json: { auth: { client_token: `t${count}`, accessor: "a1", lease_duration: 3600, renewable: true } },
+      };
+    return {
+      json: { lease_id: `db/creds/x/${count}`, lease_duration: seconds, renewable: true, data: { count } },
+    };
+  };
+}
+
+test("an equal request gets the cached answer; another token, method, body or header does not", async (t) => {
+  await using programs = await Programs.open();
+  const nowMs = performance.now();
+  const clock = t.mock.method(performance, "now", () => nowMs);
+  const first = await programs.ask("db/creds/x");
+  clock.mock.mockImplementation(() => nowMs + 7500);
+  const again = await programs.ask("db/creds/x");
+  assert.deepEqual([first.cache, again.cache, again.age], ["MISS", "HIT", "7"]);
+  assert.deepEqual(again.body, first.body);
+  const others: [string, Asked][] = [
+    ["db/creds/x?a=1", {}],
+    ["db/creds/x", { token: "another" }],
+    ["db/creds/x", { method: "PUT", body: { ttl: "1h" } }],
+    ["db/creds/x", { headers: [["x-vault-namespace", "team"]] }],
+  ];
+  for (const [path, asked] of others) assert.equal((await programs.ask(path, asked)).cache, "MISS");
+  assert.equal(
+    (await programs.ask("db/creds/x", { token: "another" })).cache,
+    "MISS",
+    "not the agent's token",
+  );
+  await programs.ask("kv/a");
+  assert.equal((await programs.ask("kv/a")).cache, "MISS", "no lease");
+});
+
+test("programs that ask at the same time share one account", async () => {
+  await using programs = await Programs.open();
+  const answers = await Promise.all([1, 2, 3].map(() => programs.ask("db/creds/x")));
+  assert.deepEqual(answers.map(({ cache }) => cache).sort(), ["HIT", "HIT", "MISS"]);
+  assert.equal(programs.vault.requests.length, 1);
+});
+
+test("a revoked lease is forgotten, and a revoked token with all that was made with it", async () => {
+  await using programs = await Programs.open();
+  const { body } = await programs.ask("db/creds/x");
+  await programs.ask("sys/leases/revoke", { method: "PUT", body: { lease_id: body.lease_id } });
+  assert.equal((await programs.ask("db/creds/x")).cache, "MISS");
+  const create = { method: "POST", body: { ttl: "1h" } };
+  const token = (await programs.ask("auth/token/create", create)).body.auth.client_token;
+  await programs.ask("db/creds/x", { token });
+  assert.equal((await programs.ask("db/creds/x", { token })).cache, "HIT");
+  await programs.ask("auth/token/revoke-accessor", { method: "POST", body: { accessor: "a1" } });
+  assert.equal((await programs.ask("db/creds/x", { token })).cache, "MISS");
+  assert.equal((await programs.ask("auth/token/create", create)).cache, "MISS");
+  assert.equal((await programs.ask("db/creds/x")).cache, "HIT", "of the agent's own token");
+  programs.ownToken = "newer";
+  assert.equal((await programs.ask("db/creds/x")).cache, "MISS", "the agent has logged in anew");
+});
+
+test("programs renew their tokens at the server each time", async () => {
+  await using programs = await Programs.open(({ headers }) => ({
+    json: {
+      auth: { client_token: headers["x-vault-token"], accessor: "a1", lease_duration: 3600, renewable: true },
+    },
+  }));
+  const renewals = [];
+  for (const _ of [1, 2]) renewals.push(await programs.ask("auth/token/renew-self", { method: "PUT" }));
+  assert.deepEqual(
+    renewals.map(({ cache }) => cache),
+    ["MISS", "MISS"],
+  );
+});
+
+test("a lease that the server does not renew is forgotten before it ends", async () => {
+  await using programs = await Programs.open(leases(1));
+  await programs.ask("db/creds/x");
+  await until(
+    "another account",
+    async () => (await programs.ask("db/creds/x")).body.data.count > 1 || undefined,
+  );
+});
+
+test("what is cleared is asked for anew, and a wrong order names its field", async () => {
+  await using programs = await Programs.open();
+  const clear = (order: unknown): void => programs.cache.clear(utf8(JSON.stringify(order)));
+  await programs.ask("db/creds/x");
+  clear({ type: "request_path", value: "/v1/pki" });
+  assert.equal((await programs.ask("db/creds/x")).cache, "HIT");
+  clear({ type: "request_path", value: "/v1/db/creds" });
+  assert.equal((await programs.ask("db/creds/x")).cache, "MISS");
+  clear({ type: "all" });
+  assert.equal((await programs.ask("db/creds/x")).cache, "MISS");
+  assert.throws(() => clear({ type: "everything" }), /invalid type provided/);
+  assert.throws(() => clear({ type: "lease" }), /lease not provided/);
+  assert.throws(() => programs.cache.clear(undefined), /must be a JSON object/);
+});
+
+test("beyond its size the cache forgets what was not used for longest", async () => {
+  await using programs = await Programs.open(leases(), 2);
+  for (const name of ["a", "b", "a", "c"]) await programs.ask(`db/creds/${name}`);
+  const found = [];
+  for (const name of ["a", "c", "b"]) found.push((await programs.ask(`db/creds/${name}`)).cache);
+  assert.deepEqual(found, ["HIT", "HIT", "MISS"]);
+});

@@ -1,0 +1,78 @@
+// A restarted agent goes on with the certificate in the file, until it is due.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Agent } from "#apps/agent/agent.ts";
+import { agentSettings } from "#test/agent-settings.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+
+const HOUR_MS = 3_600_000;
+const folder = mkdtempSync(join(tmpdir(), "coffer-agent-"));
+const file = join(folder, "web.pem");
+let authority: TestAuthority;
+let vault: FakeVault;
+let issued = 0;
+let next = "";
+
+before(async () => {
+  authority = await TestAuthority.root("CN=shop authority");
+  vault = await FakeVault.start(answer);
+  writeFileSync(join(folder, "token"), "given");
+});
+
+after(async () => {
+  await vault[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
+
+function answer({ url }: FakeRequest) {
+  if (url.includes("lookup-self")) return { json: { data: { ttl: 0 } } };
+  if (!url.includes("pki/issue")) return { status: 404, json: { errors: [] } };
+  issued++;
+  return { json: { data: JSON.parse(next) } };
+}
+
+/** The server's next answer: a certificate that began some hours ago. */
+async function prepare(name: string, { begunHours = 0, endsInHours = 24 } = {}): Promise<void> {
+  const { pem, keyPem } = await authority.issue({
+    subject: `CN=${name}`,
+    notBefore: new Date(Date.now() - begunHours * HOUR_MS),
+    notAfter: new Date(Date.now() + endsInHours * HOUR_MS),
+  });
+  const issuer = authority.own.pem;
+  next = JSON.stringify({ certificate: pem, private_key: keyPem, issuing_ca: issuer, ca_chain: [issuer] });
+}
+
+/** Starts an agent that writes the file and ends. @returns the number of new certificates */
+async function run(name: string, fields = "{{ .Cert }}{{ .CA }}{{ .Key }}"): Promise<number> {
+  const contents = `{{ with pkiCert "pki/issue/web" "common_name=${name}" }}${fields}{{ end }}`;
+  const settings = agentSettings(
+    folder,
+    `exit_after_auth = true
+     vault { address = "${vault.address}" }
+     auto_auth { method "token_file" { config { token_file_path = "${folder}/token" } } }
+     template { destination = "${file}" contents = ${JSON.stringify(contents)} }`,
+  );
+  const before = issued;
+  assert.equal(await new Agent(settings, recordingLogger()).run(), 0);
+  return issued - before;
+}
+
+test("a certificate is asked for again only for another name, when it is due, or without its key", async () => {
+  await prepare("a.shop");
+  assert.equal(await run("a.shop"), 1);
+  const first = readFileSync(file, "utf8");
+  assert.equal(await run("a.shop"), 0, "the one in the file is good");
+  assert.equal(readFileSync(file, "utf8"), first);
+  await prepare("b.shop", { begunHours: 95, endsInHours: 5 });
+  assert.equal(await run("b.shop"), 1, "another name");
+  await prepare("b.shop");
+  assert.equal(await run("b.shop"), 1, "95 % of its life are over");
+  await prepare("b.shop");
+  assert.equal(await run("b.shop", "{{ .Cert }}"), 0, "the key is still in the file");
+  assert.equal(await run("b.shop"), 1, "the file has lost it");
+});

@@ -1,0 +1,350 @@
+// Other programs of the pod ask the agent, and it asks the server.
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { type IncomingMessage, request } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Duplex } from "node:stream";
+import { test } from "node:test";
+import { WebSocket, WebSocketServer } from "ws";
+import { Agent } from "#apps/agent/agent.ts";
+import type { AgentSettings } from "#apps/agent/settings/agent-settings.ts";
+import { agentSettings } from "#test/agent-settings.ts";
+import { type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { until } from "#test/until.ts";
+
+interface Asked {
+  readonly path: string;
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
+interface Answered {
+  readonly status: number;
+  readonly text: string;
+  readonly cache: unknown;
+  readonly cookies: readonly string[] | undefined;
+  readonly headers: IncomingMessage["headers"];
+}
+
+class Pod implements AsyncDisposable {
+  readonly folder = mkdtempSync(join(tmpdir(), "coffer-listener-"));
+  readonly vault: FakeVault;
+  readonly ended: Promise<number>;
+  readonly #agent: Agent;
+  readonly #ofLogin: string;
+
+  private constructor(vault: FakeVault, more: (folder: string) => string, ofLogin: string) {
+    this.vault = vault;
+    this.#ofLogin = ofLogin;
+    writeFileSync(join(this.folder, "token"), "own-token");
+    this.#agent = new Agent(this.#settings(more(this.folder)), recordingLogger());
+    this.ended = this.#agent.run();
+  }
+
+  #settings(more: string): AgentSettings {
+    return agentSettings(
+      this.folder,
+      `vault { address = "${this.vault.address}" }
+       auto_auth { method "token_file" { ${this.#ofLogin} config { token_file_path = "${this.folder}/token" } } }
+       ${more}`,
+    );
+  }
+
+  reload(more: string): Promise<void> {
+    return this.#agent.reload(this.#settings(more));
+  }
+
+  static async open(more: (folder: string) => string, ofLogin = ""): Promise<Pod> {
+    const pod = new Pod(await FakeVault.start(answerer(), { upgrade: greet }), more, ofLogin);
+    await until(
+      "it has a token",
+      () => pod.vault.requests.some(({ url }) => url.includes("lookup")) || undefined,
+    );
+    return pod;
+  }
+
+  /** Through a socket in the pod's folder. */
+  ask(socket: string, { path, method = "GET", headers = {}, body }: Asked) {
+    return new Promise<Answered>((resolve, reject) => {
+      const options = { socketPath: join(this.folder, socket), path, method, headers };
+      const outgoing = request(options, async (response) => {
+        let text = "";
+        for await (const chunk of response) text += chunk;
+        const { "x-cache": cache, "set-cookie": cookies } = response.headers;
+        resolve({ status: response.statusCode ?? 0, text, cache, cookies, headers: response.headers });
+      });
+      outgoing.once("error", reject);
+      outgoing.end(body);
+    });
+  }
+
+  /** The messages to a program that follows the server's events, and the code that ends them. */
+  follow(socket: string, path: string) {
+    const followed = new WebSocket(`ws+unix:${join(this.folder, socket)}:${path}`);
+    return new Promise<{ heard: string[]; end: number | undefined }>((resolve) => {
+      const heard: string[] = [];
+      followed.on("message", (text) => heard.push(String(text)));
+      followed.on("close", (end) => resolve({ heard, end }));
+      followed.on("unexpected-response", (_, { statusCode }) => resolve({ heard, end: statusCode }));
+      followed.on("error", () => {});
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#agent.stop("SIGTERM");
+    await this.vault[Symbol.asyncDispose]();
+    rmSync(this.folder, { recursive: true });
+  }
+}
+
+/** The server's end of a WebSocket. */
+function greet(incoming: IncomingMessage, channel: Duplex, head: Buffer): void {
+  if (incoming.url?.includes("refused")) {
+    channel.end("HTTP/1.1 403 Forbidden\r\nContent-Length: 2\r\n\r\n{}");
+    return;
+  }
+  new WebSocketServer({ noServer: true }).handleUpgrade(incoming, channel, head, (socket) => {
+    socket.send(String(incoming.headers["x-vault-token"]));
+    socket.close(1012);
+  });
+}
+
+/** Each path with `failing` or `sealed` fails once. */
+function answerer() {
+  const asked = new Set<string>();
+  return (request: FakeRequest) => {
+    const { url } = request;
+    if (url === "/v1/sys/health") return { status: 503, json: {} };
+    const failure = url.includes("failing") ? 500 : url.includes("sealed") ? 503 : undefined;
+    if (failure === undefined || asked.has(url)) return answer(request);
+    asked.add(url);
+    return { status: failure, headers: { "Retry-After": "0" }, json: { errors: ["try again"] } };
+  };
+}
+
+const COOKIES = {
+  "Set-Cookie": ["a=1; Path=/", "b=2, 3"],
+  Connection: "keep-alive, X-Hop",
+  "X-Hop": "of this connection",
+  "X-End": "of the server",
+};
+
+function answer({ url, method, headers, body }: FakeRequest) {
+  if (url.includes("/lookup")) return { json: { data: { id: "a-token", accessor: "a", ttl: 0 } } };
+  if (url.includes("renew-self")) return { json: { auth: { client_token: "a-token", lease_duration: 60 } } };
+  if (url.includes("cookies")) return { headers: COOKIES, json: {} };
+  if (url.includes("creds")) return { json: { lease_id: "db/1", lease_duration: 3600, renewable: true } };
+  const status = url.includes("refused") ? 403 : 200;
+  const namespace = headers["x-vault-namespace"];
+  return { status, json: { url, method, token: headers["x-vault-token"], body, namespace } };
+}
+
+const unix = (folder: string, name: string, more = ""): string =>
+  `listener "unix" { address = "${folder}/${name}" ${more} }\n`;
+
+test("a WebSocket with events goes through, with the agent's token", async () => {
+  await using pod = await Pod.open(
+    (folder) => `${unix(folder, "api")} api_proxy { use_auto_auth_token = true }`,
+  );
+  const path = "/v1/sys/events/subscribe/kv*";
+  assert.deepEqual(await pod.follow("api", path), { heard: ["own-token"], end: 1012 });
+  assert.deepEqual(await pod.follow("api", `${path}?refused`), { heard: [], end: 403 });
+});
+
+test("a request goes to the server as it is, with the agent's token if it has none", async () => {
+  await using pod = await Pod.open(
+    (folder) => `${unix(folder, "api", "socket_mode = 0600")} api_proxy { use_auto_auth_token = true }`,
+  );
+  const path = "/v1/secret/data/a%20b?version=2";
+  const own = JSON.parse((await pod.ask("api", { path })).text);
+  assert.deepEqual([own.url, own.token], [path, "own-token"]);
+  const unset = await pod.ask("api", { path, headers: { "X-Vault-Token": "" } });
+  assert.equal(JSON.parse(unset.text).token, "own-token");
+  const headers = { "X-Vault-Token": "theirs" };
+  const theirs = await pod.ask("api", { path: "/v1/refused", method: "PUT", headers, body: '{"a":1}' });
+  assert.equal(theirs.status, 403);
+  assert.deepEqual(JSON.parse(theirs.text), {
+    url: "/v1/refused",
+    method: "PUT",
+    token: "theirs",
+    body: '{"a":1}',
+  });
+  assert.equal(statSync(join(pod.folder, "api")).mode & 0o777, 0o600);
+  const { text } = await pod.ask("api", { path: "/agent/v1/metrics?format=prometheus" });
+  assert.match(text, /^vault_agent_authenticated 1$/m);
+  assert.match(text, /^vault_agent_auth_success 1$/m);
+  assert.match(text, /^vault_agent_proxy_client_error 1$/m);
+});
+
+test("metrics come in Vault's JSON, unless Prometheus' format is asked for", async (t) => {
+  // JSON has the counts of an interval: this one does not end.
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  await using pod = await Pod.open((folder) => unix(folder, "api"));
+  const path = "/agent/v1/metrics";
+  await pod.ask("api", { path: "/v1/refused" });
+  const json = await pod.ask("api", { path });
+  assert.equal(json.headers["content-type"], "application/json");
+  const { Timestamp, Gauges, Points, Counters, Samples } = JSON.parse(json.text);
+  assert.match(Timestamp, /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d \+0000 UTC$/);
+  assert.deepEqual(Gauges[0], { Name: "vault.agent.authenticated", Value: 1, Labels: {} });
+  assert.deepEqual([Points, Samples], [[], []]);
+  const once = { Count: 1, Rate: 0.1, Sum: 1, Min: 1, Max: 1, Mean: 1, Stddev: 0, Labels: {} };
+  assert.deepEqual(Counters, [
+    { Name: "vault.agent.auth.success", ...once },
+    { Name: "vault.agent.proxy.client_error", ...once },
+  ]);
+  // What Prometheus 3 sends.
+  const accept = "application/openmetrics-text;version=1.0.0;q=0.6,text/plain;version=0.0.4;q=0.4,*/*;q=0.1";
+  for (const asked of [{ path, headers: { accept } }, { path: `${path}?format=prometheus` }]) {
+    const text = await pod.ask("api", asked);
+    assert.equal(text.headers["content-type"], "text/plain; version=0.0.4; charset=utf-8");
+    assert.match(text.text, /^vault_agent_proxy_client_error 1$/m);
+  }
+  const unknown = await pod.ask("api", { path: `${path}?format=xml` });
+  assert.deepEqual([unknown.status, unknown.text], [400, 'metric response format "xml" unknown']);
+  assert.equal((await pod.ask("api", { path, method: "POST" })).status, 405);
+});
+
+test("headers of one connection end there, and cookies stay apart", async () => {
+  await using pod = await Pod.open((folder) => unix(folder, "api"));
+  const headers = { Connection: "close, X-Hop", "X-Hop": "1", "X-End": "2" };
+  const answer = await pod.ask("api", { path: "/v1/cookies", headers });
+  assert.deepEqual(answer.cookies, ["a=1; Path=/", "b=2, 3"]);
+  assert.deepEqual([answer.headers["x-hop"], answer.headers["x-end"]], [undefined, "of the server"]);
+  const sent = pod.vault.requests.find(({ url }) => url === "/v1/cookies")?.headers;
+  assert.deepEqual([sent?.["x-hop"], sent?.["x-end"]], [undefined, "2"]);
+});
+
+test("CVE-2020-17455: nobody is told the agent's own token", async () => {
+  await using pod = await Pod.open(
+    (folder) => `${unix(folder, "api")} api_proxy { use_auto_auth_token = true }`,
+  );
+  const told = async (path: string, more: Partial<Asked> = {}) =>
+    JSON.parse((await pod.ask("api", { path: `/v1/${path}`, ...more })).text);
+  assert.deepEqual(await told("auth/token/lookup-self"), { data: { ttl: 0 } });
+  assert.deepEqual(await told("team/auth/token/lookup%2Dself"), { data: { ttl: 0 } });
+  // Servers redirect these to the path above, and the agent follows.
+  for (const path of [
+    "/auth//token/lookup-self",
+    "a/%2e%2e/auth/./token/lookup-self",
+    "auth/token/lookup%2Dself/%ff/..",
+  ])
+    assert.deepEqual(await told(path), { data: { ttl: 0 } }, path);
+  for (const path of ["auth/token/renew-self", "auth//token/renew-self"]) {
+    const renewed = await told(path, { method: "POST" });
+    assert.deepEqual(renewed.auth, { client_token: "", accessor: "", lease_duration: 60 });
+  }
+  const upgrade = { Connection: "Upgrade", Upgrade: "websocket" };
+  const outside = "sys/events/subscribe/../../../auth/token/lookup-self";
+  assert.deepEqual(await told(outside, { headers: upgrade }), { data: { ttl: 0 } });
+  const wrapped = await told("auth/token/lookup-self", { headers: { "X-Vault-Wrap-TTL": "60" } });
+  assert.deepEqual(wrapped, { errors: ["the agent does not wrap responses about its own token"] });
+  const lookup = (token: string) => ({ method: "POST", body: JSON.stringify({ token }) });
+  assert.equal((await told("auth/token/lookup", lookup("own-token"))).data.id, undefined);
+  assert.equal((await told("auth/token/lookup", lookup("theirs"))).data.id, "a-token");
+  assert.equal(
+    (await told("auth/token/lookup-self", { headers: { "X-Vault-Token": "theirs" } })).data.id,
+    "a-token",
+  );
+});
+
+test("GHSA-8gmq: a listener can demand a header, serve metrics alone, or let the agent be ended", async () => {
+  await using pod = await Pod.open(
+    (folder) =>
+      unix(folder, "strict", "require_request_header = true") +
+      unix(folder, "metrics", 'role = "metrics_only" require_request_header = true') +
+      unix(folder, "api", "agent_api { enable_quit = true }"),
+  );
+  const path = "/v1/secret/data/a";
+  assert.equal((await pod.ask("strict", { path })).status, 412);
+  assert.equal((await pod.ask("strict", { path, headers: { "X-Vault-Request": "true" } })).status, 200);
+  assert.equal((await pod.ask("metrics", { path })).status, 404);
+  assert.equal((await pod.ask("metrics", { path: "/agent/v1/metrics" })).status, 200);
+  const quit = { path: "/agent/v1/quit" };
+  assert.equal(
+    (await pod.ask("strict", { ...quit, method: "POST", headers: { "X-Vault-Request": "true" } })).status,
+    404,
+  );
+  assert.equal((await pod.ask("api", quit)).status, 405);
+  assert.equal((await pod.ask("api", { ...quit, method: "POST" })).status, 204);
+  assert.equal(await pod.ended, 0);
+});
+
+test("with a cache, a lease is made once, until the cache is cleared", async () => {
+  await using pod = await Pod.open(
+    (folder) => `${unix(folder, "api")} cache {} api_proxy { use_auto_auth_token = true }`,
+  );
+  const creds = { path: "/v1/db/creds/app" };
+  const clear = { path: "/agent/v1/cache-clear", method: "POST" };
+  const [first, second] = [await pod.ask("api", creds), await pod.ask("api", creds)];
+  assert.deepEqual([first.cache, second.cache, second.text], ["MISS", "HIT", first.text]);
+  const { text } = await pod.ask("api", { path: "/agent/v1/metrics?format=prometheus" });
+  assert.match(text, /^vault_agent_cache_hit 1$/m);
+  assert.equal((await pod.ask("api", { ...clear, body: "{}" })).status, 400);
+  assert.equal((await pod.ask("api", { ...clear, body: '{"type":"all"}' })).status, 200);
+  assert.equal((await pod.ask("api", creds)).cache, "MISS");
+  const renew = { path: "/v1/auth//token/renew/creds" };
+  assert.deepEqual(
+    [await pod.ask("api", renew), await pod.ask("api", renew)].map(({ cache }) => cache),
+    ["MISS", "MISS"],
+  );
+});
+
+test("a cache can be cleared where there is none", async () => {
+  await using pod = await Pod.open((folder) => unix(folder, "api"));
+  const clear = { path: "/agent/v1/cache-clear", method: "POST", body: '{"type":"all"}' };
+  assert.equal((await pod.ask("api", clear)).status, 200);
+});
+
+test("a read is passed on again after a failure of the server, and a write only if it surely did nothing", async () => {
+  await using pod = await Pod.open((folder) => unix(folder, "api"));
+  assert.equal((await pod.ask("api", { path: "/v1/failing/a" })).status, 200);
+  assert.equal((await pod.ask("api", { path: "/v1/failing/b", method: "PUT" })).status, 500);
+  assert.equal((await pod.ask("api", { path: "/v1/sealed/a", method: "PUT" })).status, 200);
+  assert.equal((await pod.ask("api", { path: "/v1/sys/health" })).status, 503);
+});
+
+test("requests can be cached within the agent's namespace", async () => {
+  await using pod = await Pod.open(
+    (folder) => `${unix(folder, "api")} api_proxy { prepend_configured_namespace = true }`,
+    'namespace = "team/"',
+  );
+  const headers = { "X-Vault-Namespace": "/app/" };
+  assert.equal(JSON.parse((await pod.ask("api", { path: "/v1/a" })).text).namespace, "team");
+  assert.equal(JSON.parse((await pod.ask("api", { path: "/v1/a", headers })).text).namespace, "team/app");
+});
+
+test("a reload to an address that is taken changes nothing", async () => {
+  await using pod = await Pod.open((folder) => unix(folder, "api"));
+  const taken = new URL(pod.vault.address).host;
+  const file = join(pod.folder, "written");
+  const more = `listener "tcp" { address = "${taken}" tls_disable = true }
+    template { contents = "x" destination = "${file}" }`;
+  await assert.rejects(pod.reload(more), /EADDRINUSE/);
+  assert.equal((await pod.ask("api", { path: "/v1/a" })).status, 200);
+  assert.equal(existsSync(file), false);
+  await pod.reload(`${unix(pod.folder, "other")} template { contents = "x" destination = "${file}" }`);
+  await until("the template's file", () => existsSync(file) || undefined);
+  assert.equal((await pod.ask("other", { path: "/v1/a" })).status, 200);
+});
+
+test("the cache keeps its answers when a reload adds a listener", async () => {
+  const cache = "cache {} api_proxy { use_auto_auth_token = true }";
+  await using pod = await Pod.open((folder) => unix(folder, "api") + cache);
+  assert.equal((await pod.ask("api", { path: "/v1/db/creds/a" })).cache, "MISS");
+  await pod.reload(unix(pod.folder, "api") + unix(pod.folder, "other") + cache);
+  assert.equal((await pod.ask("other", { path: "/v1/db/creds/a" })).cache, "HIT");
+});
+
+test("a socket belongs to the user and group that the settings name", async () => {
+  const isRoot = process.getuid?.() === 0;
+  const [uid, gid] = isRoot ? [1234, 2345] : [process.getuid?.(), process.getgid?.()];
+  await using pod = await Pod.open((folder) =>
+    unix(folder, "api", `socket_user = "${uid}" socket_group = "${gid}" socket_mode = "0660"`),
+  );
+  const socket = statSync(join(pod.folder, "api"));
+  assert.deepEqual([socket.uid, socket.gid, socket.mode & 0o777], [uid, gid, 0o660]);
+});

@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { syncBuiltinESMExports } from "node:module";
+import { mock, test } from "node:test";
+import { TokenRenewer } from "#apps/agent/login/token-renewer.ts";
+import { ApiError } from "#lib/client/answer.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { testFile } from "#test/fakes/fake-vault.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+
+function keeperWith(client: VaultClient, onToken: (token: string) => void): TokenRenewer {
+  return new TokenRenewer({
+    client,
+    settings: {
+      type: "token_file",
+      mountPath: "",
+      namespace: undefined,
+      minBackoffMs: 1000,
+      maxBackoffMs: 1000,
+      exitsOnError: true,
+      wrapMs: undefined,
+      config: new Map([["token_file_path", testFile("test-ca.pem")]]),
+    },
+    logger: recordingLogger(),
+    count: { successes: 0, failures: 0 },
+    onToken,
+  });
+}
+
+const REFUSAL = { method: "GET", url: "", status: 403, warnings: [], rawBody: undefined, data: undefined };
+
+test("a token without an end is kept beyond the longest time that a timer can wait", async () => {
+  const client = {
+    with: () => client,
+    read: async () => ({ data: { ttl: 0, renewable: false } }),
+  } as unknown as VaultClient;
+  const tokens: string[] = [];
+  const keeper = keeperWith(client, (token) => tokens.push(token));
+  const stop = new AbortController();
+  mock.timers.enable({ apis: ["setTimeout"] });
+  // The agent imports the timer by its name.
+  syncBuiltinESMExports();
+  try {
+    const ended = keeper.run(stop.signal);
+    await new Promise(setImmediate);
+    mock.timers.tick(2 ** 31);
+    await new Promise(setImmediate);
+    assert.equal(tokens.length, 1);
+    stop.abort();
+    await ended;
+  } finally {
+    mock.timers.reset();
+    syncBuiltinESMExports();
+  }
+});
+
+test("templates that are refused again and again do not put off the renewal of the token", async () => {
+  let seconds = 0;
+  const renewals: number[] = [];
+  const client = {
+    with: () => client,
+    read: async () => ({ data: { ttl: 3000 - seconds, renewable: true } }),
+    write: async () => {
+      renewals.push(seconds);
+      return { auth: { clientToken: "same", leaseDurationSeconds: 3000, renewable: true } };
+    },
+  } as unknown as VaultClient;
+  const keeper = keeperWith(client, () => {});
+  const stop = new AbortController();
+  const clock = mock.method(performance, "now", () => seconds * 1000);
+  mock.timers.enable({ apis: ["setTimeout"] });
+  syncBuiltinESMExports();
+  try {
+    const ended = keeper.run(stop.signal);
+    for (; seconds < 2900 && renewals.length === 0; seconds += 100) {
+      await new Promise(setImmediate);
+      keeper.recheck();
+      await new Promise(setImmediate);
+      mock.timers.tick(100_000);
+    }
+    stop.abort();
+    await ended;
+    assert.ok((renewals[0] ?? seconds) <= 2200, `renewed after ${renewals[0]} of 3000 seconds`);
+  } finally {
+    clock.mock.restore();
+    mock.timers.reset();
+    syncBuiltinESMExports();
+  }
+});
+
+test("a refusal while the token is looked up is followed by another look", async () => {
+  let lookups = 0;
+  const client = {
+    with: () => client,
+    read: async () => {
+      lookups++;
+      if (lookups > 2) throw new ApiError({ ...REFUSAL, errors: ["invalid token"] });
+      // The server refuses a template between its answer to the agent and the agent's reading of it.
+      if (lookups === 2) keeper.recheck();
+      return { data: { ttl: 3000, renewable: true } };
+    },
+  } as unknown as VaultClient;
+  const loggedIn = Promise.withResolvers<string>();
+  const keeper = keeperWith(client, loggedIn.resolve);
+  const ended = keeper.run(new AbortController().signal);
+  await loggedIn.promise;
+  keeper.recheck();
+  // The token is given up, and the next login, which looks it up, is refused.
+  await assert.rejects(ended, /invalid token/);
+  assert.equal(lookups, 4);
+});

@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
+import { compileFilter } from "#core/events/filter/event-filter.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { until } from "#test/until.ts";
+
+test("a sealed server is asked for events less and less often", async () => {
+  const askedAtMs: number[] = [];
+  await using vault = await FakeVault.start(() => {
+    askedAtMs.push(performance.now());
+    return { status: 503, json: { errors: ["Vault is sealed"] } };
+  });
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  using watch = new ChangeWatch({
+    logger: recordingLogger(),
+    onChanged: () => undefined,
+    onDenied: () => undefined,
+  });
+  await watch.use(client);
+  const [, second = 0, third = 0] = await until("three questions", () =>
+    askedAtMs.length >= 3 ? askedAtMs : undefined,
+  );
+  // The first wait is 250 ms; the second one is twice as long, less a quarter at most.
+  assert.ok(third - second > 350, `${third - second} ms`);
+});
+
+test("a release of settings concerns all that read settings of that engine, also by inheritance", async () => {
+  const event = {
+    data: {
+      event_type: "config/release",
+      event: { metadata: { data_path: "config/data/platform/default/database" } },
+      plugin_info: { mount_path: "config/" },
+    },
+  };
+  await using vault = await FakeVault.start(({ url }, response) => {
+    if (!url.startsWith("/v1/sys/events/subscribe/*?")) return { status: 403, json: { errors: [] } };
+    if (url.includes("cursor=2")) return void response;
+    const isFirst = url.includes("wait=0");
+    return { json: { data: { cursor: isFirst ? "1" : "2", events: isFirst ? [] : [event] } } };
+  });
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  const changes: ((dependency: VaultDependency) => boolean)[] = [];
+  using watch = new ChangeWatch({
+    logger: recordingLogger(),
+    onChanged: (concerns) => changes.push(concerns),
+    onDenied: () => undefined,
+  });
+  await watch.use(client);
+  const [, concerns] = await until("the change", () => (changes.length >= 2 ? changes : undefined));
+  const isConcerned = (path: string) => concerns?.({ kind: "read", path } as VaultDependency);
+  assert.equal(isConcerned("config/data/shop/default/database"), true);
+  assert.equal(isConcerned("secret/data/shop"), false);
+});
+
+test("a password that an engine has rotated is a change, and an account that it made is none", async () => {
+  await using vault = await FakeVault.start(({ url }, response) =>
+    url.includes("wait=0") ? { json: { data: { cursor: "1", events: [] } } } : void response,
+  );
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  const nothing = () => undefined;
+  using watch = new ChangeWatch({ logger: recordingLogger(), onChanged: nothing, onDenied: nothing });
+  await watch.use(client);
+  const query = new URL(vault.requests[0]?.url ?? "", vault.address).searchParams;
+  const { selects: isWanted } = await compileFilter(query.get("filter") ?? "");
+  const types = [
+    "kv-v2/data-write",
+    "config/release",
+    "database/rotate",
+    "ldap/rotate",
+    "database/creds-create",
+  ];
+  assert.deepEqual(
+    types.filter((type) => isWanted(() => type)),
+    types.slice(0, 4),
+  );
+});
+
+test("a server that refuses one question, as above a rate limit, is soon asked for events again", async () => {
+  const statuses = [200, 429, 400, 200];
+  const asked: string[] = [];
+  await using vault = await FakeVault.start(({ url }, response) => {
+    asked.push(url);
+    const status = statuses[asked.length - 1];
+    if (status === undefined) return void response;
+    return status === 200
+      ? { json: { data: { cursor: String(asked.length), events: [] } } }
+      : { status, json: { errors: ["refused"] } };
+  });
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  using watch = new ChangeWatch({
+    logger: recordingLogger(),
+    onChanged: () => undefined,
+    onDenied: () => undefined,
+  });
+  await watch.use(client);
+  await until("the next questions", () => asked.length > statuses.length || undefined);
+});
+
+test("a node that vanished while it was asked for events is given up after half a minute", async (t) => {
+  const silent = Promise.withResolvers<void>();
+  let asked = 0;
+  await using vault = await FakeVault.start((_request, response) => {
+    if (++asked === 1) return { json: { data: { cursor: "1", events: [] } } };
+    silent.resolve();
+    return void response;
+  });
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  using watch = new ChangeWatch({
+    logger: recordingLogger(),
+    onChanged: () => undefined,
+    onDenied: () => undefined,
+  });
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  await watch.use(client);
+  await silent.promise;
+  t.mock.timers.tick(30_000);
+  t.mock.timers.reset();
+  await until("the next question", () => asked === 3 || undefined);
+});

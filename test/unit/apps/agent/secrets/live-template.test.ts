@@ -1,0 +1,106 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { replaceFile } from "#apps/agent/files/replace-file.ts";
+import { LiveTemplate } from "#apps/agent/secrets/live-template.ts";
+import { anyDict } from "#lib/templates/values/value.ts";
+import { nameOfDependency, type VaultDependency } from "#lib/templates/vault/dependency.ts";
+import type { ExistingCertificate } from "#lib/templates/vault/existing-certificate.ts";
+import { issue } from "#test/certificates/test-authority.ts";
+
+test("a template in UTF-16 is refused by its name: the file that it makes would have no secrets", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const source = join(folder, "shop.ctmpl");
+  writeFileSync(source, "\ufeff{{ env `USER` }}", "utf16le");
+  const open = () => new LiveTemplate({ text: { source }, name: source } as never);
+  assert.throws(open, /shop\.ctmpl is saved in UTF-16: save it as UTF-8/);
+});
+
+/** Renders once, with `answers` in place of the server. */
+async function firstRendering(contents: string, options: object, afterStart = (_: LiveTemplate) => {}) {
+  const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+  const heap = { collectIfGrown: () => {} };
+  const given = { text: { contents }, name: "t", heap, onRendered: resolve, onFailed: reject, ...options };
+  using template = new LiveTemplate(given as never);
+  template.render();
+  afterStart(template);
+  return Buffer.from(await promise).toString();
+}
+
+test("wait does not delay the first rendering", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  let answer: object | undefined;
+  const wanted: VaultDependency[] = [];
+  const answers = { get: () => answer, want: (missing: VaultDependency[]) => wanted.push(...missing) };
+  const wait = { minMs: 600_000, maxMs: 3_600_000 };
+  const output = await firstRendering('{{ with secret "a" }}done{{ end }}', { answers, wait }, (template) => {
+    answer = {
+      kind: "secret",
+      secret: {
+        data: anyDict([]),
+        warnings: [],
+        requestId: "",
+        leaseId: "",
+        leaseDurationSeconds: 0,
+        isRenewable: false,
+      },
+      isKv2: false,
+    };
+    for (const dependency of wanted) template.answered(nameOfDependency(dependency));
+    t.mock.timers.tick(1);
+  });
+  assert.equal(output, "done");
+});
+
+test("a certificate is reused if writeToFile put its key in another file", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const { pem, keyPem } = await issue({ subject: "CN=web" });
+  const [destination, keyFile] = [join(folder, "web.crt"), join(folder, "web.key")];
+  writeFileSync(destination, pem);
+  writeFileSync(keyFile, keyPem);
+  let kept: ExistingCertificate | undefined;
+  const answers = {
+    get: () => kept?.answer,
+    want: (missing: VaultDependency[]) => assert.deepEqual(missing, []),
+    adopt: (_: VaultDependency, found: ExistingCertificate) => {
+      kept = found;
+      return true;
+    },
+  };
+  const contents = `{{ with pkiCert "pki/issue/web" "common_name=web" }}{{ .Cert }}{{ .Key | writeToFile "${keyFile}" "" "" "0600" }}{{ end }}`;
+  assert.equal((await firstRendering(contents, { answers, destination })).trim(), pem.trim());
+  assert.equal(readFileSync(keyFile, "utf8").trim(), keyPem.trim());
+});
+
+test("two writes to one destination take turns", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const settings = { permissions: undefined, user: "", group: "", keepsBackup: false, makesFolders: false };
+  const write = () => replaceFile(join(folder, "out"), Buffer.from("same"), settings);
+  assert.deepEqual(await Promise.all([write(), write()]), [true, false]);
+});
+
+test("a certificate that fits two calls is reused for neither", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const { pem, keyPem } = await issue({ subject: "CN=web" });
+  const destination = join(folder, "web.pem");
+  writeFileSync(destination, `${pem}\n${keyPem}`);
+  const wanted: VaultDependency[] = [];
+  const answers = {
+    get: () => undefined,
+    want: (missing: VaultDependency[]) => wanted.push(...missing),
+    adopt: () => assert.fail("reused"),
+  };
+  const contents = ["client", "server"]
+    .map((role) => `{{ with pkiCert "pki/issue/${role}" "common_name=web" }}{{ .Cert }}{{ end }}`)
+    .join("");
+  const heap = { collectIfGrown: () => {} };
+  using template = new LiveTemplate({ text: { contents }, name: "t", heap, answers, destination } as never);
+  template.render();
+  assert.equal(wanted.length, 2);
+});

@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { signedAnew } from "#apps/broker/credentials/sign-aws-request.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { signatureFault } from "#test/aws/verify-signature.ts";
+
+const KEYS = { accessKeyId: "AKIAREAL", secretAccessKey: "real-secret", sessionToken: "real-session" };
+const accounts = new Map([
+  [KEYS.accessKeyId, { secretKey: KEYS.secretAccessKey, sessionToken: KEYS.sessionToken }],
+]);
+const origin = "https://inside.s3.amazonaws.com";
+
+function signedBy(names: string, service = "s3"): string {
+  const credential = `AKIAPLACEHOLDER/20200101/eu-west-1/${service}/aws4_request`;
+  return `AWS4-HMAC-SHA256 Credential=${credential}, SignedHeaders=${names}, Signature=00`;
+}
+
+test("a request that a placeholder has signed is signed by the real key, for the same service", async () => {
+  const empty = new Uint8Array(sha256("")).toHex();
+  const headers = {
+    authorization: signedBy("host;x-amz-content-sha256;x-amz-date;x-amz-meta-a"),
+    "x-amz-content-sha256": empty,
+    "x-amz-date": "20200101T000000Z",
+    "x-amz-meta-a": "two  blanks",
+    "user-agent": "not signed",
+  };
+  const head = { method: "GET", target: "/a%20b%2Bc/%C3%A9?prefix=x%2By&uploads=", headers };
+  const signed = await signedAnew(head, { origin, body: undefined }, KEYS);
+  assert.equal(signed["user-agent"], "not signed");
+  const request = {
+    method: head.method,
+    url: head.target,
+    headers: { ...signed, host: new URL(origin).host },
+    body: "",
+  };
+  assert.equal(signatureFault(request, accounts, Date.now()), undefined);
+});
+
+test("a body whose hash is not among the headers is signed too", async () => {
+  const headers = { authorization: signedBy("host;x-amz-date", "sts") };
+  const body = "Action=GetCallerIdentity&Version=2011-06-15";
+  const head = { method: "POST", target: "/", headers };
+  const signed = await signedAnew(head, { origin, body: Buffer.from(body) }, KEYS);
+  const request = { method: "POST", url: "/", headers: { ...signed, host: new URL(origin).host }, body };
+  assert.equal(signatureFault(request, accounts, Date.now()), undefined);
+});
+
+test("signatures that cannot be made anew are refused", async () => {
+  for (const headers of [
+    { authorization: "Bearer AKIAPLACEHOLDER" },
+    { authorization: signedBy("host"), "x-amz-content-sha256": "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" },
+  ]) {
+    const signing = signedAnew({ method: "PUT", target: "/", headers }, { origin, body: undefined }, KEYS);
+    await assert.rejects(signing, { name: "BrokerRefusal", status: 400 });
+  }
+});

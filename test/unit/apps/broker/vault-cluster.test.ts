@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Use } from "#apps/broker/cluster/broker-cluster.ts";
+import { VaultCluster } from "#apps/broker/cluster/vault-cluster.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import { aService, SECRET } from "#test/broker/fake-broker-cluster.ts";
+import { type FakeHandler, FakeVault } from "#test/fakes/fake-vault.ts";
+
+const program = { token: "hvs.program", address: "127.0.0.1" };
+const { signal } = new AbortController();
+const REFUSED = {
+  status: 403,
+  json: { errors: ["the request waits for approval 17: an approver must allow it"] },
+};
+
+function aUse(path: string, approve: readonly string[] = []): Use {
+  const service = aService({ approve });
+  return { program, accessor: "accessor", service, host: "api.github.com", method: "GET", path };
+}
+
+async function aCluster(handler: FakeHandler) {
+  const vault = await FakeVault.start(handler);
+  const client = new VaultClient({ address: vault.address });
+  const cluster = new VaultCluster({ client: () => client, mount: "broker", approvalPollMs: 1 });
+  const asked = () =>
+    vault.requests.map(({ url, body }) => [url.replace("/v1/broker/proxy/", ""), JSON.parse(body)]);
+  return { cluster, asked, [Symbol.asyncDispose]: () => vault[Symbol.asyncDispose]() };
+}
+
+test("the cluster authorizes every use before the proxy gets the credential", async () => {
+  await using lab = await aCluster(() => ({ json: { data: { credential: SECRET, ttl: 10 } } }));
+  const fetched = ["fetch/github", { ...program, host: "api.github.com", method: "GET", path: "/user" }];
+  for (const expected of [[fetched], [fetched, fetched]]) {
+    assert.equal(await lab.cluster.credential(aUse("/user"), signal), SECRET);
+    assert.deepEqual(lab.asked(), expected);
+  }
+});
+
+test("a use that a lost leader may have noted is asked for once more", async () => {
+  let questions = 0;
+  await using lab = await aCluster(() =>
+    ++questions === 1
+      ? { status: 409, json: { errors: ["write outcome unknown"] } }
+      : { json: { data: { credential: SECRET, ttl: 10 } } },
+  );
+  assert.equal(await lab.cluster.credential(aUse("/user"), signal), SECRET);
+});
+
+test("a request waits until a person has allowed it, each time", async () => {
+  let questions = 0;
+  await using lab = await aCluster(() =>
+    ++questions < 3 ? REFUSED : { json: { data: { credential: SECRET, ttl: 10 } } },
+  );
+  assert.equal(await lab.cluster.credential(aUse("/keys", ["GET /keys"]), signal), SECRET);
+  assert.equal(questions, 3);
+  await lab.cluster.credential(aUse("/keys", ["GET /keys"]), signal);
+  assert.equal(questions, 4);
+});
+
+test("a program that has left waits for nobody", async () => {
+  await using lab = await aCluster(() => REFUSED);
+  const waiting = lab.cluster.credential(aUse("/keys", ["GET /keys"]), AbortSignal.abort());
+  await assert.rejects(waiting, /waits for approval 17/);
+  assert.equal(lab.asked().length, 1);
+});

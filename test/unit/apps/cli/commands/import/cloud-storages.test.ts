@@ -1,0 +1,146 @@
+// The storages that an old server has in a cloud are read as its own backends write them, at moto and at fakes that verify requests.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { azureEntries } from "#apps/cli/commands/import/storages/azure-storage.ts";
+import { dynamodbEntries } from "#apps/cli/commands/import/storages/dynamodb-storage.ts";
+import { gcsEntries } from "#apps/cli/commands/import/storages/gcs-storage.ts";
+import { s3Entries } from "#apps/cli/commands/import/storages/s3-storage.ts";
+import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import type { OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import { Moto, motoMissing } from "#test/aws/moto.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
+import { BUCKET, FakeGcs } from "#test/object-stores/fake-gcs.ts";
+import { access, assertAllRead, WRITTEN } from "#test/written-storage.ts";
+
+const encoded = (key: string) => key.split("/").map(encodeURIComponent).join("/");
+
+test("the bucket of a Vault at Google, beside the lock of the active server", async () => {
+  await using server = await FakeGcs.start();
+  await using tokens = await FakeVault.start(() => ({ json: { access_token: server.token } }));
+  const headers = { authorization: `Bearer ${server.token}`, "content-type": "application/octet-stream" };
+  for (const [name, body] of [...WRITTEN, ["core/lock", Buffer.alloc(0)] as const]) {
+    const query = new URLSearchParams({ uploadType: "media", name });
+    const url = `${server.address}/upload/storage/v1/b/${BUCKET}/o?${query}`;
+    assert.equal((await fetch(url, { method: "POST", headers, body })).status, 200);
+  }
+  const user = { type: "authorized_user", client_id: "a", client_secret: "b", refresh_token: "c" };
+  const folder = mkdtempSync(join(tmpdir(), "coffer-import-"));
+  const credentials = join(folder, "user.json");
+  writeFileSync(credentials, JSON.stringify({ ...user, token_uri: tokens.address }));
+  const warnings: string[] = [];
+  const settings = { bucket: BUCKET, endpoint: server.address, credentials };
+  await assertAllRead(gcsEntries(access(settings, (line) => warnings.push(line))));
+  assert.match(warnings.join(), /still running/);
+  rmSync(folder, { recursive: true });
+});
+
+test("the container of a Vault at Azure, with the key of its account", async () => {
+  await using server = await FakeBlobs.start();
+  const headers = {
+    authorization: `Bearer ${server.token}`,
+    "x-ms-version": "2021-12-02",
+    "x-ms-date": new Date().toUTCString(),
+    "x-ms-blob-type": "BlockBlob",
+  };
+  const container = `${server.address}/vault`;
+  await fetch(`${container}?restype=container`, { method: "PUT", headers });
+  for (const [key, body] of WRITTEN)
+    assert.equal((await fetch(`${container}/${encoded(key)}`, { method: "PUT", headers, body })).status, 201);
+  const account = { accountName: ACCOUNT, accountKey: server.accountKey.toBase64() };
+  await assertAllRead(azureEntries(access({ ...account, container: "vault", endpoint: server.address })));
+});
+
+const REGION = "us-east-1";
+
+async function askAws(moto: Moto, service: string, request: OutsideExchangeRequest): Promise<void> {
+  const keys = {
+    accessKeyId: moto.admin.id,
+    secretAccessKey: moto.admin.secret,
+    sessionToken: undefined,
+  };
+  const { method, url, headers, body } = await signedRequest(
+    request,
+    { service, region: REGION },
+    keys,
+    Date.now(),
+  );
+  const sent = { method, headers: { ...headers }, ...(body && { body: Buffer.from(body) }) };
+  const answer = await fetch(url, sent);
+  assert.equal(answer.status, 200, await answer.text());
+}
+
+test("the bucket and the table of a Vault at AWS", { skip: motoMissing() }, async (story) => {
+  await using moto = await Moto.start();
+  const settings = {
+    endpoint: moto.origin,
+    region: REGION,
+    access_key: moto.admin.id,
+    secret_key: moto.admin.secret,
+  };
+
+  await story.test("each entry is an object of S3", async () => {
+    const bucket = `${moto.origin}/vault-data`;
+    // It calculates other signatures for names that are not ASCII.
+    await moto.admitUnsigned(3 * WRITTEN.size);
+    await askAws(moto, "s3", { method: "PUT", url: bucket });
+    for (const [key, body] of WRITTEN) {
+      const url = `${bucket}/team/vault/${encoded(key)}`;
+      await askAws(moto, "s3", { method: "PUT", url, body: Buffer.from(body) });
+    }
+    await askAws(moto, "s3", { method: "PUT", url: `${bucket}/of-others`, body: Buffer.from("theirs") });
+    const place = { bucket: "vault-data", path: "team/vault", s3_force_path_style: "true" };
+    await assertAllRead(s3Entries(access({ ...settings, ...place })));
+  });
+
+  await story.test(
+    "each entry is an item of DynamoDB, beside folders and the lock of the active server",
+    async () => {
+      const table = "vault-dynamodb-backend";
+      const call = (action: string, input: object) =>
+        askAws(moto, "dynamodb", {
+          method: "POST",
+          url: `${moto.origin}/`,
+          headers: {
+            "Content-Type": "application/x-amz-json-1.0",
+            "X-Amz-Target": `DynamoDB_20120810.${action}`,
+          },
+          body: Buffer.from(JSON.stringify(input)),
+        });
+      const names = ["Path", "Key"];
+      await call("CreateTable", {
+        TableName: table,
+        AttributeDefinitions: names.map((AttributeName) => ({ AttributeName, AttributeType: "S" })),
+        KeySchema: names.map((AttributeName, at) => ({
+          AttributeName,
+          KeyType: at === 0 ? "HASH" : "RANGE",
+        })),
+        BillingMode: "PAY_PER_REQUEST",
+      });
+      const items: object[] = [
+        { Path: { S: " " }, Key: { S: "core/" }, Value: { NULL: true } },
+        {
+          Path: { S: "core" },
+          Key: { S: "_lock" },
+          Value: { B: "AAAA" },
+          Expires: { N: String((Date.now() + 60_000) * 1e6) },
+        },
+        ...Array.from(WRITTEN, ([key, value]) => {
+          const slash = key.lastIndexOf("/");
+          const Path = { S: slash < 0 ? " " : key.slice(0, slash) };
+          return { Path, Key: { S: key.slice(slash + 1) }, Value: { B: value.toBase64() } };
+        }),
+      ];
+      for (let at = 0; at < items.length; at += 25) {
+        const requests = items.slice(at, at + 25).map((Item) => ({ PutRequest: { Item } }));
+        await call("BatchWriteItem", { RequestItems: { [table]: requests } });
+      }
+      const warnings: string[] = [];
+      await assertAllRead(dynamodbEntries(access(settings, (line) => warnings.push(line))));
+      assert.match(warnings.join(), /still running/);
+    },
+  );
+});

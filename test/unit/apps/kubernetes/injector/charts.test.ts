@@ -1,0 +1,59 @@
+// The injector's settings as the Helm charts of Vault and OpenBao give them. The rendered manifests lie beside the checkout;
+// without them this test says so and ends.
+import assert from "node:assert/strict";
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { parse, parseAllDocuments } from "yaml";
+import { readFlags } from "#apps/kubernetes/injector/settings/injector-flags.ts";
+import { injectorSettings } from "#apps/kubernetes/injector/settings/injector-settings.ts";
+import { COFFER_VERSION } from "#lib/base/version.ts";
+
+const ROOT = join(import.meta.dirname, "../../../../..");
+const FOLDER = join(ROOT, "../shared/vectors/charts");
+const skip = existsSync(FOLDER) ? false : `there are no rendered charts in ${FOLDER}`;
+
+test("arguments and variables of every rendered injector are taken as they are", { skip }, () => {
+  let injectors = 0;
+  for (const file of globSync(join(FOLDER, "*.yaml"))) {
+    const manifests = parseAllDocuments(readFileSync(file, "utf8")).map((document) => document.toJS());
+    for (const manifest of manifests.filter((one) => one?.kind === "Deployment")) {
+      const [{ args, env }] = manifest.spec.template.spec.containers;
+      const variables = env.map(({ name, value = "" }: { name: string; value?: string }) => [name, value]);
+      const [command, ...flags] = args;
+      assert.equal(command, "agent-inject");
+      const settings = injectorSettings(readFlags(flags, Object.fromEntries(variables)).texts);
+      assert.equal(settings.address.port, 8080);
+      assert.match(settings.tls.webhookName ?? "", /-agent-injector-cfg$/);
+      assert.match(settings.defaults.annotations.service ?? "", /^https?:\/\//);
+      injectors++;
+    }
+  }
+  assert.ok(injectors > 10, `${injectors}`);
+});
+
+const values = parse(readFileSync(join(ROOT, "deploy/helm/values-coffer.yaml"), "utf8"));
+
+test("a NetworkPolicy of the charts opens the port on which servers forward requests to each other", () => {
+  const [{ ports }] = values.server.networkPolicy.ingress;
+  // The chart's own two, and the one above `cluster_address`.
+  assert.deepEqual(
+    ports.map(({ port }: { port: number }) => port),
+    [8200, 8201, 8202],
+  );
+});
+
+test("pods of the charts are asked whether they are ready, and may stop, as those of our own manifests", () => {
+  const ours = parse(readFileSync(join(ROOT, "deploy/kubernetes/statefulset.yaml"), "utf8")).spec.template
+    .spec;
+  const { readinessProbe, terminationGracePeriodSeconds } = values.server;
+  assert.equal(readinessProbe.path, ours.containers[0].readinessProbe.httpGet.path);
+  assert.equal(terminationGracePeriodSeconds, ours.terminationGracePeriodSeconds);
+});
+
+test("the values that exchange the images name this version", () => {
+  const { server, injector } = values;
+  for (const image of [server.image, injector.image, injector.agentImage]) {
+    assert.deepEqual(image, { registry: "docker.io", repository: "coffer", tag: COFFER_VERSION });
+  }
+});

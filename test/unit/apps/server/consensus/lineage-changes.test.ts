@@ -1,0 +1,141 @@
+// What a node does with its log and its state while sites take over from each other.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import { LineageChanges, type LineageChangesOptions } from "#apps/server/consensus/lineage-changes.ts";
+import { proven } from "#cluster/membership/lineage/lineage.ts";
+import type { Halt } from "#cluster/membership/node-file.ts";
+import type { Lineage } from "#raft/grpc/peer-protocol.ts";
+
+const KEY = new Uint8Array(32).fill(1);
+const FIRST: Lineage = { clusterId: "c", lineageId: "first" };
+const RIVAL = proven(KEY, { ...successor(FIRST, 60), lineageId: "rival" });
+
+test("a node has pledged itself once all that it had received is in its log", async () => {
+  const source = { waitingBytes: 100 };
+  const node = { source, status: { set: () => {} }, halt: async () => {} };
+  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  let hasPledged = false;
+  const pledging = changes.pledge({ kind: "pledged", pledge: "p" }).then(() => {
+    hasPledged = true;
+  });
+  await turn();
+  assert.deepEqual([changes.isHalted, hasPledged], [true, false]);
+  source.waitingBytes = 0;
+  await pledging;
+});
+
+test("a state of a lineage that was replaced during the download is not taken", async () => {
+  const key = new Uint8Array(32).fill(1);
+  const first: Lineage = { clusterId: "c", lineageId: "first" };
+  const north = successor(first, 70);
+  const south = proven(key, successor(north, 90));
+  const asked: string[] = [];
+  const adopted: string[] = [];
+  const { promise: follows, resolve: run } = Promise.withResolvers<void>();
+  const cluster = {
+    lineage: north,
+    belongTo: (lineage: Lineage) => {
+      cluster.lineage = lineage;
+    },
+    snapshotRequest: () => ({ ids: cluster.lineage }),
+    network: {
+      table: { peers: [1] },
+      view: () => ({ isConnected: true }),
+      restart: () => {},
+      setSuperseded: () => {},
+    },
+  };
+  const state = {
+    directory: "/absent/own",
+    store: { get: () => undefined },
+    adopt: async (directory: string) => {
+      adopted.push(directory);
+      state.directory = directory;
+    },
+  };
+  const changes = new LineageChanges(
+    {
+      cluster,
+      state,
+      source: {
+        committed: { index: 99, term: 2 },
+        firstIndex: 1,
+        waitingBytes: 0,
+        entriesBehind: () => [],
+        renewLog: async () => {},
+      },
+      threads: {
+        recordLineage: async () => {},
+        pullState: async ({ ids }: { ids: Lineage }) => {
+          asked.push(ids.lineageId);
+          if (asked.length === 1) changes.greeted(south);
+          return { directory: `/absent/state-of-${ids.lineageId}` };
+        },
+      },
+      barrier: barrierWith(key),
+      dataDirectory: "/absent",
+      status: { set: () => {} },
+      halt: async () => {},
+      run: async () => run(),
+      fail: assert.fail,
+      logger: { info: () => {}, warn: () => {} },
+    } as never as LineageChangesOptions,
+    { kind: "follows", former: first },
+  );
+  changes.begin();
+  await follows;
+  assert.deepEqual(asked, ["after first", "after after first"]);
+  assert.deepEqual(adopted, ["/absent/state-of-after after first"]);
+});
+
+/** A node of lineage `own` that records its halts and errors. */
+function nodeOf(own: Lineage, halt: Halt | undefined) {
+  const recorded: unknown[] = [];
+  const errors: string[] = [];
+  const options = {
+    cluster: { lineage: own },
+    state: { store: { get: () => undefined } },
+    source: { waitingBytes: 0 },
+    threads: { recordLineage: async (record: unknown) => void recorded.push(record) },
+    barrier: barrierWith(KEY),
+    status: { set: () => {} },
+    halt: async () => {},
+    run: async () => assert.fail("it serves again"),
+    fail: assert.fail,
+    logger: { error: (message: string) => errors.push(message) },
+  };
+  return { changes: new LineageChanges(options as never as LineageChangesOptions, halt), recorded, errors };
+}
+
+test("a rival's next greeting does not undo the pledge that resolves the conflict", async () => {
+  const { changes, recorded } = nodeOf(successor(FIRST, 70), { kind: "rival", rival: RIVAL });
+  await changes.pledge({ kind: "pledged", pledge: "p", rival: RIVAL });
+  changes.greeted(RIVAL);
+  await turn();
+  assert.deepEqual([changes.haltKind, recorded], ["pledged", []]);
+});
+
+test("canceling that failover leaves the node stopped", async () => {
+  const { changes } = nodeOf(successor(FIRST, 70), { kind: "pledged", pledge: "p", rival: RIVAL });
+  await changes.withdraw();
+  assert.equal(changes.haltKind, "rival");
+});
+
+test("a failover that cannot be verified stops nothing, and is logged once and reported", () => {
+  const { changes, errors } = nodeOf(FIRST, undefined);
+  const forged = proven(new Uint8Array(32).fill(9), successor(FIRST, 70));
+  changes.greeted(forged);
+  changes.greeted(forged);
+  assert.deepEqual([changes.isHalted, changes.hasUnverifiedFailover, errors.length], [false, true, 1]);
+});
+
+function barrierWith(key: Uint8Array) {
+  const withKey = <T>(use: (key: Uint8Array) => T): T => use(key);
+  return { withRootKey: withKey, withFirstKey: withKey };
+}
+
+function successor({ clusterId, lineageId, replaced = [] }: Lineage, forkIndex: number): Lineage {
+  const end = { id: lineageId, forkIndex, terms: [], atMs: 1, by: "node4" };
+  return { clusterId, lineageId: `after ${lineageId}`, replaced: [...replaced, end] };
+}

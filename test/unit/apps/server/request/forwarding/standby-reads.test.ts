@@ -1,0 +1,109 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { StandbyReads, type StandbyReadsOptions } from "#apps/server/request/forwarding/standby-reads.ts";
+import type { Answer } from "#core/model/answer.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { aRequest } from "#test/forwarding/a-request.ts";
+
+const ANSWER = { requestId: "1" } as Answer;
+
+function aStandby(options: Partial<StandbyReadsOptions> = {}): StandbyReads {
+  return new StandbyReads({
+    isReady: () => true,
+    isRead: () => true,
+    gate: async () => true,
+    staleMs: () => undefined,
+    nowMs: () => 0,
+    generation: () => 1,
+    serve: async () => ANSWER,
+    failed: () => {},
+    ...options,
+  });
+}
+
+const refusing = (code: ErrorCode) => aStandby({ serve: () => Promise.reject(new VaultError(code, "no")) });
+const aRead = (more: Partial<Request> = {}): Request => {
+  const { wrapTtlSeconds, ...request } = aRequest({ operation: "read" });
+  return { ...request, ...more };
+};
+const withHeader = (name: string, value: string): Request =>
+  aRead({ headers: { get: (asked) => (asked === name ? value : undefined), names: () => [name] } });
+
+test("a read is served once the leader has confirmed the state, and never before", async () => {
+  const order: string[] = [];
+  const standby = aStandby({
+    gate: async () => {
+      order.push("confirmed");
+      return true;
+    },
+    serve: async () => {
+      order.push("served");
+      return ANSWER;
+    },
+  });
+  assert.equal(await standby.answer(aRead()), ANSWER);
+  assert.deepEqual(order, ["confirmed", "served"]);
+  const alone = aStandby({ gate: () => false, serve: () => assert.fail("it would be old") });
+  assert.equal(await alone.answer(aRead()), undefined);
+});
+
+test("what follows from the state alone is refused here, all else by the leader", async () => {
+  await assert.rejects(async () => refusing("invalid_request").answer(aRead()), { code: "invalid_request" });
+  for (const code of ["permission_denied", "audit_failed", "sealed", "not_executed"] as const)
+    assert.equal(await refusing(code).answer(aRead()), undefined, code);
+});
+
+test("a fault of this node is logged, and the leader answers", async () => {
+  const failures: unknown[] = [];
+  const fault = new Error("a table is damaged");
+  const standby = aStandby({ serve: () => Promise.reject(fault), failed: (error) => failures.push(error) });
+  assert.equal(await standby.answer(aRead()), undefined);
+  assert.deepEqual(failures, [fault]);
+});
+
+test("an answer is dropped when a snapshot has replaced the state meanwhile", async () => {
+  let generation = 1;
+  const standby = aStandby({
+    generation: () => generation,
+    serve: async () => {
+      generation++;
+      return ANSWER;
+    },
+  });
+  assert.equal(await standby.answer(aRead()), undefined);
+});
+
+test("after a read that waited in vain the next ones do not wait, for a while", async () => {
+  let nowMs = 0;
+  let asked = 0;
+  const standby = aStandby({
+    gate: async () => {
+      asked++;
+      return false;
+    },
+    nowMs: () => nowMs,
+  });
+  for (let turn = 0; turn < 3; turn++) assert.equal(await standby.answer(aRead()), undefined);
+  assert.equal(asked, 1);
+  nowMs = 1000;
+  await standby.answer(aRead());
+  assert.equal(asked, 2);
+});
+
+test("clients that ask for the leader, or want their answer wrapped, get it from there", async () => {
+  const standby = aStandby();
+  assert.equal(await standby.answer(aRead()), ANSWER);
+  assert.equal(await standby.answer(aRead({ wrapTtlSeconds: 60 })), undefined);
+  assert.equal(await standby.answer(withHeader("x-vault-forward", "active-node")), undefined);
+  assert.equal(await standby.answer(withHeader("x-vault-no-request-forwarding", "true")), undefined);
+  assert.equal(await aStandby({ isReady: () => false }).answer(aRead()), undefined);
+});
+
+test("at a site that is cut off, answers say how old they are; what needs the leader waits for it", async () => {
+  const cut = aStandby({ isReady: () => false, gate: () => false, staleMs: () => 61_001 });
+  assert.deepEqual((await cut.answer(aRead()))?.headers, { Age: "62" });
+  assert.equal(await cut.answer(aRead({ wrapTtlSeconds: 60 })), undefined);
+  const isWrite = aStandby({ isReady: () => false, isRead: () => false, staleMs: () => 61_001 });
+  assert.equal(await isWrite.answer(aRead()), undefined);
+});

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { KeyThreads } from "#apps/server/request/key-threads.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+
+test("a key thread makes RSA keys of the size asked for, and starts again after it was ended", async () => {
+  const link = new KeyThreads();
+  try {
+    for (const bits of [2048, 3072]) {
+      const key = AsymmetricKey.ofSecret(await link.generate(bits));
+      assert.deepEqual(key.kind, { type: "rsa", bits });
+      link.close();
+    }
+  } finally {
+    link.close();
+  }
+});
+
+test("a key thread checks imported hashes of passwords", async () => {
+  const link = new KeyThreads();
+  const hash = "$2b$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW";
+  try {
+    assert.equal(await link.isBcryptPassword(utf8("U*U"), hash), true);
+    assert.equal(await link.isBcryptPassword(utf8("other"), hash), false);
+  } finally {
+    link.close();
+  }
+});
+
+test("a size that OpenSSL refuses fails alone", async () => {
+  const link = new KeyThreads();
+  try {
+    await assert.rejects(link.generate(3));
+    assert.equal(AsymmetricKey.ofSecret(await link.generate(2048)).kind.type, "rsa");
+  } finally {
+    link.close();
+  }
+});

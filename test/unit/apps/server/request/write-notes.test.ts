@@ -1,0 +1,45 @@
+// Writes outside a request's own transaction are named in the list of lost writes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type HostedMountsInput, hostedServices } from "#apps/server/request/plugins/hosted-services.ts";
+import { StoredLocks } from "#core/lockout/stored-locks.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import type { Transactor } from "#core/state/transactor.ts";
+import { REQUEST_NOTE } from "#core/state/write-note.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+
+/** A thread of a cluster with a DR secondary, which collects notes instead of committing. */
+async function noting() {
+  const core = await aCore();
+  const { store, thread, node } = core;
+  const { barrier, cache, mounts } = thread;
+  const notes: unknown[] = [];
+  const run: Transactor["run"] = async (work, writtenBy = {}) => {
+    const transaction = new Transaction({ store, barrier, nowMs: 0, writtenBy });
+    const result = await work(transaction);
+    const { request } = transaction.proposal(node.nextId());
+    notes.push(request && JSON.parse(utf8Text(barrier.decrypt(REQUEST_NOTE, request))));
+    return { result, version: 1 };
+  };
+  const transactor = { run } as Transactor;
+  return { core, notes, mounts, thread: { store, barrier, cache, transactor, logTimeMs: () => 0 } };
+}
+
+test("a plugin's write names its mount and storage key", async () => {
+  const { core, notes, mounts, thread } = await noting();
+  const entry = mounts.at("root", "auth/token/") ?? assert.fail("no mount");
+  const services = hostedServices({ thread, parts: { mounts } } as unknown as HostedMountsInput, () => entry);
+  const { storage } = services({ ...entry, namespace: "root" } as unknown as Parameters<typeof services>[0]);
+  await core.node.turns.during(Promise.resolve(storage.put("role/admin", utf8("a secret value"))));
+  const targets = [{ type: "storage_key", id: "role/admin" }];
+  assert.deepEqual(notes, [{ path: "auth/token/", accessor: "", operation: "plugin-write", targets }]);
+});
+
+test("a lockout names its auth method, and not the user", async () => {
+  const { core, notes, thread } = await noting();
+  const locks = new StoredLocks({ ...thread, hashText: () => "hash" });
+  await core.node.turns.during(locks.add({ mount: "auth_userpass_1", name: "ada" }, 1000));
+  const targets = [{ type: "mount_accessor", id: "auth_userpass_1" }];
+  assert.deepEqual(notes, [{ path: "sys/locked-users", accessor: "", operation: "lock", targets }]);
+});

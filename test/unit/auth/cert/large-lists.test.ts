@@ -1,0 +1,81 @@
+// Revocation lists as long as those of public CAs.
+import assert from "node:assert/strict";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { test } from "node:test";
+import { certEngine } from "#auth/cert/cert-engine.ts";
+import { listRecord } from "#auth/cert/revocation-lists.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { objectId, sequence, TAGS, writeDer } from "#lib/crypto/x509/write-der.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
+import { seededRandom } from "#test/seeded-random.ts";
+import { login, saveRole } from "./cert-stage.ts";
+
+const ENTRIES = 130_000;
+const SERIAL_BYTES = 16;
+const ENTRY_LIMIT = 1024 * 1024;
+
+/** Of an issuer whom no role knows: such a list is trusted for its address, and its signature is not looked at. */
+function listOf(serials: readonly Uint8Array[]): Uint8Array {
+  const time = writeDer(TAGS.utcTime, utf8("260101000000Z"));
+  const algorithm = sequence(objectId("1.2.840.10045.4.3.2"));
+  const entries = serials.map((serial) => sequence(writeDer(TAGS.integer, serial), time));
+  const body = sequence(algorithm, sequence(), time, sequence(Buffer.concat(entries)));
+  return sequence(body, algorithm, writeDer(TAGS.bitString, Uint8Array.of(0)));
+}
+
+test("lists that earlier releases have stored are read", () => {
+  const source = { url: "http://ca.example/crl", validUntilMs: 5, fetchedAtMs: 4 };
+  const uploaded = listRecord.decode(utf8("cert-revocation-list/1\n10 ff"));
+  const fetched = listRecord.decode(utf8(`cert-revocation-list/2\n${JSON.stringify(source)}\n10 ff`));
+  assert.deepEqual(uploaded, { serials: new Set(["10", "ff"]) });
+  assert.deepEqual(fetched, { serials: new Set(["10", "ff"]), source });
+});
+
+test("a list of 130,000 certificates is kept whole, and stored anew only where it has changed", async () => {
+  const random = seededRandom(5280);
+  const serials = Array.from({ length: ENTRIES }, () => Uint8Array.of(1, ...random.bytes(SERIAL_BYTES - 1)));
+  const root = await TestAuthority.root();
+  const [first = new Uint8Array(), last = new Uint8Array()] = [serials[0], random.bytes(3).fill(7)];
+  const [gone, later, good] = [
+    await root.issue({ serialNumber: first.toHex() }),
+    await root.issue({ serialNumber: last.toHex() }),
+    await root.issue(),
+  ];
+  let list = listOf(serials);
+  const server = createServer((_incoming, outgoing) => outgoing.end(list)).listen(0, "127.0.0.1");
+  await new Promise((resolve) => server.once("listening", resolve));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const mounts = [{ path: "auth/cert/", type: "cert" }];
+  const core = await aCore({ engines: [certEngine], mounts, outside: () => connectOnlyTo([url]) });
+  await saveRole(core, "web", { certificate: root.own.pem });
+  const statuses = async () => {
+    const answers = [await login(core, [gone]), await login(core, [later]), await login(core, [good])];
+    return answers.map(({ status }) => status);
+  };
+  const parts = async () =>
+    (await core.store.keys({ prefix: "", limit: 1000 })).filter((key) => key.includes("/revoked/own/"));
+
+  const { status, errors } = await core.post("auth/cert/crls/own", { url });
+  assert.equal(status, 204, errors.join());
+  assert.deepEqual(await statuses(), [400, 200, 200]);
+  const before = await parts();
+  for (const key of before) assert.ok((core.store.getRaw(key)?.length ?? 0) < ENTRY_LIMIT / 8, key);
+
+  list = listOf([...serials, last]);
+  core.clock.advanceSeconds(3601);
+  core.startLeaderTasks();
+  await core.until(() => before.some((key) => !core.store.getRaw(key)), "the new list is stored");
+  await core.stopLeaderTasks();
+  assert.deepEqual(await statuses(), [400, 400, 200]);
+  const after = await parts();
+  assert.equal(after.length, before.length);
+  assert.equal(after.filter((key) => !before.includes(key)).length, 1);
+
+  assert.equal((await core.delete("auth/cert/crls/own")).status, 204);
+  assert.deepEqual([await parts(), await statuses()], [[], [200, 200, 200]]);
+  server.closeAllConnections();
+  server.close();
+});

@@ -1,0 +1,33 @@
+import { oktaEngine } from "#auth/okta/okta-engine.ts";
+import { FakeOutside } from "#test/core-harness/fake-outside.ts";
+import { runEngineContract } from "../../../conformance/engine-contract.ts";
+
+const config = { org_name: "acme", base_url: "http://127.0.0.1:1", api_token: "t" };
+
+/** Every password is right; nothing leaves the process. */
+function answer(path: string): unknown {
+  return path === "/api/v1/authn"
+    ? { status: "SUCCESS", _embedded: { user: { id: "u" } } }
+    : [{ profile: { name: "dev" } }];
+}
+
+runEngineContract({
+  name: "okta",
+  engine: oktaEngine,
+  mount: { path: "auth/okta/", type: "okta" },
+  outside: () => new FakeOutside(answer),
+  samples: {
+    ...config,
+    name: "ann",
+    username: "ann",
+    password: "pw",
+    policies: "a",
+    provider: "OKTA",
+    nonce: "n",
+  },
+  async prepare(core) {
+    await core.post("auth/okta/config", config);
+    await core.post("auth/okta/groups/ann", { policies: "a" });
+    await core.post("auth/okta/users/ann", { policies: "a" });
+  },
+});

@@ -1,0 +1,67 @@
+// A mount that is recovered from a snapshot gets back the credentials that disabling it deleted.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { restoreMount } from "#backup/loaded/restore-mount.ts";
+import type { Identity } from "#core/identity/identity.ts";
+import { eventOfRequest } from "#core/state/event-note.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
+import { type AccountsCore, accountsCore } from "#test/effects/accounts-core.ts";
+
+const HOUR_MS = 3_600_000;
+
+/** Rotates after the snapshot, then disables and recovers the mount. @returns the snapshot's password */
+async function recovered(
+  { core, server }: AccountsCore,
+  flags: Pick<CredentialKind<unknown>, "isOwnLogin" | "isLeased"> = {},
+): Promise<string> {
+  const { thread, node, clock, consensus } = core;
+  server.accounts.set("robot", "first");
+  core.startLeaderTasks();
+  await core.post("app/static/robot");
+  const { password } = (await core.get("app/static/robot")).data;
+  const snapshot = core.store.snapshot();
+  const { entry, engine } = thread.router.find("root", "app/")?.mount ?? assert.fail("no mount");
+  await core.post("app/static/robot");
+  assert.equal((await core.delete("sys/mounts/app")).status, 204);
+  await core.until(() => core.store.allKeys("job/").length === 0, "the mount's data is deleted");
+  const { barrier, transactor, removal } = thread;
+  const time = { pause: clock.pause, monotonicMs: () => clock.monotonicMs() };
+  const options = {
+    thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
+    removal,
+    // Secrets engines have no aliases.
+    identity: {} as Identity,
+    snapshot,
+    by: {
+      accessor: undefined,
+      event: eventOfRequest({ path: "sys/mounts/app" }, entry, { type: "mount/enable" }),
+    },
+    reader: new Transaction({ store: snapshot, barrier, nowMs: clock.logTimeMs() }),
+  };
+  const credentials = (engine.credentials ?? []).map((kind) => ({ ...kind, ...flags }));
+  const mount = { entry, engine: { ...engine, credentials } };
+  const warnings = await node.turns.during(restoreMount(options, "root", mount));
+  assert.match(warnings.join(), /^static and root credentials are those of the snapshot/);
+  return password;
+}
+
+test("a static password is recovered and applied again", async () => {
+  const { core, server, restart } = await accountsCore();
+  const password = await recovered({ core, server, restart });
+  assert.equal((await core.get("app/static/robot")).data.password, password);
+  await core.until(() => server.accounts.get("robot") === password, "the server has the password");
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+for (const flags of [{ isOwnLogin: true }, { isLeased: true }] as const)
+  test(`a credential with ${Object.keys(flags)} is recovered with its schedule, and not applied`, async () => {
+    const { core, server, restart } = await accountsCore({ periodMs: HOUR_MS });
+    const password = await recovered({ core, server, restart }, flags);
+    await core.node.turns.during(core.clock.pause(3000));
+    assert.equal((await core.get("app/static/robot")).data.password, password);
+    assert.equal(server.statements.length, 2);
+    core.clock.advanceSeconds(HOUR_MS / 1000);
+    await core.until(() => server.statements.length === 3, "the scheduled rotation runs");
+    await core.node.turns.during(core.stopLeaderTasks());
+  });

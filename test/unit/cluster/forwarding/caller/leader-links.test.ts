@@ -1,0 +1,212 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ForwardError } from "#cluster/forwarding/outcome.ts";
+import type { ForwardedAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { aRequest } from "#test/forwarding/a-request.ts";
+import { aForwardingPair, keyOf, said } from "#test/forwarding/forwarding-pair.ts";
+import { until } from "#test/until.ts";
+
+const text = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
+const outcomeIs = (outcome: ForwardError["outcome"]) => (error: unknown) =>
+  error instanceof ForwardError && error.outcome === outcome;
+
+test("a forwarded request is answered as the leader answers it", async () => {
+  const seen: Request[] = [];
+  await using pair = await aForwardingPair({
+    serve: (request) => {
+      seen.push(request);
+      return said("done");
+    },
+  });
+  const answer = await pair.links.forward(pair.leader, aRequest());
+  assert.equal(answer.status, 200);
+  assert.equal(text(answer.body), "done");
+  assert.deepEqual(answer.headers, { "X-A": "b" });
+  assert.equal(seen[0]?.connection.remoteAddress, "10.1.2.3");
+});
+
+test("many at once keep their answers apart, large ones among them", async () => {
+  await using pair = await aForwardingPair({
+    serve: async ({ path, parameters }) => {
+      const data = parameters.get("data");
+      await new Promise((resolve) => setTimeout(resolve, Math.random() * 10));
+      return said(`${path} ${data instanceof RawJson ? data.bytes.length : 0}`);
+    },
+  });
+  const sizes = Array.from({ length: 100 }, (_, at) => (at % 10 === 0 ? 300_000 : 10) + at);
+  const answers = await Promise.all(
+    sizes.map((size, at) =>
+      pair.links.forward(
+        pair.leader,
+        aRequest({ path: `p${at}`, parameters: new Map([["data", new RawJson(new Uint8Array(size))]]) }),
+      ),
+    ),
+  );
+  assert.deepEqual(
+    answers.map(({ body }) => text(body)),
+    sizes.map((size, at) => `p${at} ${size}`),
+  );
+});
+
+test("a receiver that does not hold the barrier's keys never sees a request", async () => {
+  let served = 0;
+  await using pair = await aForwardingPair({
+    serve: () => {
+      served++;
+      return said("");
+    },
+    receiverProves: keyOf("planted"),
+  });
+  await assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("not-executed"));
+  assert.deepEqual(pair.losses, ["the other end has not proved that it holds the barrier's keys"]);
+  assert.equal(served, 0);
+});
+
+test("a caller that does not hold them is sent away unheard", async () => {
+  // It believes whatever the receiver says, and proves nothing.
+  const lies = keyOf("barrier");
+  let asked = 0;
+  await using pair = await aForwardingPair({
+    serve: () => said(""),
+    callerProves: (message) => (++asked === 1 ? lies(message) : new Uint8Array(32)),
+  });
+  await assert.rejects(pair.links.forward(pair.leader, aRequest()));
+  assert.deepEqual(pair.refusals, ["the caller has not proved that it holds the barrier's keys"]);
+});
+
+test("a sealed node forwards nothing, and nothing is forwarded to one", async () => {
+  const sealed = (): undefined => undefined;
+  for (const proves of [{ callerProves: sealed }, { receiverProves: sealed }]) {
+    await using pair = await aForwardingPair({ serve: () => said(""), ...proves });
+    await assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("not-executed"));
+  }
+});
+
+test("a leader that is killed leaves what it had unknown, and what it had not yet is surely not executed", async () => {
+  let arrived = (): void => {};
+  const arrival = new Promise<void>((resolve) => {
+    arrived = resolve;
+  });
+  await using pair = await aForwardingPair({
+    serve: () => {
+      arrived();
+      return new Promise<ForwardedAnswer>(() => {});
+    },
+  });
+  const lost = pair.links.forward(pair.leader, aRequest());
+  await arrival;
+  await pair.kill();
+  await assert.rejects(lost, outcomeIs("unknown"));
+  await assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("not-executed"));
+});
+
+test("a leader that says it has not executed a request is believed", async () => {
+  await using pair = await aForwardingPair({ serve: () => ({ ...said(""), isNotExecuted: true }) });
+  await assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("not-executed"));
+});
+
+test("a leader that hangs is given up a while after somebody else leads", async () => {
+  await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedAnswer>(() => {}) });
+  const hanging = pair.links.forward(pair.leader, aRequest());
+  setTimeout(() => pair.lead({ id: 33, apiAddress: "" }), 50);
+  const startedAt = performance.now();
+  await assert.rejects(hanging, outcomeIs("unknown"));
+  assert.ok(performance.now() - startedAt > 500, "one that stepped down has time to finish");
+});
+
+test("a member has time to answer about itself, whoever leads", async () => {
+  await using pair = await aForwardingPair({
+    serve: ({ question }) => new Promise((resolve) => setTimeout(resolve, 1300, said(`${question}`))),
+  });
+  pair.lead({ id: 33, apiAddress: "" });
+  const answer = await pair.links.forward(pair.leader, aRequest({ question: "{}" }));
+  assert.equal(text(answer.body), "{}");
+});
+
+test("an answer beyond the limit is no answer, and the link lives on", async () => {
+  await using pair = await aForwardingPair({
+    serve: ({ path }) => said("x".repeat(path === "large" ? 200_000 : 10)),
+    maxBytes: 100_000,
+  });
+  await assert.rejects(pair.links.forward(pair.leader, aRequest({ path: "large" })), outcomeIs("unknown"));
+  assert.equal((await pair.links.forward(pair.leader, aRequest())).status, 200);
+});
+
+test("a leader that stops answers what it has, and takes nothing more", async () => {
+  const waiting: ((answer: ForwardedAnswer) => void)[] = [];
+  await using pair = await aForwardingPair({
+    serve: () => new Promise<ForwardedAnswer>((resolve) => waiting.push(resolve)),
+  });
+  const first = pair.links.forward(pair.leader, aRequest());
+  while (waiting.length === 0) await new Promise((resolve) => setImmediate(resolve));
+  const left = pair.leave(5000);
+  const second = pair.links.forward(pair.leader, aRequest());
+  const refused = assert.rejects(second, outcomeIs("not-executed"));
+  await refused;
+  for (const resolve of waiting) resolve(said("done"));
+  assert.equal(text((await first).body), "done");
+  await left;
+});
+
+test("whoever may lead next is dialled before it does, and left alone when it may no more", async () => {
+  await using pair = await aForwardingPair({ serve: () => said("done") });
+  pair.lead(undefined);
+  pair.succeed([pair.leader]);
+  await until("a link", () => pair.dialled || undefined);
+  pair.lead(pair.leader);
+  assert.equal((await pair.links.forward(pair.leader, aRequest())).status, 200);
+  assert.equal(pair.dialled, 1, "its first request finds a link");
+  pair.lead(undefined);
+  pair.succeed([]);
+  await until("the link's end", () => pair.losses[0]);
+  assert.deepEqual(pair.losses, ["it will not lead"]);
+});
+
+test("links are asked for signs of life, busy ones too, and nobody there is told from somebody silent", async () => {
+  await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedAnswer>(() => {}) });
+  const waiting = pair.links.forward(pair.leader, aRequest());
+  const tookMs = await until("a sign of life", () => pair.echoes[0]);
+  assert.ok(tookMs > 0 && tookMs < 1000);
+  await pair.kill();
+  await assert.rejects(waiting);
+  pair.succeed([pair.leader]);
+  await until("an attempt in vain", () => pair.echoes.includes(undefined) || undefined);
+});
+
+test("a successor that cannot be reached is dialled again, not all the time", async () => {
+  await using pair = await aForwardingPair({ serve: () => said("") });
+  await pair.kill();
+  pair.succeed([pair.leader]);
+  await until("a second attempt", () => pair.dialled > 1 || undefined);
+  assert.ok(pair.dialled <= 3, `${pair.dialled}`);
+});
+
+/** A pair whose leader has a request and never answers it. */
+async function aHangingRequest() {
+  const arrival = Promise.withResolvers<void>();
+  const pair = await aForwardingPair({
+    serve: () => {
+      arrival.resolve();
+      return new Promise<ForwardedAnswer>(() => {});
+    },
+  });
+  const lost = assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("unknown"));
+  await arrival.promise;
+  return { pair, lost };
+}
+
+test("a former leader whose process stands still is given up sooner than one that only takes its time", async () => {
+  const [still, slow] = [await aHangingRequest(), await aHangingRequest()];
+  await using _still = still.pair;
+  await using _slow = slow.pair;
+  still.pair.freeze();
+  const givenUp: string[] = [];
+  for (const { pair } of [still, slow]) pair.lead({ id: 33, apiAddress: "" });
+  await Promise.all([
+    still.lost.then(() => givenUp.push("still")),
+    slow.lost.then(() => givenUp.push("slow")),
+  ]);
+  assert.deepEqual(givenUp, ["still", "slow"]);
+});

@@ -1,0 +1,280 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ForwardError, Redirection, RelayedAnswer } from "#cluster/forwarding/outcome.ts";
+import { LEADER_WAIT_MS, type Leader, ServeOrForward } from "#cluster/forwarding/serve-or-forward.ts";
+import { statusOf } from "#http-api/write-answer.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { aRequest } from "#test/forwarding/a-request.ts";
+
+const THERE: Leader = { id: 2, apiAddress: "https://b:8200" };
+const answer = new RelayedAnswer({ status: 204, contentType: undefined, headers: {}, body: undefined });
+
+/** A node whose world changes as time passes. */
+class World {
+  nowMs = 0;
+  leading = false;
+  sealed = false;
+  leader: Leader | undefined;
+  served: Request[] = [];
+  forwarded: number[] = [];
+  serve: () => string = () => "here";
+  forward: () => RelayedAnswer = () => answer;
+  changes: [number, Partial<Pick<World, "leader" | "leading">>][] = [];
+
+  readonly node = new ServeOrForward<string>({
+    isLeading: () => this.leading,
+    isSealed: () => this.sealed,
+    leader: () => this.leader,
+    serve: (request) => {
+      this.served.push(request);
+      return this.serve();
+    },
+    forward: async ({ id }) => {
+      this.forwarded.push(id);
+      return this.forward();
+    },
+    isRepeatable: ({ path }) => path === "pki/acme/new-order",
+    clock: { monotonicMs: () => this.nowMs },
+    pause: async (ms) => {
+      this.nowMs += ms;
+      for (const [atMs, change] of this.changes) if (atMs <= this.nowMs) Object.assign(this, change);
+      this.changes = this.changes.filter(([atMs]) => atMs > this.nowMs);
+    },
+  });
+
+  handle(more: Partial<Request> = {}) {
+    return this.node.handle(aRequest(more));
+  }
+}
+
+test("the leader serves at once, without a promise", () => {
+  const world = new World();
+  world.leading = true;
+  assert.equal(world.handle(), "here");
+});
+
+test("what sealing stopped hears of the seal, not of a missing leader", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    Object.assign(world, { leading: false, sealed: true });
+    throw new VaultError("not_executed", "not executed: the barrier was sealed");
+  };
+  await assert.rejects(async () => world.handle(), { code: "sealed", message: "Vault is sealed" });
+  assert.equal(world.nowMs, 0);
+});
+
+test("another node forwards", async () => {
+  const world = new World();
+  world.leader = THERE;
+  assert.equal(await world.handle(), answer);
+  assert.deepEqual(world.forwarded, [2]);
+});
+
+test("with X-Vault-No-Request-Forwarding the client is sent to the leader", async () => {
+  const headers = {
+    get: (name: string) => (name === "x-vault-no-request-forwarding" ? "1" : undefined),
+    names: () => [],
+  };
+  const world = new World();
+  world.leader = THERE;
+  assert.deepEqual(await world.handle({ headers }), new Redirection("https://b:8200"));
+  assert.deepEqual(world.forwarded, []);
+});
+
+test("an upload is redirected if its client can send it again, and else refused: Go's took the redirect for a success", async () => {
+  const upload = (...given: string[]) => ({
+    path: "sys/storage/raft/snapshot",
+    rawBody: (async function* () {})(),
+    headers: { get: (name: string) => (given.includes(name) ? "given" : undefined), names: () => given },
+  });
+  const world = new World();
+  world.leader = THERE;
+  for (const header of ["content-length", "expect"]) {
+    assert.deepEqual(await world.handle(upload(header)), new Redirection("https://b:8200"));
+  }
+  await assert.rejects(async () => world.handle(upload()), {
+    code: "invalid_request",
+    message: "nothing was restored: send the snapshot to the leader, https://b:8200",
+  });
+});
+
+test("during an election a request waits, and goes to whoever is elected", async () => {
+  const world = new World();
+  world.changes = [[700, { leader: THERE }]];
+  assert.equal(await world.handle(), answer);
+  assert.ok(world.nowMs >= 700 && world.nowMs < 800);
+});
+
+test("it is served here when this node is elected meanwhile", async () => {
+  const world = new World();
+  world.changes = [[300, { leading: true }]];
+  assert.equal(await world.handle(), "here");
+});
+
+test("nobody is elected for 2 s: that is said, and nothing was executed", async () => {
+  const world = new World();
+  await assert.rejects(
+    async () => world.handle(),
+    (error) => error instanceof VaultError && error.code === "no_leader",
+  );
+  assert.ok(world.nowMs >= LEADER_WAIT_MS);
+});
+
+test("a leader that cannot be reached for 2 s: the client is sent there", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    throw new ForwardError("not-executed", "refused");
+  };
+  assert.deepEqual(await world.handle(), new Redirection("https://b:8200"));
+  assert.ok(world.forwarded.length > 100);
+});
+
+test("leaders that change while none serves: that is said, and the client is sent to none of them", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    throw new ForwardError("not-executed", "refused");
+  };
+  world.changes = [
+    [500, { leader: undefined }],
+    [1000, { leader: THERE }],
+  ];
+  await assert.rejects(async () => world.handle(), { code: "no_leader" });
+  assert.equal(statusOf("no_leader"), 503);
+});
+
+test("what the old leader has not executed is sent to the new one", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    if (world.forwarded.length > 1) return answer;
+    world.leader = { id: 3, apiAddress: "" };
+    throw new ForwardError("not-executed", "stepped down");
+  };
+  assert.equal(await world.handle(), answer);
+  assert.deepEqual(world.forwarded, [2, 3]);
+});
+
+test("a write whose outcome is unknown is said to be that, and is never sent again", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    throw new ForwardError("unknown", "the connection broke");
+  };
+  await assert.rejects(
+    async () => world.handle(),
+    (error) =>
+      error instanceof VaultError &&
+      error.code === "outcome_unknown" &&
+      error.message === "write outcome unknown: the connection broke",
+  );
+  assert.equal(world.forwarded.length, 1);
+});
+
+test("what changes nothing when it is sent twice goes to the next leader, from wherever it was lost", async () => {
+  for (const leading of [false, true]) {
+    const world = new World();
+    world.leader = THERE;
+    world.leading = leading;
+    world.forward = () => {
+      if (world.forwarded.at(-1) === 3) return answer;
+      world.leader = { id: 3, apiAddress: "" };
+      throw new ForwardError("unknown", "the connection broke");
+    };
+    world.serve = () => {
+      Object.assign(world, { leading: false });
+      throw new VaultError("outcome_unknown", "leadership was lost");
+    };
+    assert.equal(await world.handle({ path: "pki/acme/new-order" }), answer);
+    assert.deepEqual(world.forwarded, [2, 3]);
+  }
+});
+
+test("a read that was lost may be asked again: 503", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    throw new ForwardError("unknown", "the connection broke");
+  };
+  await assert.rejects(
+    async () => world.handle({ operation: "read" }),
+    (error) => error instanceof VaultError && error.code === "not_executed",
+  );
+});
+
+test("a leader that stops leading in the middle of a request hands it on if it surely was not executed", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    world.leading = false;
+    world.leader = THERE;
+    throw new VaultError("not_executed", "stepped down");
+  };
+  assert.equal(await world.handle(), answer);
+});
+
+const HANDING_OVER = new VaultError("standby", "not executed: this node is no longer the leader");
+
+test("a leader that hands over takes in no writes, though it leads: they wait for the next one", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    throw HANDING_OVER;
+  };
+  world.changes = [[50, { leading: false, leader: THERE }]];
+  assert.equal(await world.handle(), answer);
+  assert.deepEqual([world.nowMs, world.forwarded], [50, [2]]);
+});
+
+test("a leader that fails to hand over serves what has waited", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    if (world.nowMs < 500) throw HANDING_OVER;
+    return "here";
+  };
+  assert.equal(await world.handle(), "here");
+});
+
+test("an upload is read once: a leader that hands over says that it was not executed", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    throw HANDING_OVER;
+  };
+  await assert.rejects(async () => world.handle({ rawBody: (async function* () {})() }), HANDING_OVER);
+  assert.equal(world.served.length, 1);
+});
+
+test("a write that a leader may have executed before it handed over is not sent again", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    Object.assign(world, { leading: false, leader: THERE });
+    throw new VaultError("outcome_unknown", "leadership was lost");
+  };
+  await assert.rejects(async () => world.handle(), { code: "outcome_unknown" });
+  assert.deepEqual([world.served.length, world.forwarded], [1, []]);
+});
+
+test("a leader that is too busy says so: nobody else could do better", () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    throw new VaultError("not_executed", "queues are full");
+  };
+  assert.throws(() => world.handle(), /queues are full/);
+});
+
+test("refusals by the leader's own rules are final", () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    world.leading = false;
+    throw new VaultError("permission_denied", "permission denied");
+  };
+  assert.throws(() => world.handle(), /permission denied/);
+});

@@ -1,0 +1,85 @@
+// A node that is told to join a cluster which cannot be reached, or not yet.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ClusterJoiner, type ClusterJoinerOptions } from "#cluster/membership/joining/cluster-joiner.ts";
+import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
+import type { SealManager } from "#core/sealing/seal-manager.ts";
+import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { freePort } from "#test/server/free-port.ts";
+
+function aDesk(options: Partial<ClusterJoinerOptions> = {}): ClusterJoiner & Disposable {
+  const sealManager = {
+    isJoining: false,
+    pendJoin() {
+      this.isJoining = true;
+    },
+  };
+  const desk = new ClusterJoiner({
+    sealType: "shamir",
+    seal: () => sealManager as unknown as SealManager,
+    request: () => ({ incarnation: 1, nodeId: "n", clusterAddr: "", forwardingAddr: "", pins: [] }),
+    isInitialized: () => false,
+    requireMember: () => {},
+    accepted: async () => {},
+    rejoin: async () => true,
+    findMembers: async () => [],
+    maxWaitMs: 200,
+    logger: new RecordingLogger(),
+    ...options,
+  });
+  return Object.assign(desk, { [Symbol.dispose]: () => desk.close() });
+}
+
+async function target(retries: boolean, leaderApiAddr?: string): Promise<JoinTarget> {
+  return {
+    leaderApiAddr: leaderApiAddr ?? `http://127.0.0.1:${await freePort()}`,
+    autoJoin: undefined,
+    caCert: "",
+    clientCert: "",
+    clientKey: "",
+    tlsServerName: "",
+    isNonVoter: false,
+    retries,
+  };
+}
+
+test("it has not joined while it goes on trying", async () => {
+  using desk = aDesk();
+  assert.equal(await desk.join(await target(true)), false);
+});
+
+test("it refuses where it is to try only once", async () => {
+  using desk = aDesk();
+  await assert.rejects(desk.join(await target(false)), /failed to join raft cluster/);
+});
+
+test("it has joined where it is in a cluster already", async () => {
+  using desk = aDesk({ isInitialized: () => true });
+  assert.equal(await desk.join(await target(true)), true);
+});
+
+test("unseal keys that come too early are answered with the reason, and when the node tries again", async () => {
+  using desk = aDesk();
+  await desk.join(await target(true));
+  await assert.rejects(desk.joinNow(), /has not joined a cluster yet, and retries in \d s: http:.*refused/);
+});
+
+test("unseal keys that come right after the first node was unsealed make the node try again at once", async () => {
+  let asked = 0;
+  const challenge = {
+    challenge: "c",
+    sealed_secret: "AAAA",
+    seal_config: { type: "shamir", secret_shares: 1, secret_threshold: 1 },
+  };
+  await using leader = await FakeVault.start(() =>
+    ++asked < 8 ? { status: 503, json: { errors: ["Vault is sealed"] } } : { json: { data: challenge } },
+  );
+  using desk = aDesk({ maxWaitMs: 10_000 });
+  await desk.join(await target(true, leader.address));
+  const since = performance.now();
+  await desk.joinNow();
+  // Eight attempts with the rests between them would take a quarter of a minute.
+  assert.ok(performance.now() - since < 5000);
+  assert.equal(asked, 8);
+});

@@ -1,0 +1,136 @@
+// A node trusts the record of a member on its disk only if the cluster wrote it.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
+import { type Member, memberKey, memberRecord } from "#cluster/membership/member.ts";
+import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
+import { proveRestoredMembers, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+
+const MEMBER: Member = {
+  incarnation: 7000,
+  nodeId: "node7",
+  clusterAddr: "10.0.0.7:8201",
+  forwardingAddr: "10.0.0.7:8202",
+  pins: ["ab".repeat(32)],
+  wantsVote: true,
+  joinedAtMs: 0,
+};
+const LONG_MS = 60_000;
+const ALARM = /planted or altered on this disk/;
+
+/** Its disk names a member that nothing proves. */
+async function aNodeWithUnprovedMember() {
+  const { node, thread } = await aCore();
+  const { transactor, barrier } = thread;
+  const plant = () =>
+    node.turns.during(
+      transactor.run((transaction) => {
+        transaction.putPlain(memberKey(MEMBER.incarnation), memberRecord.encode(MEMBER));
+      }),
+    );
+  await plant();
+  const { store } = node.disk;
+  const members = new ClusterMembers();
+  const verifier = new MemberVerifier({
+    thread: { store, barrier, logger: node.logger },
+    members,
+    logsForgeries: true,
+  });
+  return {
+    verifier,
+    plant,
+    /** The node looks at its members. */
+    look: () => members.set({ ids: undefined, members: [MEMBER as never] }),
+    seal: () => node.seal(),
+    alarms: () => node.logger.messages("error").filter((message) => ALARM.test(message)).length,
+    putTicket: (number: number) =>
+      node.turns.during(
+        transactor.run((transaction) => transaction.write(ticketRecord, TICKET_KEY, { number })),
+      ),
+    /** They were members before. */
+    putRemoved: (count: number) =>
+      node.turns.during(
+        transactor.run((transaction) => {
+          for (let incarnation = 1; incarnation <= count; incarnation++) {
+            if (incarnation === MEMBER.incarnation) continue;
+            const record = memberRecord.encode({ ...MEMBER, incarnation, removedAtMs: 1 });
+            transaction.putPlain(memberKey(incarnation), record);
+          }
+        }),
+      ),
+    takeIn: () => node.turns.during(proveRestoredMembers({ transactor, store }, { noteRestore: () => {} })),
+    [Symbol.dispose]: () => verifier.close(),
+  };
+}
+
+test("a planted record raises the alarm, once, and its member is none", async (t) => {
+  using node = await aNodeWithUnprovedMember();
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  node.look();
+  assert.equal(node.verifier.isGenuine(MEMBER.incarnation), false);
+  t.mock.timers.tick(LONG_MS);
+  node.look();
+  t.mock.timers.tick(LONG_MS);
+  assert.deepEqual([node.alarms(), node.verifier.forgeries], [1, 1]);
+});
+
+test("a record that was put right and is altered again raises the alarm again", async (t) => {
+  using node = await aNodeWithUnprovedMember();
+  const lookLong = (): void => {
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    node.look();
+    t.mock.timers.tick(LONG_MS);
+    t.mock.timers.reset();
+  };
+  lookLong();
+  await node.putTicket(1);
+  await node.takeIn();
+  lookLong();
+  assert.equal(node.alarms(), 1);
+  await node.plant();
+  lookLong();
+  assert.equal(node.alarms(), 2);
+});
+
+test("another cluster's data, until this node has sealed itself for them, raise no alarm", async (t) => {
+  using node = await aNodeWithUnprovedMember();
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  node.look();
+  node.seal();
+  t.mock.timers.tick(LONG_MS);
+  assert.equal(node.alarms(), 0);
+});
+
+test("after a restore members wait for their proof without an alarm, and stand once they have it", async () => {
+  using node = await aNodeWithUnprovedMember();
+  await node.putTicket(1);
+  node.look();
+  assert.equal(node.verifier.isGenuine(MEMBER.incarnation), false);
+  assert.deepEqual([node.alarms(), node.verifier.forgeries], [0, 0]);
+  await node.takeIn();
+  assert.equal(node.verifier.isGenuine(MEMBER.incarnation), true);
+  assert.equal(node.alarms(), 0);
+});
+
+test("the ticket of an archive that was taken in long ago excuses nobody", async (t) => {
+  using node = await aNodeWithUnprovedMember();
+  await node.putTicket(2);
+  await node.takeIn();
+  await node.plant();
+  await node.putTicket(1);
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  node.look();
+  assert.equal(node.verifier.isGenuine(MEMBER.incarnation), false);
+  t.mock.timers.tick(LONG_MS);
+  assert.equal(node.alarms(), 1);
+});
+
+test("after a restore a member is proved, however many were removed before it", async () => {
+  using node = await aNodeWithUnprovedMember();
+  await node.putRemoved(1100);
+  await node.putTicket(1);
+  await node.takeIn();
+  node.look();
+  assert.equal(node.verifier.isGenuine(MEMBER.incarnation), true);
+});

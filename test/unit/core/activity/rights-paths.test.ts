@@ -1,0 +1,64 @@
+// Which writes the activity search counts as permission changes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { approleEngine } from "#auth/approle/approle-engine.ts";
+import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
+import type { ActivityEvent } from "#core/activity/activity-event.ts";
+import { changesRights, rightsPatterns } from "#core/activity/rights-paths.ts";
+import { shownName } from "#core/identity/entity.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+
+test("permission changes are the paths that are declared as such, or that have a field for policies", async () => {
+  const { mounts } = (await aCore()).thread;
+  const of = (engine: AnyEngine | undefined) => rightsPatterns(engine?.paths ?? []);
+  const declared = {
+    sys: ["policies/acl/:name*", "auth/:path*/tune"],
+    identity: of(mounts.engineOf("secret", "identity")),
+    "auth/token": of(mounts.engineOf("auth", "token")),
+    "auth/userpass": of(userpassEngine),
+    "auth/approle": of(approleEngine),
+  };
+  const isCounted = (path: string): boolean => {
+    const mountType = path.split("/")[1];
+    return changesRights({ path, mountType, mountPoint: `auth/${mountType}/` } as ActivityEvent, declared);
+  };
+  const counted = [
+    "identity/access/request/1a-1",
+    "identity/access/own/1a-1",
+    "identity/entity",
+    "identity/entity/name/a/b",
+    "identity/entity/merge",
+    "identity/entity/batch-delete",
+    "identity/entity-alias",
+    "identity/group/id/1",
+    "identity/group-alias/id/1",
+    "sys/policies/acl/team/ops",
+    "sys/auth/a/b/tune",
+    "auth/token/roles/ci",
+    "auth/userpass/users/anna",
+    "auth/userpass/users/anna/policies",
+    "auth/approle/role/ci/policies",
+    "auth/plugin/anything",
+  ];
+  const others = [
+    "identity/access/own",
+    "identity/lookup/entity",
+    "sys/auth/a/b",
+    "auth/token/create",
+    "auth/userpass/users/anna/password",
+    "auth/approle/role/ci/secret-id",
+    "kv/data/a",
+  ];
+  assert.deepEqual([...counted, ...others].filter(isCounted), counted);
+});
+
+test("the entity of an AppRole is shown by its role name, never by its role ID", async () => {
+  const core = await aCore({ engines: [approleEngine], mounts: [{ path: "auth/apps/", type: "approle" }] });
+  const role = { role_id: "the-role-id", bind_secret_id: false, secret_id_bound_cidrs: "0.0.0.0/0" };
+  await core.post("auth/apps/role/ci", role);
+  const { auth } = await core.post("auth/apps/login", { role_id: role.role_id }, null);
+  const { transactor, identity } = core.thread;
+  const { result } = await transactor.run((read) => identity.currentEntity(read, "root", auth.entity_id));
+  assert.equal(result && shownName(result), "ci (approle)");
+});

@@ -1,0 +1,50 @@
+// Whose data a restored cluster holds, and passwords that are first set right after a restore.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { credentialKey, credentialRecord } from "#core/effects/credential-entry.ts";
+import { EffectsOwner } from "#core/effects/effects-owner.ts";
+import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { accountsCore } from "#test/effects/accounts-core.ts";
+
+test("restored data counts as original only if this cluster restored its own snapshot", async () => {
+  const { thread, node } = await aCore();
+  const { cache, transactor } = thread;
+  const ownerIn = (cluster: string, wasRestored: boolean) =>
+    new EffectsOwner({
+      cache,
+      clusterId: () => cluster,
+      oldestVersion: () => 0,
+      wasRestored: () => wasRestored,
+      isRestorePending: () => false,
+    });
+  await node.turns.during(
+    transactor.run((now) => now.write(clusterRecord, CLUSTER_KEY, { name: "a", id: "data" })),
+  );
+  cache.refresh();
+  assert.equal(ownerIn("production", false).originalDataId(), "data");
+  assert.equal(ownerIn("staging", true).originalDataId(), undefined, "as restored by 0.1.0");
+  await node.turns.during(transactor.run((now) => ownerIn("production", true).noteOwnSnapshot(now)));
+  cache.refresh();
+  assert.equal(ownerIn("production", true).originalDataId(), "data");
+  assert.equal(ownerIn("staging", true).originalDataId(), undefined);
+});
+
+test("a password that is first set right after a restore has its rotation times", async () => {
+  const { core, server } = await accountsCore({ periodMs: 3_600_000 });
+  for (const name of ["old", "new"]) server.accounts.set(name, "first");
+  await core.post("app/static/old");
+  core.consensus.stepDown();
+  const restored = await core.succeeded({ ...core.node.disk, store: core.store.restored() });
+  const { thread, node, clock } = restored;
+  restored.startLeaderTasks();
+  await restored.until(() => server.statements.length === 2, "the restored password is applied");
+  const beforeMs = clock.wallMs();
+  await restored.post("app/static/new");
+  const accessor = thread.mounts.at("root", "app/")?.accessor ?? "";
+  const key = credentialKey({ namespace: "root", accessor, kind: "static", name: "new" });
+  const { result } = await node.turns.during(thread.transactor.run((now) => now.read(credentialRecord, key)));
+  assert.ok(result?.repeatAtMs !== undefined && result.changedAtWallMs >= beforeMs);
+  assert.equal(result.nextChangeWallMs, result.changedAtWallMs + 3_600_000);
+  await node.turns.during(restored.stopLeaderTasks());
+});

@@ -1,0 +1,400 @@
+// Access grants and broker services follow one rule: they allow only what their giver may do now.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { revokePath } from "#core/state/revoked-paths.ts";
+import { tokenRecord } from "#core/state/token-entry.ts";
+import type { Giver } from "#sdk/logical/giver.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import { aCompany, type Company, commit, done, SECRET } from "./stage/delegating-company.ts";
+
+type Step = (company: Company, giver: string) => Promise<unknown>;
+
+const revoke: Step = ({ core }, token) => done(core.post("auth/token/revoke", { token }));
+const expire: Step = async ({ core }) => core.clock.advanceSeconds(2 * 3600);
+const disable =
+  (path: string): Step =>
+  ({ core }) => {
+    const mount = core.thread.mounts.at("root", path) ?? assert.fail(path);
+    return commit(core, (transaction) => core.thread.removal.begin(transaction, "root", mount));
+  };
+const post =
+  (path: string, body: Record<string, unknown>): Step =>
+  ({ core }) =>
+    done(core.post(path, body));
+const remove =
+  (path: string): Step =>
+  ({ core }) =>
+    done(core.delete(path));
+const aliasOf = async ({ core, entityOf }: Company, token: string) =>
+  `identity/entity-alias/id/${(await core.get(`identity/entity/id/${await entityOf(token)}`)).data.aliases[0].id}`;
+const USER = "auth/staff/users/mona";
+const ROLE = "auth/apps/role/ci";
+
+interface Source {
+  giver(company: Company): Promise<string>;
+  readonly stops: Readonly<Record<string, Step>>;
+  readonly survives?: Readonly<Record<string, Step>>;
+}
+
+const SOURCES: Readonly<Record<string, Source>> = {
+  user: {
+    giver: (company) => company.user("mona", "gives,finance"),
+    stops: {
+      "the policy is removed": post(USER, { token_policies: "gives" }),
+      "a deny policy is added": post(USER, { token_policies: "gives,finance,barred" }),
+      "the user is deleted": remove(USER),
+      "the user is deleted and created again": async (company, giver) => {
+        await remove("auth/staff/users/MONA")(company, giver);
+        await company.user("mona", "gives,finance");
+      },
+      "the user's logins are revoked by prefix": ({ core }) =>
+        commit(core, (transaction) => revokePath(transaction, "root", "auth/staff/login/Mona/")),
+      "the entity alias is deleted": async (company, giver) =>
+        done(company.core.delete(await aliasOf(company, giver))),
+      "the entity alias is renamed": async (company, giver) =>
+        done(company.core.post(await aliasOf(company, giver), { name: "ramona" })),
+      "the auth method is disabled": disable("auth/staff/"),
+      "the policy is edited": ({ setPolicy }) => setPolicy("finance", ""),
+      "the entity is disabled": ({ core, entityOf }, giver) =>
+        entityOf(giver).then((id) => core.post(`identity/entity/id/${id}`, { disabled: true })),
+      "the entity is deleted": async ({ core, entityOf }, giver) =>
+        core.delete(`identity/entity/id/${await entityOf(giver)}`),
+    },
+    survives: {
+      "the token is revoked": revoke,
+      "the token expires": expire,
+      "another user is deleted": remove("auth/staff/users/mon"),
+      "the entity is merged": async ({ core, entityOf }, giver) => {
+        const { id } = (await core.post("identity/entity", { name: "other" })).data;
+        await done(
+          core.post("identity/entity/merge", { to_entity_id: id, from_entity_ids: await entityOf(giver) }),
+        );
+      },
+    },
+  },
+  "user with a batch token": {
+    giver: (company) => company.user("mona", "gives,finance", { token_type: "batch" }),
+    stops: { "the user is deleted": remove(USER) },
+    survives: { "the token expires": expire },
+  },
+  group: {
+    async giver({ core, user, entityOf }) {
+      const token = await user("mona", "gives");
+      await core.post("identity/group/name/money", {
+        policies: "finance",
+        member_entity_ids: await entityOf(token),
+      });
+      return token;
+    },
+    stops: {
+      "the member is removed": post("identity/group/name/money", { member_entity_ids: [] }),
+      "the group is deleted": remove("identity/group/name/money"),
+      "the user is deleted": remove(USER),
+    },
+    survives: { "the token expires": expire },
+  },
+  role: {
+    giver: (company) => company.role("service"),
+    stops: {
+      "the policy is removed": post(ROLE, { token_policies: "gives" }),
+      "the role is deleted": remove(ROLE),
+      "the role is deleted and created again": async (company, giver) => {
+        await remove(ROLE)(company, giver);
+        await company.role("service");
+      },
+      "the token is revoked": revoke,
+      "the token expires": expire,
+    },
+  },
+  "role with a batch token": {
+    giver: (company) => company.role("batch"),
+    stops: {
+      "the policy is removed": post(ROLE, { token_policies: "gives" }),
+      "the auth method is disabled": disable("auth/apps/"),
+      "the token expires": expire,
+    },
+  },
+  "narrowed child token": {
+    giver: async ({ user, child }) =>
+      child({ policies: ["gives", "finance"] }, await user("mona", "gives,finance,writer")),
+    stops: {
+      "the token is revoked": revoke,
+      "the policy is removed": post(USER, { token_policies: "gives" }),
+    },
+  },
+  "root token": {
+    giver: ({ child }) => child({ policies: ["root"] }),
+    stops: { "the token is revoked": revoke },
+  },
+};
+
+for (const kind of ["grant", "service"] as const) {
+  for (const [source, { giver, stops, survives = {} }] of Object.entries(SOURCES)) {
+    describe(`a ${kind} whose giver has the permission from a ${source}`, () => {
+      const worksAfter = async (step: Step): Promise<boolean> => {
+        const company = await aCompany();
+        const token = await giver(company);
+        const works = await company[kind](token);
+        assert.equal(await works(), true);
+        await step(company, token);
+        return await works();
+      };
+      for (const [what, step] of Object.entries(stops))
+        test(`stops when ${what}`, async () => assert.equal(await worksAfter(step), false));
+      for (const [what, step] of Object.entries(survives))
+        test(`continues when ${what}`, async () => assert.equal(await worksAfter(step), true));
+    });
+  }
+
+  test(`a deny rule of the recipient overrides a ${kind}`, async () => {
+    const company = await aCompany();
+    const works = await company[kind](company.core.rootToken);
+    await done(
+      company.core.post(`identity/entity/id/${await company.entityOf(company.dora)}`, { policies: "barred" }),
+    );
+    assert.equal(await works(), false);
+  });
+}
+
+test("a giver's deny rule applies below a wildcard, even if they may write policies or their token is gone", async () => {
+  const company = await aCompany();
+  const { core, dora, ask, decide, entityOf } = company;
+  const token = await company.role("service", "gives,no-payroll");
+  await core.post(`identity/entity/id/${await entityOf(token)}`, { policies: "writer" });
+  await core.post("secret/finance/plan", { key: "k" });
+  await done(decide(token, await ask({ paths: "secret/finance/*" })));
+  await revoke(company, token);
+  const statuses = [await core.get("secret/finance/plan", dora), await core.get(SECRET, dora)];
+  assert.deepEqual(
+    statuses.map(({ status }) => status),
+    [200, 403],
+  );
+});
+
+test("a service that depends on its author's token is written with a warning", async () => {
+  const { user, role, writeService } = await aCompany();
+  assert.match((await writeService(await role("service"))).warnings.join(), /when your token expires/);
+  assert.equal((await writeService(await user("mona", "gives,finance"))).status, 204);
+});
+
+test("granted access cannot become the source of a service", async () => {
+  const { core, user, ask, decide, writeService } = await aCompany();
+  const paul = await user("paul", "gives");
+  await done(decide(core.rootToken, await ask({}, paul)));
+  assert.equal((await core.get(SECRET, paul)).status, 200);
+  assert.equal((await writeService(paul)).status, 403);
+});
+
+test("a deny rule for access requests holds while a grant is in force", async () => {
+  const { core, dora, grant, setPolicy } = await aCompany();
+  await grant(core.rootToken);
+  await setPolicy("uses", 'path "identity/access/own*" { capabilities = ["deny"] }');
+  assert.equal((await core.post("identity/access/own", { paths: "more" }, dora)).status, 403);
+});
+
+test("a grant in force stays listed and revocable after many later requests", async () => {
+  const { core, dora, ask, decide } = await aCompany();
+  const id = await ask();
+  await done(decide(core.rootToken, id));
+  for (let at = 0; at < 35; at++) await decide(core.rootToken, await ask({ paths: `other/${at}` }), "deny");
+  assert.ok((await core.list("identity/access/request")).data.keys.includes(id));
+  await done(decide(core.rootToken, id, "deny"));
+  assert.equal((await core.get(SECRET, dora)).status, 403);
+});
+
+test("a decision in one namespace does not affect a grant of another", async () => {
+  const { core, dora, ask, grant } = await aCompany();
+  const first = await ask();
+  const works = await grant(core.rootToken);
+  const { id } = (await done(core.post("team/identity/access/own", { paths: "notes" }, dora))).data;
+  assert.notEqual(id, first);
+  await done(core.post(`team/identity/access/request/${id}`, { decision: "deny" }));
+  assert.equal(await works(), true);
+});
+
+test("a token cannot request access outside its namespace", async () => {
+  const { core } = await aCompany();
+  await core.post("team/auth/staff/users/tim", { password: "correct-horse" });
+  const { auth } = await core.post("team/auth/staff/login/tim", { password: "correct-horse" }, null);
+  const statusIn = async (namespace: string) =>
+    (await core.post(`${namespace}identity/access/own`, { paths: SECRET }, auth.client_token)).status;
+  assert.deepEqual([await statusIn("team/"), await statusIn(""), await statusIn("other/")], [200, 403, 403]);
+});
+
+const DERIVED: Readonly<Record<string, (company: Company, token: string) => Promise<string>>> = {
+  "an orphan": ({ orphan }, token) => orphan({}, token),
+  "a batch orphan": ({ orphan }, token) => orphan({ type: "batch" }, token),
+  "a child of an orphan": async ({ orphan, child }, token) => child({}, await orphan({}, token)),
+  "the last of 20 orphans": async ({ orphan }, first) => {
+    let token = first;
+    for (let at = 0; at < 20; at++) token = await orphan({}, token);
+    return token;
+  },
+  "a token whose orphaned parent was revoked alone": async ({ core, orphan, child }, token) => {
+    const parent = await orphan({}, token);
+    const left = await child({}, parent);
+    core.thread.runner.start();
+    await done(core.post("auth/token/revoke-orphan", { token: parent }));
+    await core.node.turns.during(core.thread.runner.stop());
+    return left;
+  },
+};
+
+for (const [what, derive] of Object.entries(DERIVED)) {
+  test(`users cannot approve their own request with ${what}`, async () => {
+    const company = await aCompany();
+    const paul = await company.user("paul", "gives,finance");
+    const { errors } = await company.decide(await derive(company, paul), await company.ask({}, paul));
+    assert.match(errors.join(), /users cannot decide their own requests/);
+  });
+}
+
+test("an orphan of another user can approve a request", async () => {
+  const { user, orphan, grant } = await aCompany();
+  const works = await grant(await orphan({}, await user("paul", "gives,finance")));
+  assert.equal(await works(), true);
+});
+
+describe("records of version 0.1.0", () => {
+  /** Removes what that version did not store from givers and tokens. */
+  const downgrade = ({ core }: Company) =>
+    commit(core, (transaction) => {
+      const earlier = ({ token: _token, login: _login, createdAtMs: _at, ...giver }: Giver) => giver;
+      for (const key of core.store.allKeys("token/")) {
+        const { revocationStamp: _, ...entry } = transaction.read(tokenRecord, key) ?? assert.fail(key);
+        transaction.write(tokenRecord, key, entry);
+      }
+      const service = jsonRecord<{ author: Giver }>("broker-service", 1);
+      for (const key of core.store.allKeys("settings/").filter((one) => one.endsWith("/service/pay"))) {
+        const stored = transaction.read(service, key) ?? assert.fail(key);
+        transaction.write(service, key, { ...stored, author: earlier(stored.author) });
+      }
+      const entity = jsonRecord<{ grants?: { by: Giver }[] }>("identity-entity", 1);
+      for (const key of core.store.allKeys("identity/root/entity/")) {
+        const { grants = [], ...rest } = transaction.read(entity, key) ?? assert.fail(key);
+        transaction.write(entity, key, {
+          ...rest,
+          grants: grants.map((one) => ({ ...one, by: earlier(one.by) })),
+        });
+      }
+    });
+
+  for (const kind of ["grant", "service"] as const) {
+    for (const [loss, step] of [
+      ["the user is deleted", remove(USER)],
+      ["the auth method is disabled", disable("auth/staff/")],
+    ] as const)
+      test(`a ${kind} from the entity's policy stops when ${loss}`, async () => {
+        const company = await aCompany();
+        const giver = await company.user("mona", "gives");
+        await post(`identity/entity/id/${await company.entityOf(giver)}`, { policies: "finance" })(
+          company,
+          giver,
+        );
+        const works = await company[kind](giver);
+        await downgrade(company);
+        await revoke(company, giver);
+        assert.equal(await works(), true);
+        await step(company, giver);
+        assert.equal(await works(), false);
+      });
+
+    test(`a ${kind} works while the user has the policy`, async () => {
+      const company = await aCompany();
+      const token = await company.user("mona", "gives,finance");
+      const works = await company[kind](token);
+      await downgrade(company);
+      await revoke(company, token);
+      assert.equal(await works(), true);
+      await done(company.core.delete(USER));
+      assert.equal(await works(), false);
+    });
+  }
+
+  test("a service of a root token works until that token is revoked", async () => {
+    const company = await aCompany();
+    const token = await company.child({ policies: ["root"] });
+    const works = await company.service(token);
+    await downgrade(company);
+    assert.equal(await works(), true);
+    await revoke(company, token);
+    assert.equal(await works(), false);
+  });
+});
+
+describe("an old token cannot delegate", () => {
+  for (const [name, path, login] of [
+    ["user", USER, (company: Company) => company.user("mona", "gives,finance")],
+    ["role", ROLE, (company: Company) => company.role("service")],
+    ["role, with a batch token", ROLE, (company: Company) => company.role("batch")],
+  ] as const) {
+    test(`for a deleted ${name}, even after the name is reused`, async () => {
+      const company = await aCompany();
+      const giver = await login(company);
+      await done(company.core.delete(path));
+      assert.equal((await company.decide(giver, await company.ask())).status, 403);
+      company.core.clock.advanceSeconds(2);
+      const successor = await login(company);
+      assert.equal((await company.writeService(giver)).status, 403);
+      assert.equal(await (await company.service(successor))(), true);
+    });
+
+    test(`a policy that was removed from its ${name}`, async () => {
+      const company = await aCompany();
+      const giver = await login(company);
+      await done(company.core.post(path, { token_policies: "gives" }));
+      assert.equal((await company.decide(giver, await company.ask())).status, 403);
+      assert.equal((await company.writeService(giver)).status, 403);
+    });
+  }
+});
+
+test("a delegation stops when the giver's token role is deleted", async () => {
+  const company = await aCompany();
+  const { core } = company;
+  await done(core.post("auth/token/roles/ci", { allowed_policies: "gives,finance" }));
+  const { auth } = await done(core.post("auth/token/create/ci", {}));
+  const isAllowed = await company.grant(auth.client_token);
+  await done(core.delete("auth/token/roles/ci"));
+  assert.equal(await isAllowed(), false);
+  await done(core.post("auth/token/roles/ci", { allowed_policies: "gives,finance" }));
+  assert.equal(await isAllowed(), false);
+});
+
+test("a delegation by a token role's token stops with the token, although its entity has the policy", async () => {
+  const company = await aCompany();
+  const { core } = company;
+  await done(core.post("auth/token/roles/ci", { allowed_policies: "gives", allowed_entity_aliases: "bot" }));
+  const { auth } = await done(core.post("auth/token/create/ci", { entity_alias: "bot" }));
+  await done(core.post(`identity/entity/id/${auth.entity_id}`, { policies: "finance" }));
+  const isAllowed = await company.grant(auth.client_token);
+  assert.equal(await isAllowed(), true);
+  await revoke(company, auth.client_token);
+  assert.equal(await isAllowed(), false);
+});
+
+for (const rule of [
+  'path "sys/policies/acl/a*" { capabilities = ["update"] }',
+  'path "sys/policies/acl/*" { capabilities = ["update"]\n allowed_parameters = { policy = ["fixed"] } }',
+])
+  test(`a restricted policy writer cannot grant what they cannot read: ${rule}`, async () => {
+    const company = await aCompany();
+    await company.setPolicy("writer", rule);
+    const giver = await company.user("mona", "gives,writer");
+    assert.equal((await company.decide(giver, await company.ask())).status, 403);
+  });
+
+test("a source that depends on the caller is rejected", async () => {
+  const { core } = await aCompany();
+  const service = { hosts: "pay.example.com", source: "identity/oidc/token/app" };
+  assert.match((await core.post("broker/services/pay", service)).errors.join(), /cannot be sources/);
+});
+
+test("a distant descendant of a login depends on its user", async () => {
+  const company = await aCompany();
+  let child = await company.user("mona", "gives,finance");
+  for (let depth = 0; depth < 40; depth++) child = await company.child({}, child);
+  const works = await company.service(child);
+  await done(company.core.post(USER, { token_policies: "gives" }));
+  assert.equal(await works(), false);
+});

@@ -1,0 +1,127 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type AnyEngine, defineEngine } from "#sdk/logical/engine.ts";
+import { definePath, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+
+const ROUND_MS = 60_000;
+const countRecord = jsonRecord<{ count: number }>("test-count", 1);
+
+/** An engine whose task counts its runs, takes two steps each, and fails or waits on demand. */
+function counter({ failAt = "", waitAt = "", until = Promise.resolve<undefined>(undefined) } = {}) {
+  const steps: string[] = [];
+  const engine = defineEngine<string>({
+    type: "counter",
+    kind: "secret",
+    paths: [
+      definePath<string>()({
+        pattern: "any",
+        summary: "Stores a record.",
+        operations: {
+          update: writes((_path, { storage }) => void storage.write(countRecord, "any", { count: 0 })),
+        },
+      }),
+    ],
+    open: ({ path }) => path,
+    periodicTask: {
+      step(path, { settings }, after) {
+        steps.push(`${path} ${after ?? "begin"}`);
+        if (path === failAt) throw new Error("damaged");
+        if (path === waitAt) return until;
+        if (after === undefined) return "half";
+        const count = settings.read(countRecord, "count")?.count ?? 0;
+        settings.write(countRecord, "count", { count: count + 1 });
+        return undefined;
+      },
+    },
+  });
+  return { engine, steps };
+}
+
+/** A core with a record in each of these mounts, and the mount `empty/`. */
+async function withData(engine: AnyEngine, paths: readonly string[]): Promise<TestCore> {
+  const mounts = [...paths, "empty/"].map((path) => ({ path, type: "counter" }));
+  const core = await aCore({ engines: [engine], mounts });
+  for (const path of paths) await core.post(`${path}any`);
+  return core;
+}
+
+/** Each turn moves the time by another 100 ms, so a minute passes between two runs. */
+function untilLater(core: TestCore, condition: () => boolean, what: string): Promise<void> {
+  const passes = (): boolean => {
+    core.clock.tick(100);
+    return condition();
+  };
+  return core.until(passes, what);
+}
+
+const nextRound = (core: TestCore, steps: readonly string[], expected: number): Promise<void> =>
+  untilLater(core, () => steps.length === expected, `${expected} steps`);
+
+const counts = (core: TestCore) => core.store.allKeys("settings/").filter((key) => key.endsWith("/count"));
+
+test("each mount's duty is done step by step, and again a minute later", async () => {
+  const { engine, steps } = counter();
+  const core = await withData(engine, ["a/", "b/"]);
+  core.startLeaderTasks();
+  await core.until(() => steps.length === 4, "a first round");
+  assert.deepEqual(steps.toSorted(), ["a/ begin", "a/ half", "b/ begin", "b/ half"]);
+  await nextRound(core, steps, 8);
+  await core.stopLeaderTasks();
+  assert.equal(counts(core).length, 2);
+});
+
+test("a mount whose duty fails is told of, and keeps no other from its own", async () => {
+  const { engine, steps } = counter({ failAt: "a/" });
+  const core = await withData(engine, ["a/", "b/"]);
+  core.startLeaderTasks();
+  await core.until(() => steps.length === 3, "a first round");
+  assert.deepEqual(steps.toSorted(), ["a/ begin", "b/ begin", "b/ half"]);
+  assert.ok(core.logger.messages("warn").includes("a mount's periodic task failed; will retry"));
+  await nextRound(core, steps, 6);
+  await core.stopLeaderTasks();
+});
+
+test("a mount that waits for another server keeps no other from its duty", async () => {
+  const waiting = Promise.withResolvers<undefined>();
+  const { engine, steps } = counter({ waitAt: "a/", until: waiting.promise });
+  const core = await withData(engine, ["a/", "b/"]);
+  core.startLeaderTasks();
+  const ofOther = () => steps.filter((step) => step === "b/ half").length;
+  await untilLater(core, () => ofOther() === 3, "three rounds of the other mount");
+  assert.equal(steps.filter((step) => step === "a/ begin").length, 1);
+  waiting.resolve(undefined);
+  await core.stopLeaderTasks();
+});
+
+test("who does not lead does nothing, and a step that meets another's write runs again", async () => {
+  const { engine, steps } = counter();
+  const core = await withData(engine, ["a/"]);
+  const endMs = core.clock.monotonicMs() + 3 * ROUND_MS;
+  await untilLater(core, () => core.clock.monotonicMs() > endMs, "three rounds' time is over");
+  assert.deepEqual(steps, []);
+  let isFirst = true;
+  core.consensus.intercept((proposal) => {
+    const key = proposal.writes.find((write) => write.key.endsWith("/count"))?.key;
+    if (!isFirst || key === undefined) return undefined;
+    isFirst = false;
+    return { kind: "conflict", key };
+  });
+  core.startLeaderTasks();
+  await core.until(() => counts(core).length === 1, "it was done");
+  assert.deepEqual(steps, ["a/ begin", "a/ half", "a/ half"]);
+  await core.stopLeaderTasks();
+});
+
+test("a mount is skipped until it stores something", async () => {
+  const { engine, steps } = counter();
+  const core = await withData(engine, ["a/"]);
+  core.startLeaderTasks();
+  await nextRound(core, steps, 4);
+  assert.ok(steps.every((step) => step.startsWith("a/")));
+  await core.post("empty/any");
+  await untilLater(core, () => steps.includes("empty/ half"), "the mount's first run");
+  await core.stopLeaderTasks();
+});

@@ -1,0 +1,80 @@
+// What a managed key asks of its token; the answers come from keys in this process.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { managedKeySettings } from "#core/managed-keys/managed-key-record.ts";
+import { type AskToken, ManagedKeys } from "#core/managed-keys/managed-keys.ts";
+import type { KeyUse, OperationName } from "#integrations/pkcs11/token-work.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { SILENT_LOGGER } from "#lib/base/logger.ts";
+import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { decryptOaep, encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+
+const core = await aCore();
+const { thread } = core;
+
+function keyOf(settings: object, answer: (use: KeyUse, operation: OperationName) => unknown, id = "1") {
+  const record = managedKeySettings.after({ ...managedKeySettings.first, id, name: "k" }, settings);
+  const askToken = (async (_library, { argument, operation }) =>
+    answer(argument as KeyUse, operation)) as AskToken;
+  return new ManagedKeys({
+    cache: thread.cache,
+    transactor: thread.transactor,
+    logger: SILENT_LOGGER,
+    askToken,
+  }).open(record, { namespace: "root" });
+}
+
+test("a key for OAEP decrypts what SHA-256 has masked, and signs nothing", async () => {
+  const pair = AsymmetricKey.ofSecret((await generateKeyBytes({ type: "rsa", bits: 2048 })).secret);
+  const key = keyOf({ mechanism: "9" }, ({ mechanism, data }) =>
+    decryptOaep(pair, data, "hash" in mechanism ? (mechanism.hash as OaepHash) : "sha1"),
+  );
+  assert.deepEqual(new Uint8Array(await key.decrypt(encryptOaep(pair, utf8("secret")))), utf8("secret"));
+  await assert.rejects(key.sign(new Uint8Array(32), "sha2-256"), /is for decryption/);
+});
+
+test("settings that no token understands are refused", () => {
+  for (const [settings, reason] of [
+    [{ mechanism: "0x1087" }, /mechanism must be one of 0x0001, 0x0009, 0x000d, 0x1041/],
+    [{ key_bits: 1024 }, /key_bits must be/],
+    [{ curve: "P224" }, /curve must be/],
+    [{ slot: "first" }, /slot must be a number/],
+    [{ key_id: "0xabc" }, /key_id must be hexadecimal/],
+  ] as const)
+    assert.throws(() => keyOf(settings, () => undefined), reason);
+});
+
+test("a missing key is made only where its settings allow that", async () => {
+  for (const allow_generate_key of [false, true]) {
+    const asked: OperationName[] = [];
+    const settings = { key_label: "k", mechanism: "0x1041", allow_generate_key };
+    const key = keyOf(settings, (_use, operation) => {
+      asked.push(operation);
+      return operation === "find" ? [] : {};
+    });
+    await key.publicJwk();
+    assert.equal(asked.includes("make"), allow_generate_key);
+  }
+});
+
+for (const firstUse of ["publicJwk", "sign"] as const)
+  test(`a key that is lost after ${firstUse} is not generated again, except under a new label`, async () => {
+    const generated: unknown[] = [];
+    const labeled = (key_label: string) =>
+      keyOf(
+        { key_label, mechanism: "1", allow_generate_key: true },
+        (argument, operation) => {
+          if (operation === "make" && "label" in argument) generated.push(argument.label);
+          return operation === "find" ? [] : {};
+        },
+        firstUse,
+      );
+    await labeled("ca")[firstUse](new Uint8Array(32), "sha2-256");
+    // The next request refreshes the thread's cache.
+    await core.get("sys/mounts");
+    generated.length = 0;
+    await assert.rejects(labeled("ca").publicJwk(), /has been used but is missing from the token/);
+    await labeled("next").publicJwk();
+    assert.deepEqual(generated, ["next"]);
+  });

@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { pluginReloadPaths } from "#core/mounts/plugins/reload-paths.ts";
+import { defineEngine } from "#sdk/logical/engine.ts";
+import { type AnyPath, definePath, reads } from "#sdk/logical/path.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+
+/** An engine that keeps a value in memory and reports how often it was opened. */
+function counting(type: string, kind: "secret" | "auth") {
+  let opened = 0;
+  const path = definePath<number>()({
+    pattern: "opened",
+    summary: "Which opening this is.",
+    operations: { read: reads((nth) => ({ data: { nth } })) },
+  });
+  return defineEngine<number>({ type, kind, paths: [path], open: () => ++opened });
+}
+
+async function aServer(): Promise<TestCore> {
+  const paths: AnyPath<unknown>[] = [];
+  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
+  const core = await aCore({
+    engines: [system, counting("notes", "secret"), counting("people", "auth")],
+    mounts: [
+      { path: "sys/", type: "system" },
+      { path: "notes/", type: "notes" },
+      { path: "auth/people/", type: "people" },
+    ],
+  });
+  paths.push(...pluginReloadPaths(core.thread.mounts));
+  return core;
+}
+
+const opened = async (core: TestCore, mount: string) => (await core.get(`${mount}/opened`)).data.nth;
+
+for (const [what, path, body, status] of [
+  ["a mount", "backend", { mounts: ["notes/"] }, 200],
+  ["a mount without its slash, and an auth mount", "backend", { mounts: "notes,auth/people" }, 200],
+  ["a mount that is named twice", "backend", { mounts: ["notes", "/notes/"] }, 200],
+  ["a plugin's mounts", "backend", { plugin: "notes", scope: "global" }, 202],
+  ["a plugin's mounts by type", "secret/notes", {}, 200],
+  ["a plugin's mounts of any type", "unknown/notes", {}, 200],
+] as const) {
+  test(`${what}: opened anew, without what the engine remembered`, async () => {
+    const core = await aServer();
+    assert.equal(await opened(core, "notes"), 1);
+    assert.equal(await opened(core, "notes"), 1);
+    const answer = await core.post(`sys/plugins/reload/${path}`, body);
+    assert.equal(answer.status, status);
+    assert.match(answer.data.reload_id, /^[0-9a-f-]{36}$/);
+    assert.equal(await opened(core, "notes"), 2);
+  });
+}
+
+test("what is not named is left alone", async () => {
+  const core = await aServer();
+  assert.equal(await opened(core, "auth/people"), 1);
+  await core.post("sys/plugins/reload/backend", { plugin: "notes" });
+  await core.post("sys/plugins/reload/auth/notes");
+  assert.equal(await opened(core, "auth/people"), 1);
+});
+
+for (const [body, error] of [
+  [{}, "plugin or mounts must be provided"],
+  [{ plugin: "notes", mounts: ["notes"] }, "plugin and mounts cannot be set at the same time"],
+  [{ mounts: ["notes", "gone"] }, 'cannot fetch mount entry on "gone"'],
+  [{ plugin: "notes", scope: "local" }, "reload scope must be omitted or 'global'"],
+] as const) {
+  test(`refused: ${error}`, async () => {
+    const core = await aServer();
+    const { status, errors } = await core.post("sys/plugins/reload/backend", body);
+    assert.deepEqual([status, errors], [400, [error]]);
+  });
+}

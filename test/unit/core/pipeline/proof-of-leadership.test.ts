@@ -1,0 +1,73 @@
+// When a leader proves that it still is one.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Answer } from "#core/model/answer.ts";
+import { serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
+
+const COMMITTED = { isCommitted: true } as Answer;
+const NOTHING_WRITTEN = { isCommitted: false } as Answer;
+
+/** A node in term 5; `becomes` is what it is once it has asked the others. */
+async function serve(
+  operation: Operation,
+  path: string,
+  answer: Answer | VaultError,
+  becomes: { isOpen: boolean; term: number } = { isOpen: true, term: 5 },
+) {
+  const steps: string[] = [];
+  let term = 5;
+  const standing = {
+    openTerm: () => term,
+    readGate: async () => {
+      steps.push("proved");
+      term = becomes.term;
+      return becomes.isOpen;
+    },
+  };
+  const served = async () => {
+    steps.push("served");
+    if (answer instanceof VaultError) throw answer;
+    return answer;
+  };
+  const outcome = await Promise.resolve(
+    serveWithProofOfLeadership(standing, { operation, path } as Request, served),
+  ).then(
+    () => "answered",
+    ({ code }) => code,
+  );
+  return [...steps, outcome].join(", ");
+}
+
+test("reads, logins and the system's paths wait for the proof", async () => {
+  assert.equal(await serve("read", "kv/a", NOTHING_WRITTEN), "proved, served, answered");
+  assert.equal(await serve("update", "sys/seal", COMMITTED), "proved, served, answered");
+  assert.equal(await serve("update", "auth/userpass/login/a", COMMITTED), "proved, served, answered");
+  assert.equal(await serve("list", "kv/a", NOTHING_WRITTEN, { isOpen: false, term: 5 }), "proved, no_leader");
+});
+
+test("a write that is committed is proof enough", async () => {
+  assert.equal(await serve("update", "kv/a", COMMITTED), "served, answered");
+  assert.equal(
+    await serve("delete", "kv/a", new VaultError("outcome_unknown", "")),
+    "served, outcome_unknown",
+  );
+  assert.equal(await serve("update", "kv/a", new VaultError("standby", "")), "served, standby");
+});
+
+test("what wrote nothing, or was refused for what was read, is proved afterwards", async () => {
+  assert.equal(await serve("update", "transit/encrypt/a", NOTHING_WRITTEN), "served, proved, answered");
+  const refusal = new VaultError("permission_denied", "");
+  assert.equal(await serve("create", "kv/a", refusal), "served, proved, permission_denied");
+  assert.equal(
+    await serve("create", "kv/a", refusal, { isOpen: false, term: 5 }),
+    "served, proved, no_leader",
+  );
+});
+
+test("a proof of a later term says nothing of what was read in this one", async () => {
+  const again = { isOpen: true, term: 7 };
+  assert.equal(await serve("patch", "kv/a", NOTHING_WRITTEN, again), "served, proved, no_leader");
+});

@@ -1,0 +1,156 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { policyText } from "#test/policies/acl-of.ts";
+import { PolicyHarness } from "#test/policies/policy-harness.ts";
+
+const invalid = (message: string) => (error: unknown) =>
+  error instanceof VaultError && error.code === "invalid_request" && error.message === message;
+
+function auditedHarness(): PolicyHarness {
+  const harness = new PolicyHarness();
+  harness.put(
+    "p",
+    policyText({ "secret/*": "sudo create update read", "secret/no/*": "deny", exact: "update read" }),
+  );
+  harness.tokens.set("token-1", ["p"]).set("accessor-1", ["p"]);
+  return harness;
+}
+
+async function ask(path: string, body: Record<string, unknown>, as: string[] = ["p"]) {
+  const { data } = (await auditedHarness().ask("update", path, { body, as })).reply ?? {};
+  return { ...data };
+}
+
+test("each path has a member with its capabilities, in the alphabet's order", async () => {
+  assert.deepEqual(
+    await ask("capabilities-self", { paths: ["secret/a", "secret/no/x", "nowhere", "exact"] }),
+    {
+      "secret/a": ["create", "read", "sudo", "update"],
+      "secret/no/x": ["deny"],
+      nowhere: ["deny"],
+      exact: ["read", "update"],
+    },
+  );
+});
+
+test("one path is answered under capabilities too", async () => {
+  const expected = { exact: ["read", "update"], capabilities: ["read", "update"] };
+  assert.deepEqual(await ask("capabilities-self", { paths: ["exact"] }), expected);
+  assert.deepEqual(await ask("capabilities-self", { path: "exact" }), expected);
+});
+
+test("path is the old name of paths: a list, or a text with commas", async () => {
+  const both = { exact: ["read", "update"], nowhere: ["deny"] };
+  assert.deepEqual(await ask("capabilities-self", { path: ["exact", "nowhere"] }), both);
+  assert.deepEqual(await ask("capabilities-self", { path: "exact, nowhere" }), both);
+  assert.deepEqual(Object.keys(await ask("capabilities-self", { path: "exact", paths: ["nowhere"] })), [
+    "nowhere",
+    "capabilities",
+  ]);
+});
+
+test("a leading slash stays in the answer and does not matter", async () => {
+  assert.deepEqual((await ask("capabilities-self", { paths: ["/exact", "x"] }))["/exact"], [
+    "read",
+    "update",
+  ]);
+});
+
+test("root is told as root", async () => {
+  assert.deepEqual((await ask("capabilities-self", { paths: ["x"] }, ["root"])).x, ["root"]);
+});
+
+test("paths named like members of every object are paths", async () => {
+  const answer = await ask("capabilities-self", { paths: ["__proto__", "constructor", "capabilities"] });
+  assert.deepEqual(Object.keys(answer).sort(), ["__proto__", "capabilities", "constructor"]);
+});
+
+test("another token is asked for by id, or by accessor", async () => {
+  const expected = ["create", "read", "sudo", "update"];
+  assert.deepEqual(
+    (await ask("capabilities", { token: "token-1", paths: ["secret/a"] }, ["root"])).capabilities,
+    expected,
+  );
+  assert.deepEqual(
+    (await ask("capabilities-accessor", { accessor: "accessor-1", paths: ["secret/a"] }, ["root"]))
+      .capabilities,
+    expected,
+  );
+});
+
+test("-self answers for the caller, whatever token is named", async () => {
+  const answer = await ask("capabilities-self", { paths: ["x"], token: "token-1" }, ["root"]);
+  assert.deepEqual(answer.x, ["root"]);
+});
+
+test("what is missing or unknown is refused in Vault's words", async () => {
+  const cases: [string, Record<string, unknown>, string][] = [
+    ["capabilities-self", {}, "paths must be supplied"],
+    ["capabilities-self", { paths: [] }, "paths must be supplied"],
+    ["capabilities-self", { paths: ["", " "] }, "paths must be supplied"],
+    ["capabilities", { token: "token-1" }, "paths must be supplied"],
+    ["capabilities", { paths: ["x"] }, "1 error occurred:\n\t* missing token\n\n"],
+    ["capabilities", { paths: ["x"], token: "nope" }, "1 error occurred:\n\t* invalid token\n\n"],
+    ["capabilities-accessor", { paths: ["x"] }, "missing accessor"],
+    [
+      "capabilities-accessor",
+      { paths: ["x"], accessor: "nope" },
+      "1 error occurred:\n\t* invalid accessor\n\n",
+    ],
+    ["capabilities-accessor", { accessor: "accessor-1" }, "paths must be supplied"],
+  ];
+  for (const [path, body, message] of cases) {
+    await assert.rejects(ask(path, body, ["root"]), invalid(message), `${path} ${JSON.stringify(body)}`);
+  }
+});
+
+test("asking writes nothing", async () => {
+  const harness = auditedHarness();
+  const before = harness.store.keysBelow("");
+  await harness.ask("update", "capabilities", { body: { token: "token-1", paths: ["x"] } });
+  assert.deepEqual(harness.store.keysBelow(""), before);
+});
+
+test("explain names the rules that decide, with their lines, for a token or for policies that nobody has yet", async () => {
+  const harness = auditedHarness();
+  harness.put(
+    "q",
+    'path "exact" {\n  capabilities = ["delete"]\n}\npath "secret/*" { capabilities = ["list"] }',
+  );
+  harness.tokens.set("token-2", ["p", "q"]);
+  const body = { paths: ["exact", "secret/no/x", "nowhere"], explain: true };
+  const { reply } = await harness.ask("update", "capabilities", { body: { ...body, token: "token-2" } });
+  assert.ok(reply?.data);
+  const { rules } = reply.data as {
+    rules: Record<string, { policy: string; path: string; line: number }[]>;
+  };
+  const named = (path: string) => rules[path]?.map((one) => `${one.policy}:${one.line} ${one.path}`);
+  assert.deepEqual(named("exact"), ["p:3 exact", "q:1 exact"]);
+  assert.deepEqual(named("secret/no/x"), ["p:2 secret/no/*"]);
+  assert.deepEqual(named("nowhere"), []);
+  const planned = { policies: ["Q"], paths: ["secret/a"], explain: true };
+  const { reply: other } = await harness.ask("update", "capabilities", { body: planned });
+  assert.deepEqual({ ...other?.data }.capabilities, ["list"]);
+  const hers = { entity_id: "token-2", policies: ["r"], paths: ["exact"] };
+  const { reply: ofEntity } = await harness.ask("update", "capabilities", { body: hers });
+  assert.deepEqual({ ...ofEntity?.data }.capabilities, ["delete", "read", "update"]);
+});
+
+test("other work runs while many paths are compared with many rules", async () => {
+  const harness = new PolicyHarness();
+  harness.put(
+    "p",
+    policyText(Object.fromEntries(Array.from({ length: 2000 }, (_, at) => [`s/+/a${at}/*`, "read"]))),
+  );
+  const paths = Array.from({ length: 5000 }, (_, at) => `s/x/a${at}/b`);
+  const asked = harness.ask("update", "capabilities-self", { body: { paths }, as: ["p"] });
+  assert.equal(await Promise.race([asked, setImmediate("other work")]), "other work");
+  const { data } = (await asked).reply ?? {};
+  assert.deepEqual([data?.["s/x/a1999/b"], data?.["s/x/a4999/b"]], [["read"], ["deny"]]);
+});
+
+test("a path that no request can have is rejected", async () => {
+  await assert.rejects(ask("capabilities-self", { path: "a".repeat(32_769) }), /limit of 32768 characters/);
+});

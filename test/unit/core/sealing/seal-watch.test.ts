@@ -1,0 +1,159 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
+import { SealWatch } from "#core/sealing/seal-watch.ts";
+import type { SealHealth } from "#seals/seal.ts";
+import { SealSet } from "#seals/seal-set.ts";
+import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
+import { GuardedNode } from "./guarded-node.ts";
+
+/** Notes when it was looked at. */
+class WatchedSeal extends FakeRemoteSeal {
+  readonly looksAtMs: number[] = [];
+  readonly #nowMs: () => number;
+
+  constructor(peer: FakePeer, nowMs: () => number) {
+    super(peer);
+    this.#nowMs = nowMs;
+  }
+
+  override checkHealth(): Promise<SealHealth> {
+    this.looksAtMs.push(this.#nowMs());
+    return super.checkHealth();
+  }
+}
+
+interface Watched extends AsyncDisposable {
+  guarded: GuardedNode;
+  seal: WatchedSeal;
+  seals: SealSet;
+  watch: SealWatch;
+  /** Until it was looked at so often in all. */
+  looks(count: number): Promise<void>;
+}
+
+async function watched({
+  peer,
+  isUnsealed = true,
+}: {
+  peer?: FakePeer;
+  isUnsealed?: boolean;
+} = {}): Promise<Watched> {
+  const guarded = await GuardedNode.initialised();
+  if (isUnsealed) assert.equal(await guarded.sealManager().unsealItself(), undefined);
+  const seal = new WatchedSeal(peer ?? guarded.peer, () => guarded.node.clock.monotonicMs());
+  const seals = new SealSet([{ name: "a", seal }], guarded.dependencies.pause);
+  const watch = new SealWatch({ ...guarded.dependencies, seal: seals });
+  watch.start();
+  return {
+    guarded,
+    seal,
+    seals,
+    watch,
+    looks: async (count) => {
+      await guarded.until(`look ${count}`, () => seal.looksAtMs.length >= count);
+      // The watch acts on the result of the look.
+      await guarded.pass(100);
+    },
+    [Symbol.asyncDispose]: () => watch.stop(),
+  };
+}
+
+const wrapped = ({ node }: GuardedNode) => node.disk.store.get(ROOT_KEY_KEY)?.value ?? new Uint8Array(0);
+
+test("a peer that cannot be used is said once, looked at every ten seconds, and said to be back", async () => {
+  await using stage = await watched();
+  const { guarded, seal } = stage;
+  await stage.looks(1);
+  guarded.peer.isDown = true;
+  await stage.looks(4);
+  assert.equal(guarded.said(/the seal is not available/), 1);
+  guarded.peer.isDown = false;
+  await stage.looks(5);
+  assert.equal(guarded.said(/seal is available again/), 1);
+  await stage.looks(6);
+  const waits = seal.looksAtMs.slice(1).map((atMs, index) => atMs - (seal.looksAtMs[index] ?? 0));
+  const seconds = waits.map((ms) => Math.round(ms / 1000));
+  assert.deepEqual(seconds, [60, 10, 10, 10, 60]);
+});
+
+test("once the peer's key is rotated, the leader wraps the root key anew: under the new key it opens", async () => {
+  await using stage = await watched();
+  const { guarded, watch } = stage;
+  await stage.looks(1);
+  const before = wrapped(guarded);
+  guarded.peer.rotate();
+  watch.check();
+  await stage.looks(2);
+  assert.notDeepEqual(wrapped(guarded), before);
+  assert.equal(guarded.said(/seal's latest key/), 1);
+  guarded.peer.keys[0] = new Uint8Array(32);
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+});
+
+for (const [who, change] of [
+  ["a follower", (guarded: GuardedNode) => guarded.node.status.setRole("follower")],
+  ["a sealed node", (guarded: GuardedNode) => guarded.node.seal()],
+] as const) {
+  test(`${who} leaves that to the leader`, async () => {
+    await using stage = await watched();
+    const { guarded } = stage;
+    const before = wrapped(guarded);
+    change(guarded);
+    guarded.peer.rotate();
+    await stage.looks(2);
+    assert.deepEqual(wrapped(guarded), before);
+  });
+}
+
+test("the seal is lost: another one that is added wraps the root key, and unseals when the lost one has gone", async () => {
+  await using stage = await watched();
+  const { guarded, seal, seals, watch } = stage;
+  await stage.looks(1);
+  guarded.peer.isDown = true;
+  await stage.looks(2);
+  const added = { name: "b", seal: new FakeRemoteSeal(new FakePeer()) };
+  const unsealsByAdded = () =>
+    guarded.sealManager(new SealSet([added], guarded.dependencies.pause)).unsealItself();
+  seals.replace([{ name: "a", seal }, added]);
+  assert.equal(seals.hasCopyOfAny(wrapped(guarded), [added]), false, "the lost one must stay until then");
+  watch.check();
+  await stage.looks(3);
+  assert.equal(seals.hasCopyOfAny(wrapped(guarded), [added]), true);
+  seals.replace([added]);
+  watch.check();
+  await guarded.until("it stands alone", () => seals.hasWrappedAll(wrapped(guarded)));
+  guarded.node.seal();
+  assert.equal(await unsealsByAdded(), undefined);
+});
+
+test("the peer was set up anew with another key: the root key is wrapped by that one", async () => {
+  await using stage = await watched();
+  const { guarded } = stage;
+  await stage.looks(1);
+  guarded.peer.keys[0] = new Uint8Array(32).fill(1);
+  await stage.looks(2);
+  assert.equal(guarded.said(/seal's latest key/), 1);
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+});
+
+test("a root key under another peer's key is left alone, however new this one's is, and said once", async () => {
+  const other = new FakePeer();
+  other.rotate();
+  await using stage = await watched({ peer: other });
+  const { guarded } = stage;
+  const before = wrapped(guarded);
+  await stage.looks(3);
+  assert.deepEqual(wrapped(guarded), before);
+  assert.equal(guarded.said(/seal cannot decrypt the root key/), 1);
+});
+
+test("it ends at once, in the middle of a wait", async () => {
+  const { guarded, watch, looks } = await watched();
+  await looks(1);
+  const nowMs = guarded.node.clock.monotonicMs();
+  await watch.stop();
+  assert.equal(guarded.node.clock.monotonicMs(), nowMs);
+});

@@ -1,0 +1,49 @@
+// Which parameters of a write the list of lost writes records as its targets.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { WriteNote } from "#core/state/write-note.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { Reply } from "#sdk/logical/reply.ts";
+
+interface Options {
+  readonly declared?: Fields;
+  readonly captured?: Record<string, string>;
+  readonly reply?: Reply;
+}
+
+function targets(
+  fields: Record<string, unknown>,
+  { declared, captured = {}, reply }: Options = {},
+): string[] {
+  const note = new WriteNote({ request: { path: "a", operation: "update" } });
+  const path = {
+    fields: declared ?? Object.fromEntries(Object.keys(fields).map((name) => [name, text("")])),
+  };
+  const route = { match: { captured: new Map(Object.entries(captured)) } };
+  note.handled({ operation: "update", fields, path, route }, reply);
+  const noted = note.of({ after: new Map(), before: () => undefined })?.targets ?? [];
+  return noted.map(({ type, id }) => `${type}=${id}`);
+}
+
+test("identifiers in the body are targets, and other parameters are not", () => {
+  assert.deepEqual(targets({ name: "ada", metadata: "private" }), ["name=ada"]);
+  assert.deepEqual(targets({ method_id: "m", entity_id: "e" }), ["entity_id=e", "method_id=m"]);
+  assert.deepEqual(targets({ versions: [1, 2] }), ["versions=1", "versions=2"]);
+});
+
+test("a generated ID comes from the response", () => {
+  assert.deepEqual(targets({}, { declared: { id: text("") }, reply: { data: { id: "new" } } }), ["id=new"]);
+});
+
+test("secrets, undeclared values, path segments and alias names are not recorded", () => {
+  const reply = { data: { id: "token" } };
+  assert.deepEqual(targets({ id: "token" }, { declared: { id: secretText("") }, reply }), []);
+  assert.deepEqual(targets({ name: "value" }, { declared: {}, reply }), []);
+  assert.deepEqual(targets({ path: "diary" }, { captured: { path: "diary" } }), []);
+  assert.deepEqual(targets({ name: "role-id", mount_accessor: "m" }), ["mount_accessor=m"]);
+});
+
+test("a note has at most 100 targets", () => {
+  assert.equal(targets({ entity_ids: Array.from({ length: 500 }, (_, at) => `e${at}`) }).length, 100);
+});

@@ -1,0 +1,112 @@
+// Accounts of a real MongoDB.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+import { databaseCore } from "#test/databases/database-core.ts";
+import { Mongodb, mongodbMissing } from "#test/databases/mongodb.ts";
+import { stopped } from "#test/databases/postgresql-core.ts";
+import { type Kind, runDatabaseContract } from "../../../conformance/database-contract.ts";
+
+const MONGODB: Kind = {
+  missing: mongodbMissing(),
+  start: () => Mongodb.start(),
+  creation: ['{"roles": [{"role": "readWrite", "db": "app"}, "read"]}'],
+  async whoAmI(server, login) {
+    const { authInfo } = await (server as Mongodb).run({ connectionStatus: 1 }, "admin", login);
+    return (authInfo as { authenticatedUsers: { user: string }[] }).authenticatedUsers[0]?.user;
+  },
+  secure: ({ config }, tls_ca) => ({ connection_url: `${config.connection_url}?tls=true`, tls_ca }),
+};
+
+const READER = '{"db": "app", "roles": [{"role": "readWrite"}, {"role": "read", "db": "archive"}]}';
+const ROLE = { db_name: "mongo", creation_statements: READER, default_ttl: "1h" };
+
+runDatabaseContract("MongoDB", MONGODB, (started) => {
+  const server = () => started() as Mongodb;
+
+  async function withDatabase(config: object = {}): Promise<TestCore> {
+    const core = await databaseCore(...server().origins);
+    const settings = { ...server().config, allowed_roles: "*", ...config };
+    const made = await core.post("database/config/mongo", settings);
+    assert.equal(made.status, 204, made.errors.join());
+    assert.equal((await core.post("database/roles/reader", ROLE)).status, 204);
+    return core;
+  }
+
+  test("an account belongs to the database of its role, and is gone with its lease", async () => {
+    const core = await withDatabase({ write_concern: '{"w": 1, "j": true}' });
+    core.startLeaderTasks();
+    const { lease_id, data } = (await core.get("database/creds/reader")).body;
+    assert.match(data.username, /^v-root-reader-[0-9A-Za-z]{20}-\d{10}$/);
+    const { users } = await server().run({ usersInfo: data.username }, "app");
+    const [{ roles }] = users as [{ roles: { db: string; role: string }[] }];
+    assert.deepEqual(roles.map(({ db, role }) => `${db} ${role}`).sort(), ["app readWrite", "archive read"]);
+    await server().run({ ping: 1 }, "app", data);
+    assert.equal((await core.post("sys/leases/revoke", { lease_id })).status, 204);
+    assert.deepEqual(await server().users(), []);
+    await stopped(core);
+  });
+
+  test("passwords change: of static roles in any database, and of the engine itself", async () => {
+    await server().run({ createUser: "keeper", pwd: "first/50%", roles: ["root"] });
+    const core = await withDatabase({ username: "keeper", password: "first/50%" });
+    assert.equal((await core.post("database/rotate-root/mongo")).status, 204);
+    await assert.rejects(server().run({ ping: 1 }, "admin", { username: "keeper", password: "first/50%" }));
+    await server().run({ createUser: "robot", pwd: "by hand", roles: [] }, "app");
+    const role = { db_name: "mongo", username: "robot", rotation_period: "1h" };
+    assert.equal((await core.post("database/static-roles/robot", role)).status, 204);
+    const { password } = (await core.get("database/static-creds/robot")).data;
+    await server().run({ ping: 1 }, "app", { username: "robot", password });
+    const absent = await core.post("database/static-roles/nobody", { ...role, username: "nobody" });
+    assert.equal(absent.errors[0], "username: the database reports: User nobody@admin not found (11)");
+    await server().run({ dropUser: "robot" }, "app");
+    await server().run({ dropUser: "keeper" });
+  });
+
+  test("a password is also taken as Vault wants it in an address: with its escapes", async () => {
+    await server().run({ createUser: "old", pwd: "p@ss/word", roles: ["root"] });
+    await withDatabase({ username: "old", password: "p%40ss%2Fword" });
+    await server().run({ dropUser: "old" });
+  });
+
+  test("a member that is no primary names the one that is", async () => {
+    const { connection_url = "", ...login } = server().config;
+    const other = connection_url.replace(`${server().port}`, `${server().port + 1}`);
+    const core = await withDatabase({ ...login, connection_url: other });
+    assert.equal((await core.get("database/creds/reader")).status, 200);
+    const [username] = await server().users();
+    await server().run({ dropUser: username }, "app");
+  });
+
+  test("wrong settings and statements are refused in a sentence that says what is expected", async () => {
+    const core = await withDatabase();
+    const refusal = async (changes: object) => {
+      const { status, errors } = await core.post("database/config/other", { ...server().config, ...changes });
+      assert.equal(status, 400);
+      return errors[0] ?? "";
+    };
+    const url = server().config.connection_url;
+    assert.match(await refusal({ connection_url: "" }), /^connection_url cannot be empty$/);
+    assert.match(await refusal({ connection_url: "localhost:27017" }), /^connection_url: expected mongodb:/);
+    assert.match(
+      await refusal({ connection_url: `${url}?tlsCAFile=/etc/ca.pem` }),
+      /^connection_url: tlsCAFile is not supported: pass the certificates as tls_ca$/,
+    );
+    assert.match(
+      await refusal({ connection_url: `${url}?retries=3` }),
+      /connection_url: connection string contains unsupported options/,
+    );
+    assert.match(await refusal({ write_concern: "majority" }), /^write_concern: expected JSON such as/);
+    for (const [statement, reason] of Object.entries({
+      "CREATE USER": "creation_statements: expected a JSON object",
+      '{"db": "app"}': "roles array is required in creation statement",
+      '{"roles": [{"db": "app"}]}': 'creation_statements: each role needs a name: {"role": "readWrite"}',
+      '{"roles": ["reads"]}':
+        "creation_statements: the database reports: Could not find role: reads@admin (31)",
+    })) {
+      await core.post("database/roles/reader", { creation_statements: statement });
+      assert.equal((await core.get("database/creds/reader")).errors[0], reason);
+    }
+    assert.deepEqual(await server().users(), []);
+  });
+});

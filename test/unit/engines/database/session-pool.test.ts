@@ -1,0 +1,40 @@
+// Sessions with a database that are used again.
+import assert from "node:assert/strict";
+import { PassThrough } from "node:stream";
+import { test } from "node:test";
+import { widthOf } from "#engines/database/config/connection-record.ts";
+import type { Session } from "#engines/database/plugins/plugin.ts";
+import { SessionPool } from "#engines/database/plugins/session-pool.ts";
+import { OutsideError } from "#sdk/logical/outside.ts";
+
+const time = { signal: new AbortController().signal, remainingMs: () => 30_000 };
+
+test("after a session without an answer, no other one of the same time is tried", async () => {
+  const opened: Session[] = [];
+  const pool = new SessionPool({
+    outside: { openSocket: () => new PassThrough(), exchange: () => assert.fail("there is no HTTP") },
+    clock: { pause: async () => {}, wallMs: Date.now },
+    maxIdle: 4,
+    maxLifetimeMs: 0,
+    async connect(line) {
+      line.open({ host: "127.0.0.1", port: 1 });
+      const session = {} as Session;
+      opened.push(session);
+      return session;
+    },
+  });
+  await Promise.all([1, 2, 3].map(() => pool.use(time, async () => {})));
+  assert.equal(opened.length, 3);
+  const lost = pool.use(time, () => Promise.reject(new Error("the machine is gone")));
+  await assert.rejects(lost, (error) => error instanceof OutsideError);
+  const next = await pool.use(time, async (session) => session);
+  assert.equal(opened.indexOf(next), 3);
+  pool.close();
+});
+
+test("below 0, max_open_connections is no limit", () => {
+  const widths = [undefined, 0, 1, 10, -1].map((most) =>
+    widthOf({ details: most === undefined ? {} : { max_open_connections: most } }),
+  );
+  assert.deepEqual(widths, [4, 4, 1, 10, 256]);
+});

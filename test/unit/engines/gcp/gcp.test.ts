@@ -1,0 +1,257 @@
+// Role sets, static and impersonated accounts, with a fake that verifies signatures and refuses policies that are out of date.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { leasePaths } from "#core/leases/lease-paths.ts";
+import { gcpEngine } from "#engines/gcp/gcp-engine.ts";
+import { OutsideError, type OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
+import { asTimePasses, whileTimePasses } from "#test/core-harness/as-time-passes.ts";
+import { standIn } from "#test/core-harness/stand-in.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+import { stopped } from "#test/databases/postgresql-core.ts";
+import { COFFER, FakeIam, ORIGINS, ROBOT } from "#test/gcp/fake-iam.ts";
+
+const iam = await FakeIam.start();
+after(() => iam[Symbol.asyncDispose]());
+
+const TOPIC = "//pubsub.googleapis.com/projects/web/topics/news";
+const PLACE = "pubsub.googleapis.com/v1/projects/web/topics/news";
+const PUBLISHER = `resource "${TOPIC}" { roles = ["roles/pubsub.publisher"] }`;
+const SCOPE = "https://www.googleapis.com/auth/cloud-platform";
+
+async function configured(options: CoreOptions = {}): Promise<TestCore> {
+  const paths: AnyPath<unknown>[] = [];
+  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
+  const core = await aCore({
+    engines: [system, gcpEngine],
+    mounts: [
+      { path: "sys/", type: "system" },
+      { path: "gcp/", type: "gcp" },
+    ],
+    outside: () => standIn(ORIGINS, iam.address),
+    ...options,
+  });
+  const { tokens, outside } = core.thread;
+  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  // A turn is a millisecond of the core's clock, and the fake needs real ones.
+  core.node.turns.onTurn(() => setTimeout(1));
+  core.clock.advanceMs(Date.now() - core.clock.wallMs());
+  const { status, errors } = await core.post("gcp/config", { credentials: iam.newKey(COFFER).file });
+  assert.equal(status, 204, errors.join());
+  return core;
+}
+
+const slowly = (core: TestCore, path: string, sent: object) =>
+  whileTimePasses(core, () => core.post(path, { ...sent }));
+
+test("a role set has an account with its roles, gives tokens of it, and leaves nothing", async () => {
+  const core = await configured();
+  core.startLeaderTasks();
+  const { status, errors } = await slowly(core, "gcp/roleset/web", {
+    project: "web",
+    bindings: PUBLISHER,
+    token_scopes: SCOPE,
+  });
+  assert.equal(status, 204, errors.join());
+  const first = (await core.get("gcp/roleset/web")).body.data;
+  assert.deepEqual(first.bindings, { [TOPIC]: ["roles/pubsub.publisher"] });
+  assert.deepEqual(iam.rolesOf(first.service_account_email), { [PLACE]: ["roles/pubsub.publisher"] });
+  const { data } = (await core.get("gcp/roleset/web/token")).body;
+  assert.equal(data.token, `token of ${first.service_account_email}`);
+  assert.ok(data.token_ttl > 3500 && data.expires_at_seconds > 0);
+
+  const viewer = PUBLISHER.replace("publisher", "viewer");
+  assert.equal((await slowly(core, "gcp/roleset/web", { bindings: viewer })).status, 204);
+  const second = (await core.get("gcp/roleset/web")).body.data;
+  assert.notEqual(second.service_account_email, first.service_account_email);
+  await asTimePasses(core, 1, () => !iam.accounts.has(first.service_account_email));
+  assert.deepEqual(iam.rolesOf(first.service_account_email), {});
+
+  // While the old account ends, another change is refused with 503, which clients send again.
+  await asTimePasses(core, 0, async () => (await core.delete("gcp/roleset/web")).status === 204);
+  assert.deepEqual([...iam.accounts], [COFFER, ROBOT]);
+  assert.equal((await core.get("gcp/roleset/web")).status, 404);
+  await stopped(core);
+});
+
+test("a key of an account that exists lives as long as its lease", async () => {
+  const core = await configured();
+  core.startLeaderTasks();
+  const account = { service_account_email: ROBOT, secret_type: "service_account_key", bindings: PUBLISHER };
+  assert.equal((await core.post("gcp/static-account/robot", account)).status, 204);
+  const { body } = await core.post("gcp/static-account/robot/key", { ttl: "30m" });
+  const file = JSON.parse(Buffer.from(body.data.private_key_data, "base64").toString());
+  assert.deepEqual(
+    [file.client_email, body.lease_duration, iam.keys.has(file.private_key_id)],
+    [ROBOT, 1800, true],
+  );
+  await core.post("gcp/config", { max_ttl: "10m" });
+  const brief = (await core.post("gcp/static-account/robot/key", { ttl: "30m" })).body;
+  assert.ok(brief.lease_duration <= 600, String(brief.lease_duration));
+  assert.equal((await core.post("sys/leases/revoke", { lease_id: brief.lease_id })).status, 204);
+  assert.equal((await core.post("sys/leases/revoke", { lease_id: body.lease_id })).status, 204);
+  assert.equal(iam.keys.has(file.private_key_id), false);
+  assert.equal((await core.delete("gcp/static-account/robot")).status, 204);
+  assert.deepEqual([iam.rolesOf(ROBOT), iam.accounts.has(ROBOT)], [{}, true]);
+  await stopped(core);
+});
+
+test("a key that is revoked before all of Google Cloud knows it ends when it does", async () => {
+  const core = await configured();
+  core.startLeaderTasks();
+  const account = { service_account_email: ROBOT, secret_type: "service_account_key" };
+  assert.equal((await core.post("gcp/static-account/robot", account)).status, 204);
+  const { body } = await core.post("gcp/static-account/robot/key");
+  const { private_key_id: id } = JSON.parse(Buffer.from(body.data.private_key_data, "base64").toString());
+  iam.isLate = true;
+  await whileTimePasses(core, () => core.post("sys/leases/revoke", { lease_id: body.lease_id }));
+  assert.ok(iam.keys.has(id));
+  iam.isLate = false;
+  await asTimePasses(core, 10, () => !iam.keys.has(id));
+  await core.delete("gcp/static-account/robot");
+  await stopped(core);
+});
+
+test("a role set whose account was deleted by hand can be deleted too", async () => {
+  const core = await configured();
+  const roleset = { project: "web", bindings: PUBLISHER, secret_type: "service_account_key" };
+  assert.equal((await slowly(core, "gcp/roleset/web", roleset)).status, 204);
+  iam.accounts.delete((await core.get("gcp/roleset/web")).body.data.service_account_email);
+  const { status, errors } = await core.delete("gcp/roleset/web");
+  assert.equal(status, 204, errors.join());
+});
+
+test("a role set whose making was broken off by an outage is made when that ends", async () => {
+  const way = standIn(ORIGINS, iam.address);
+  let isAway = false;
+  const exchange = async (request: OutsideExchangeRequest) => {
+    if (isAway) throw new OutsideError("unreachable", "Google Cloud cannot be reached");
+    const answer = await way.exchange(request);
+    isAway = answer.status === 200 && request.method === "POST" && request.url.endsWith("/serviceAccounts");
+    return answer;
+  };
+  const core = await configured({ outside: () => ({ ...way, exchange }) });
+  core.startLeaderTasks();
+  const known = iam.accounts.size;
+  const roleset = { project: "web", bindings: PUBLISHER, secret_type: "service_account_key" };
+  assert.equal((await slowly(core, "gcp/roleset/web", roleset)).status, 409);
+  isAway = false;
+  await asTimePasses(core, 10, async () => {
+    const { data } = (await core.get("gcp/roleset/web")).body;
+    return Object.keys(iam.rolesOf(data?.service_account_email)).length > 0;
+  });
+  assert.equal(iam.accounts.size, known + 1);
+  // A minute later no call of the broken attempt can arrive any more.
+  await asTimePasses(core, 10, async () => (await core.delete("gcp/roleset/web")).status === 204);
+  await stopped(core);
+});
+
+test("a scope that there is none of is refused at once", async () => {
+  const core = await configured();
+  const account = { service_account_email: ROBOT, token_scopes: "nonsense" };
+  assert.equal((await core.post("gcp/static-account/robot", account)).status, 204);
+  const { errors } = await core.get("gcp/static-account/robot/token");
+  assert.match(errors.join(), /invalid_scope/);
+  assert.equal(iam.refusedStatements, 1);
+  await core.delete("gcp/static-account/robot");
+});
+
+test("policies of others stay as they are", async () => {
+  const core = await configured();
+  const others = { role: "roles/pubsub.publisher", members: ["user:ann"] };
+  const limited = {
+    role: "roles/pubsub.publisher",
+    members: ["user:bob"],
+    condition: { expression: "false" },
+  };
+  iam.policies.set(PLACE, { etag: "5", bindings: [limited, others] });
+  const account = { service_account_email: ROBOT, token_scopes: SCOPE, bindings: PUBLISHER };
+  await core.post("gcp/static-account/robot", account);
+  const joined = { ...others, members: ["user:ann", `serviceAccount:${ROBOT}`] };
+  assert.deepEqual(iam.policies.get(PLACE)?.bindings, [limited, joined]);
+  await core.delete("gcp/static-account/robot");
+  assert.deepEqual(iam.policies.get(PLACE)?.bindings, [limited, others]);
+});
+
+test("an account is taken on without a key", async () => {
+  const core = await configured();
+  const known = iam.keys.size;
+  iam.nowMs = () => core.clock.wallMs();
+  await core.post("gcp/impersonated-account/robot", {
+    service_account_email: ROBOT,
+    token_scopes: SCOPE,
+    ttl: "10m",
+  });
+  const { data } = (await core.get("gcp/impersonated-account/robot/token")).body;
+  assert.equal(data.token, `token of ${ROBOT}`);
+  assert.ok(data.token_ttl > 590 && data.token_ttl <= 600);
+  assert.equal(iam.keys.size, known);
+});
+
+test("without credentials, the engine works as the server itself", async () => {
+  const googleToken = async () => ({ value: `token of ${COFFER}`, endsAtMs: undefined });
+  const core = await configured({ ownIdentity: { googleToken } });
+  assert.equal((await core.post("gcp/config", { credentials: "" })).status, 204);
+  const robot = { service_account_email: ROBOT, token_scopes: SCOPE };
+  const { status, errors } = await core.post("gcp/impersonated-account/robot", robot);
+  assert.equal(status, 204, errors.join());
+  assert.equal((await core.get("gcp/impersonated-account/robot/token")).body.data.token, `token of ${ROBOT}`);
+  assert.match((await core.post("gcp/config/rotate-root")).errors.join(), /no credentials yet/);
+});
+
+test("identity tokens take the place of the key, and a key that of identity tokens", async () => {
+  const core = await configured();
+  const identity = { identity_token_audience: "//iam.googleapis.com/a", service_account_email: COFFER };
+  assert.equal((await core.post("gcp/config", identity)).status, 204);
+  const { data } = (await core.get("gcp/config")).body;
+  assert.deepEqual([data.service_account_email, data.identity_token_ttl], [COFFER, 3600]);
+  const credentials = iam.newKey(COFFER).file;
+  const both = await core.post("gcp/config", { credentials });
+  assert.match(both.errors.join(), /only one of 'credentials' or 'identity_token_audience' can be set/);
+  assert.equal((await core.post("gcp/config", { credentials, identity_token_audience: "" })).status, 204);
+});
+
+test("what cannot be is refused with its reason", async () => {
+  const core = await configured();
+  const refusals: [path: string, sent: Record<string, unknown>, reason: RegExp][] = [
+    ["roleset/a", { project: "web", token_scopes: SCOPE }, /bindings are required/],
+    ["roleset/a", { project: "web", bindings: PUBLISHER }, /token_scopes must be provided/],
+    ["roleset/a", { bindings: PUBLISHER, token_scopes: SCOPE }, /project argument is required/],
+    [
+      "roleset/a",
+      { project: "web", token_scopes: SCOPE, bindings: 'resource "x" {}' },
+      /full name of a resource/,
+    ],
+    [
+      "roleset/a",
+      { project: "web", token_scopes: SCOPE, bindings: PUBLISHER.replace("roles/", "") },
+      /invalid role/,
+    ],
+    [
+      "static-account/a",
+      { service_account_email: "nobody@web", token_scopes: SCOPE },
+      /finding the service account/,
+    ],
+    ["config", { credentials: '{"type":"authorized_user"}' }, /expected the key file/],
+  ];
+  for (const [path, sent, reason] of refusals) {
+    const { status, errors } = await core.post(`gcp/${path}`, sent);
+    assert.ok(status >= 400, path);
+    assert.match(errors.join(), reason);
+  }
+  assert.equal((await core.get("gcp/roleset/a")).status, 404);
+});
+
+test("the engine's own key is replaced, though the account may not look up itself, and the one that was given ends", async () => {
+  const core = await configured();
+  core.startLeaderTasks();
+  const [given] = [...iam.keys].filter(([, { account }]) => account === COFFER).at(-1) ?? [];
+  iam.isHidden = true;
+  const { data } = (await core.post("gcp/config/rotate-root", {})).body;
+  iam.isHidden = false;
+  assert.ok(iam.keys.has(data.private_key_id) && data.private_key_id !== given);
+  await asTimePasses(core, 10, () => !iam.keys.has(given ?? ""));
+  await stopped(core);
+});

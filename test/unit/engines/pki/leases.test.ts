@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { leasePaths } from "#core/leases/lease-paths.ts";
+import { pkiEngine } from "#engines/pki/pki-engine.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+import { done, withRole } from "./pki-stage.ts";
+
+/** A core whose role gives leases. */
+async function withLeases(): Promise<TestCore> {
+  const paths: AnyPath<unknown>[] = [];
+  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
+  const mounts = [
+    { path: "sys/", type: "system" },
+    { path: "pki/", type: "pki", config: { maxTtlSeconds: 400_000_000 } },
+  ];
+  const core = await withRole({ generate_lease: true }, { engines: [system, pkiEngine], mounts });
+  paths.push(...leasePaths([core.thread.outside.leases, core.thread.tokens.leases]));
+  return core;
+}
+
+const issue = (core: TestCore) => core.post("pki/issue/web", { common_name: "a.example.org", ttl: "240h" });
+const revoke = (core: TestCore, leaseId: string) =>
+  done(core.anotherThread().post("sys/leases/revoke", { lease_id: leaseId, sync: true }));
+
+test("a certificate with a lease is revoked when the lease is", async () => {
+  const core = await withLeases();
+  const { body } = await issue(core);
+  assert.deepEqual([body.lease_duration, body.renewable], [864_000, false]);
+  assert.match(body.lease_id, /^pki\/issue\/web\//);
+  assert.equal((await core.list("pki/certs/revoked")).status, 404);
+  await revoke(core, body.lease_id);
+  assert.deepEqual((await core.list("pki/certs/revoked")).data.keys, [body.data.serial_number]);
+});
+
+test("a lease revokes its certificate also when its issuer is gone", async () => {
+  const core = await withLeases();
+  const { body } = await issue(core);
+  await done(core.delete("pki/root"));
+  // The lease paths are those of this thread, which learns of changes at its next request.
+  assert.equal((await core.get("pki/ca")).status, 204);
+  await revoke(core, body.lease_id);
+  assert.deepEqual((await core.list("pki/certs/revoked")).data.keys, [body.data.serial_number]);
+});

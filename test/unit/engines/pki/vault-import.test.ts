@@ -1,0 +1,83 @@
+// The CA of a Vault, with the records that it stores.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { pkiEngine } from "#engines/pki/pki-engine.ts";
+import { findRevocation } from "#engines/pki/revocation/revoked.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { readRevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { imported } from "#test/imported-mount.ts";
+import { done, ROOT, withPki } from "./pki-stage.ts";
+
+const HOUR_NS = 3600 * 1e9;
+
+test("certificates that were revoked before the move are in the first revocation list", async () => {
+  const old = await withPki();
+  const root = await done(old.post("pki/root/generate/exported", ROOT));
+  await done(old.post("pki/roles/any", { allow_any_name: true, key_type: "ec" }));
+  const { certificate, serial_number } = await done(old.post("pki/issue/any", { common_name: "a" }));
+  const { core, mount } = await imported(pkiEngine, {
+    "config/key/key-1": { id: "key-1", name: "", private_key: root.private_key },
+    "config/issuer/issuer-1": { key_id: "key-1", certificate: root.certificate, usage: 15 },
+    "config/issuers": { default: "issuer-1" },
+    "config/crl": { auto_rebuild: true, auto_rebuild_grace_period: "8h", expiry: "48h", enable_delta: true },
+    "acme/accounts/kid-1": {
+      status: "valid",
+      jwk: Buffer.from('{"kty":"OKP","crv":"Ed25519","x":"AAAA"}').toString("base64"),
+      "acme-directory": "acme/",
+    },
+    "acme/accounts/kid-1/orders/order-1": { "order-id": "order-1", "account-id": "kid-1", status: "valid" },
+    "config/auto-tidy": {
+      enabled: true,
+      tidy_cert_store: true,
+      interval_duration: 24 * HOUR_NS,
+      pause_duration: 1e9,
+    },
+    [`revoked/${serial_number.replaceAll(":", "-")}`]: {
+      certificate_bytes:
+        readCertificate(certificate)?.der &&
+        Buffer.from(readCertificate(certificate)?.der ?? []).toString("base64"),
+      revocation_time: 1_798_034_893,
+      issuer_id: "issuer-1",
+    },
+  });
+  const listed = async () => [...(readRevocationList((await core.get("old/crl")).body)?.entries() ?? [])];
+  assert.equal((await listed()).length, 1);
+
+  // A later import replaces them, when lists have long kept their content.
+  core.clock.advanceSeconds(300);
+  await done(core.get("old/crl/rotate"));
+  assert.equal((await listed()).length, 1);
+  await mount.change(({ storage }) => {
+    const { caId, entry } = findRevocation(storage, serial_number.replaceAll(":", "")) ?? {};
+    storage.delete(`crl/${caId}/${entry}`);
+  });
+  await pkiEngine.vaultImport?.fill(mount);
+  assert.equal((await listed()).length, 1);
+  assert.equal((await core.get("old/config/auto-tidy")).data.pause_duration, "1s");
+});
+
+test("a mount whose default issuer was deleted has none after the move", async () => {
+  const old = await withPki();
+  const { certificate } = await done(old.post("pki/root/generate/internal", ROOT));
+  const { core } = await imported(pkiEngine, {
+    "config/issuer/issuer-1": { key_id: "", certificate, usage: 15 },
+    "config/issuers": { default: "", default_follows_latest_issuer: false },
+  });
+  assert.equal((await core.get("old/config/issuers")).data.default, "");
+  assert.deepEqual((await core.list("old/issuers")).data.keys, ["issuer-1"]);
+});
+
+test("an imported intermediate has its chain, even if its root is imported after it", async () => {
+  const root = await TestAuthority.root();
+  const pems = [(await root.intermediate("CN=below")).own.pem, root.own.pem];
+  const { core } = await imported(pkiEngine, {
+    "config/issuer/a": { certificate: pems[0], usage: 1 },
+    "config/issuer/b": { certificate: pems[1], usage: 1 },
+  });
+  const { ca_chain } = await done(core.get("old/issuer/a"));
+  assert.deepEqual(
+    ca_chain.map((pem: string) => pem.trim()),
+    pems,
+  );
+});

@@ -1,0 +1,120 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type TestContext, test } from "node:test";
+import type { ConnectionOptions } from "node:tls";
+import { writeRequest } from "#integrations/kmip/message/messages.ts";
+import { decodeItem } from "#integrations/kmip/message/ttlv.ts";
+import { find, OPERATION, textOf } from "#integrations/kmip/message/vocabulary.ts";
+import { type KmipLimits, KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
+import { issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { KmipConnection } from "#test/kmip/kmip-connection.ts";
+
+const authority = await makeAuthority("keys");
+const server = await issueCertificate(authority, { names: ["localhost"], addresses: ["127.0.0.1"] });
+const client = await issueCertificate(authority, { names: ["array"], addresses: [] });
+const QUERY = writeRequest(4, OPERATION.query, []);
+const asIs = async (message: Uint8Array) => message;
+
+interface Started {
+  readonly to: ConnectionOptions;
+  readonly refusals: string[];
+  readonly listener: KmipListener;
+}
+
+async function start(t: TestContext, limits: Partial<KmipLimits> = {}, answer = asIs): Promise<Started> {
+  const refusals: string[] = [];
+  const listener = new KmipListener({
+    host: "127.0.0.1",
+    port: 0,
+    tls: { cert: server.certificatePem, key: server.keyPem, ca: authority.certificatePem },
+    limits,
+    answer,
+    refused: (reason) => refusals.push(reason),
+  });
+  const port = await listener.listen();
+  t.after(() => listener.close(0));
+  const to = { port, ca: authority.certificatePem, cert: client.certificatePem, key: client.keyPem };
+  return { to, refusals, listener };
+}
+
+test("messages in pieces, and several in one piece, are answered in order on one connection", async (t) => {
+  const { to } = await start(t);
+  using connection = await KmipConnection.open(to);
+  const second = writeRequest(0, OPERATION.discoverVersions, []);
+  connection.socket.write(QUERY.subarray(0, 5));
+  connection.socket.write(QUERY.subarray(5, 40));
+  connection.socket.write(Buffer.concat([QUERY.subarray(40), second]));
+  assert.deepEqual(new Uint8Array(await connection.next()), QUERY);
+  assert.deepEqual(new Uint8Array(await connection.next()), second);
+});
+
+test("sessions of TLS 1.2 can be resumed, with the client's certificate: Veeam does so", async (t) => {
+  const names: string[] = [];
+  const { to } = await start(t);
+  const old = { ...to, maxVersion: "TLSv1.2" } as const;
+  const first = await KmipConnection.open(old);
+  const session = first.socket.getSession();
+  await first.ask(QUERY);
+  first[Symbol.dispose]();
+  for (let times = 0; times < 3; times++) {
+    using again = await KmipConnection.open({ ...old, ...(session && { session }) });
+    names.push(String(again.socket.isSessionReused()));
+    assert.deepEqual(new Uint8Array(await again.ask(QUERY)), QUERY);
+  }
+  assert.deepEqual(names, ["true", "true", "true"]);
+});
+
+test("a client without a certificate of its CA is refused, and the reason is told to the server's log", async (t) => {
+  const { to, refusals } = await start(t);
+  const stranger = await makeSelfSignedCertificate({ names: ["x"], addresses: [] });
+  for (const identity of [{}, { cert: stranger.certificatePem, key: stranger.keyPem }]) {
+    const { cert: _, key: __, ...rest } = to;
+    const reached = KmipConnection.open({ ...rest, ...identity, maxVersion: "TLSv1.2" });
+    await assert.rejects(reached);
+  }
+  assert.equal(refusals.length, 2);
+});
+
+test("a message that is too long is refused in words, and ends the connection", async (t) => {
+  const { to } = await start(t, { messageBytes: 100 });
+  using connection = await KmipConnection.open(to);
+  const answer = decodeItem(await connection.ask(QUERY.subarray(0, 8)));
+  assert.match(textOf(find(answer, "batchItem"), "resultMessage") ?? "", /at most 100 bytes/);
+  await once(connection.socket, "close");
+});
+
+test("who is slow with a message, or silent, does not keep a connection", async (t) => {
+  const { to } = await start(t, { messageMs: 30, idleMs: 60 });
+  using slow = await KmipConnection.open(to);
+  slow.socket.write(QUERY.subarray(0, 12));
+  using silent = await KmipConnection.open(to);
+  await Promise.all([slow, silent].map(({ socket }) => once(socket, "close")));
+});
+
+test("more connections than there may be are ended at once", async (t) => {
+  const { to } = await start(t, { connections: 1 });
+  using first = await KmipConnection.open(to);
+  await assert.rejects(KmipConnection.open(to));
+  await first.ask(QUERY);
+});
+
+test("a listener that closes answers what it was asked, and takes nothing more", async (t) => {
+  const asked = Promise.withResolvers<void>();
+  const free = Promise.withResolvers<void>();
+  const { to, listener } = await start(t, {}, async (message) => {
+    asked.resolve();
+    await free.promise;
+    return message;
+  });
+  using busy = await KmipConnection.open(to);
+  using idle = await KmipConnection.open(to);
+  const answer = busy.ask(QUERY);
+  await asked.promise;
+  const closed = listener.close(5000);
+  await once(idle.socket, "close");
+  await assert.rejects(KmipConnection.open(to));
+  free.resolve();
+  assert.deepEqual(new Uint8Array(await answer), QUERY);
+  await closed;
+});

@@ -1,0 +1,103 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { allowsRequest, matchesHost, namesRequest, pathProblem } from "#lib/base/request-pattern.ts";
+
+const asks = (method: string, path: string) => ({ method, path });
+
+describe("rules for requests to a web API", () => {
+  const rules = { methods: ["GET", "POST"], paths: ["/user", "/repos/*/issues", "/search/*"] };
+
+  it("allow what they name", () => {
+    for (const path of ["/user", "/repos/coffer/issues", "/search/", "/search/code/all"])
+      assert.ok(allowsRequest(rules, asks("GET", path)), path);
+    assert.ok(allowsRequest(rules, asks("HEAD", "/user")));
+    assert.ok(allowsRequest({ methods: [], paths: [] }, asks("DELETE", "/any/thing")));
+  });
+
+  it("refuse all else", () => {
+    assert.ok(!allowsRequest(rules, asks("DELETE", "/user")));
+    for (const path of ["/users", "/user/keys", "/repos/a/b/issues", "/search", "/User"])
+      assert.ok(!allowsRequest(rules, asks("GET", path)), path);
+  });
+
+  it("count only a path that all servers read as allowed", () => {
+    for (const path of [
+      "/search/../user/keys",
+      "/search/%2e%2e/keys",
+      "/search/..%2fkeys",
+      "/search/%252e./keys",
+    ])
+      assert.ok(!allowsRequest(rules, asks("GET", path)), path);
+    assert.ok(!allowsRequest(rules, asks("GET", "/repos/a%2fb/issues")), "two parts for some servers");
+    assert.ok(allowsRequest(rules, asks("GET", "/search/@scope%2fname")), "as npm sends it");
+  });
+
+  it("ask a person when any server may read the path as named", () => {
+    const approve = ["POST /repos/*/merges", "/keys"];
+    for (const path of [
+      "/repos/a/merges",
+      "/repos/a/merges/",
+      "/repos//a/merges",
+      "/repos/a/%6derges",
+      "/Repos/a%2Fmerges",
+    ])
+      assert.ok(namesRequest(approve, asks("POST", path)), path);
+    assert.ok(namesRequest(approve, asks("DELETE", "/keys")));
+    assert.ok(!namesRequest(approve, asks("GET", "/repos/a/merges")));
+  });
+});
+
+it("a path is plain unless it may lead elsewhere", () => {
+  for (const path of ["/", "/a/b.c", "/a%20b", "/a//b", "/..a/...", "/caf%C3%A9", "/100%"])
+    assert.equal(pathProblem(path), undefined, path);
+  for (const path of ["/a/..", "/a/./b", "/a/%2E%2e/b", "/a\\b", "/a%5cb", "/a%00", "/a/..;/b", "*"])
+    assert.ok(pathProblem(path), path);
+});
+
+it("hosts are named with subdomains and ports", () => {
+  const at = (host: string, port = 443) => ({ host, port });
+  assert.ok(matchesHost("API.example.com", at("api.example.com")));
+  assert.ok(matchesHost("*.example.com", at("a.b.example.com")));
+  assert.ok(matchesHost("api.example.com:8443", at("api.example.com", 8443)));
+  assert.ok(!matchesHost("*.example.com", at("example.com")));
+  assert.ok(!matchesHost("*.example.com", at("badexample.com")));
+  assert.ok(!matchesHost("api.example.com", at("api.example.com", 8443)));
+});
+
+it("an approval rule covers every spelling that some server routes to it", () => {
+  const suffixes = [
+    "#x",
+    ";x",
+    ";v=1/more",
+    "%3Bx",
+    "%23x",
+    "%3Fx",
+    ".json",
+    ".json;x",
+    "/;x",
+    "%20",
+    ".",
+    "//",
+  ];
+  const paths = [
+    ...suffixes.map((end) => `/orders/7/refund${end}`),
+    "/orders;a/7/;b/refund",
+    "/orders/.../refund",
+  ];
+  for (const path of paths) assert.ok(namesRequest(["POST /orders/*/refund"], asks("POST", path)), path);
+  assert.ok(!namesRequest(["POST /orders/*/refund"], asks("POST", "/orders/7/refunds")));
+  assert.ok(namesRequest(["GET /keys"], asks("HEAD", "/keys")));
+});
+
+it("a delimiter cannot cut an allowed path down to another one", () => {
+  const rules = { methods: [], paths: ["/repos/*/labels", "/cars;color=red"] };
+  for (const part of ["site#", "site?", "site%23", "site%3f", "site;", ";x"])
+    assert.ok(!allowsRequest(rules, asks("DELETE", `/repos/${part}/labels`)), part);
+  assert.ok(allowsRequest(rules, asks("GET", "/cars;color=red")));
+});
+
+it("length and nested encoding of a path are limited", () => {
+  assert.match(pathProblem(`/${"a".repeat(8192)}`) ?? "", /longer than 8192/);
+  assert.match(pathProblem("/%2525252541") ?? "", /more than 4 times/);
+  assert.equal(pathProblem("/%25252541"), undefined);
+});

@@ -1,0 +1,51 @@
+// The certificate that a client presents, by either protocol: Go's clients speak HTTP/2.
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import { connect, createSecureServer, type Http2ServerRequest } from "node:http2";
+import { request } from "node:https";
+import type { AddressInfo } from "node:net";
+import { test } from "node:test";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { Connections } from "#lib/http/client-connection.ts";
+
+test("a client's certificate is seen over HTTP/1.1 and HTTP/2", async () => {
+  const { certificatePem: cert, keyPem: key } = await makeSelfSignedCertificate({
+    names: ["localhost"],
+    addresses: ["127.0.0.1"],
+  });
+  const seen: (Uint8Array | undefined)[] = [];
+  const connections = new Connections({ forwardedFor: undefined, certificateHeader: undefined });
+  const server = createSecureServer({
+    cert,
+    key,
+    allowHTTP1: true,
+    requestCert: true,
+    rejectUnauthorized: false,
+  });
+  server.on("request", (incoming: Http2ServerRequest, outgoing) => {
+    seen.push(connections.of(incoming as unknown as IncomingMessage, []).clientCertificate);
+    outgoing.end();
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const options = { cert, key, ca: cert };
+  await new Promise((resolve, reject) => {
+    const sent = request(origin, { ...options, agent: false }, (answer) =>
+      answer.resume().on("end", resolve),
+    );
+    sent.on("error", reject).end();
+  });
+  const session = connect(origin, options);
+  await new Promise((resolve, reject) => {
+    session.on("error", reject);
+    session.request({ ":path": "/" }).resume().on("end", resolve).end();
+  });
+  await new Promise<void>((resolve) => session.close(resolve));
+  await new Promise((resolve) => server.close(resolve));
+  const { raw } = new X509Certificate(cert);
+  assert.deepEqual(
+    seen.map((bytes) => bytes && Buffer.from(bytes).equals(raw)),
+    [true, true],
+  );
+});

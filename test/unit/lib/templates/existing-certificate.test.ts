@@ -1,0 +1,73 @@
+import "reflect-metadata";
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } from "@peculiar/x509";
+import { certificateIn } from "#lib/templates/vault/existing-certificate.ts";
+import { issue } from "#test/certificates/test-authority.ts";
+
+const OTHER_NAMES = [
+  { type: "ip", value: "10.0.0.1" },
+  { type: "url", value: "spiffe://shop/web" },
+] as const;
+
+const { pem, keyPem } = await issue({
+  subject: "CN=web.shop",
+  names: [{ type: "dns", value: "www.shop" }, ...OTHER_NAMES],
+});
+
+const REQUESTS: readonly (readonly [data: Readonly<Record<string, string>>, isIn: boolean])[] = [
+  [{ common_name: "web.shop" }, true],
+  [{ common_name: "web.shop", alt_names: "www.shop, web.shop" }, true],
+  [{ common_name: "web.shop", alt_names: "api.shop" }, false],
+  [{ common_name: "web.shop", ip_sans: "10.0.0.1", uri_sans: "spiffe://shop/web" }, true],
+  [{ common_name: "web.shop", ip_sans: "10.0.0.1,10.0.0.2" }, false],
+  [{ common_name: "web.shop", uri_sans: "spiffe://shop/api" }, false],
+];
+
+for (const [data, isIn] of REQUESTS) {
+  test(`the certificate in the file ${isIn ? "has" : "lacks"} the names ${Object.values(data).join(", ")}`, () => {
+    const found = certificateIn(`${pem}\n${keyPem}`, { kind: "certificate", path: "pki/issue/web", data });
+    assert.equal(found?.answer.certificate, isIn ? `${pem}\n` : undefined);
+  });
+}
+
+const CSRS: readonly (readonly [name: string, san: string, data: Record<string, string>, isKept: boolean])[] =
+  [
+    ["web.shop", "www.shop", {}, true],
+    ["api.shop", "www.shop", {}, false],
+    ["node", "node", { common_name: "web.shop" }, true],
+    ["web.shop", "www.shop", { common_name: "ignored.shop", alt_names: "ignored.shop" }, true],
+    ["web.shop", "node", { common_name: "ignored.shop", alt_names: "www.shop" }, true],
+    ["node", "www.shop", { common_name: "api.shop" }, false],
+    ["web.shop", "node", { alt_names: "api.shop" }, false],
+    ["web.shop", "", {}, true],
+    ["web.shop", "", { alt_names: "www.shop" }, true],
+    ["web.shop", "", { alt_names: "www.shop,api.shop" }, false],
+    ["web.shop", "web.shop", { alt_names: "www.shop,api.shop" }, false],
+  ];
+
+for (const [name, san, parameters, isKept] of CSRS) {
+  test(`a new CSR for ${name} and ${san || "no SAN"} with ${JSON.stringify(parameters)} ${isKept ? "keeps" : "replaces"} the certificate`, async () => {
+    const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
+    const keys = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+    const request = await Pkcs10CertificateRequestGenerator.create({
+      name: `CN=${name}`,
+      keys,
+      extensions:
+        san === ""
+          ? []
+          : [new SubjectAlternativeNameExtension([{ type: "dns", value: san }, ...OTHER_NAMES])],
+      signingAlgorithm: algorithm,
+    });
+    const data = { ...parameters, csr: request.toString("pem") };
+    const found = certificateIn(pem, { kind: "certificate", path: "pki/sign/web", data });
+    assert.equal(found?.answer.certificate, isKept ? `${pem}\n` : undefined);
+  });
+}
+
+test("a certificate is reused if it is repeated, but not if another one has the same names", async () => {
+  const other = await issue({ subject: "CN=web.shop" });
+  const call = { kind: "certificate", path: "pki/issue/web", data: { common_name: "web.shop" } } as const;
+  assert.ok(certificateIn([pem, keyPem, pem].join("\n"), call));
+  assert.equal(certificateIn([pem, keyPem, other.pem, other.keyPem].join("\n"), call), undefined);
+});

@@ -1,0 +1,96 @@
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { Template } from "#lib/templates/template.ts";
+import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
+import { VaultFetcher, type VaultRequest } from "#lib/templates/vault/fetcher.ts";
+import { portsOf } from "#test/templates/render.ts";
+
+const DELETED = '{"data":{"data":null,"metadata":{"deletion_time":"2020-01-01T00:00:00Z"}}}';
+const REPLIES: Readonly<Record<string, readonly [status: number, body: string]>> = {
+  "GET sys/internal/ui/mounts/app/a%20b/c": [
+    200,
+    '{"data":{"path":"app/","type":"kv","options":{"version":"2"}}}',
+  ],
+  "GET app/data/a%20b/c?version=2": [200, '{"lease_duration":60,"data":{"data":{"n":1.0}}}'],
+  "GET app/data/gone": [404, DELETED],
+  "GET app/data/locked": [403, '{"errors":["permission denied"]}'],
+  "GET none/x": [403, '{"errors":["1 error occurred:\\n\\t* permission denied\\n\\n"]}'],
+  "GET identity/oidc/.well-known/keys": [200, '{"keys":[{"kid":"k1"}]}'],
+  "PUT pki/isue/web": [404, '{"errors":["no handler for route"]}'],
+  "PUT pki/issue/web": [
+    200,
+    '{"data":{"certificate":"CERT","private_key":"KEY","ca_chain":["CA","ROOT"],"issuing_ca":"CA"}}',
+  ],
+};
+
+function fetcherWithLog(): { fetcher: VaultFetcher; log: string[] } {
+  const log: string[] = [];
+  const send = async ({ method, path }: VaultRequest) => {
+    log.push(`${method} ${path}`);
+    const [status, body] = REPLIES[`${method} ${path}`] ?? [404, '{"errors":[]}'];
+    return { status, body: Buffer.from(body) };
+  };
+  return { fetcher: new VaultFetcher(send, () => Date.UTC(2026, 0)), log };
+}
+
+const read = (path: string, query = ""): VaultDependency => ({ kind: "read", path, query });
+
+describe("what a template needs of Vault", () => {
+  test("is read where the version of the engine keeps it, and the engine is asked for once", async () => {
+    const { fetcher, log } = fetcherWithLog();
+    const answer = await fetcher.fetch(read("app/a b/c", "version=2"));
+    assert.ok(answer.kind === "secret" && answer.isKv2);
+    assert.equal(answer.secret?.leaseDurationSeconds, 60);
+    await fetcher.fetch(read("app/a b/c", "version=2"));
+    assert.equal(log.filter((line) => line.startsWith("GET sys/")).length, 1);
+  });
+
+  test("is looked up once when much is asked for at the same time", async () => {
+    const { fetcher, log } = fetcherWithLog();
+    const dependencies = Array.from({ length: 20 }, () => read("app/a b/c", "version=2"));
+    await Promise.all(dependencies.map((dependency) => fetcher.fetch(dependency)));
+    assert.equal(log.filter((line) => line.startsWith("GET sys/")).length, 1);
+  });
+
+  test("is refused with the reason and the status", async () => {
+    const { fetcher } = fetcherWithLog();
+    await fetcher.fetch(read("app/a b/c", "version=2"));
+    const expected = {
+      message:
+        'vault.read(app/locked): permission denied (status 403): the token\'s policies lack "read" on app/data/locked',
+      status: 403,
+    };
+    await assert.rejects(fetcher.fetch(read("app/locked")), expected);
+    const nowhere =
+      /^vault\.read\(none\/x\): permission denied \(status 403\): no engine is mounted at none\/x, or/;
+    await assert.rejects(fetcher.fetch(read("none/x")), { message: nowhere });
+    const gone = { message: "vault.read(app/gone): no secret exists at app/data/gone", status: 404 };
+    await assert.rejects(fetcher.fetch(read("app/gone")), gone);
+  });
+
+  test("is refused where a write finds no path, since nothing was made", async () => {
+    const dependency: VaultDependency = { kind: "write", path: "pki/isue/web", data: { common_name: "a" } };
+    const expected = { message: /^vault\.write\(pki\/isue\/web -> .*no handler for route \(status 404\)$/ };
+    await assert.rejects(fetcherWithLog().fetcher.fetch(dependency), expected);
+  });
+
+  test("may come without Vault's envelope", async () => {
+    const template = new Template(
+      '{{ with secret "identity/oidc/.well-known/keys" }}{{ toJSON .Data.keys }}{{ end }}',
+    );
+    const answer = await fetcherWithLog().fetcher.fetch(read("identity/oidc/.well-known/keys"));
+    const { output } = template.render({ ...portsOf(), vaultAnswer: () => answer });
+    assert.equal(Buffer.from(output).toString(), '[{"kid":"k1"}]');
+  });
+
+  test("may be a certificate", async () => {
+    const template = new Template(
+      '{{ with pkiCert "pki/issue/web" "common_name=a" }}{{ .Cert }}{{ .Key }}{{ .CA }}{{ .Data.CAChain }}{{ end }}',
+    );
+    const [dependency] = template.render(portsOf()).missing;
+    assert.ok(dependency);
+    const answer = await fetcherWithLog().fetcher.fetch(dependency);
+    const { output } = template.render({ ...portsOf(), vaultAnswer: () => answer });
+    assert.equal(Buffer.from(output).toString(), "CERT\nKEY\nCA\n[CA\n ROOT\n]");
+  });
+});

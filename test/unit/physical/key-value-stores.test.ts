@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import { ConsulStore } from "#physical/consul/consul-store.ts";
+import { EtcdStore } from "#physical/etcd/etcd-store.ts";
+import { ObjectStore } from "#physical/objects/object-store.ts";
+import { S3Bucket } from "#physical/objects/s3-bucket.ts";
+import { cloudContext } from "#test/cloud-context.ts";
+import { consulMissing, etcdMissing, KeyValueServer } from "#test/databases/key-value-stores.ts";
+import { askMinio, KEYS, makeBucket, minioMissing, REGION, startMinio } from "#test/object-stores/minio.ts";
+import { runStoreContract } from "../../conformance/shared-store-contract.ts";
+
+const common = { tls: {}, maxConnections: 4 };
+
+function etcdStore(path: string, addresses: readonly string[]): Promise<EtcdStore> {
+  return EtcdStore.open({ ...common, addresses, path, username: undefined, password: undefined });
+}
+
+runStoreContract({
+  name: "etcd",
+  skip: etcdMissing(),
+  start: () => KeyValueServer.etcd(),
+  open: ({ address }, name) => etcdStore(`/${name}/`, [address]),
+  more: (server) => {
+    test("of several servers, one that is gone is passed over", async () => {
+      const gone = "http://127.0.0.1:1";
+      await assert.rejects(etcdStore("/several/", [gone]), /connection refused/);
+      const store = await etcdStore("/several/", [gone, server().address]);
+      assert.equal(await store.create("log/01", new Uint8Array([1])), true);
+      await store.close();
+    });
+  },
+});
+
+/** Asks what the store itself never does. */
+async function administer({ address }: KeyValueServer, call: string, body: object, token = "") {
+  const headers = token === "" ? {} : { Authorization: token };
+  const options = { method: "POST", headers, body: JSON.stringify(body) };
+  const answer = await fetch(`${address}/v3/auth/${call}`, options);
+  assert.equal(answer.status, 200, await answer.clone().text());
+  return (await answer.json()) as { readonly token?: string };
+}
+
+test("etcd: a node goes on when somebody changes users or rights", { skip: etcdMissing() }, async (t) => {
+  const key = join(mkdtempSync(join(tmpdir(), "etcd-key-")), "key");
+  t.after(() => rmSync(dirname(key), { recursive: true }));
+  writeFileSync(key, "a secret with which etcd signs its tokens");
+  await using server = await KeyValueServer.etcd(`--auth-token=jwt,priv-key=${key},sign-method=HS256`);
+  const root = { name: "root", password: "root-pw" };
+  await administer(server, "user/add", root);
+  await administer(server, "role/add", { name: "root" });
+  await administer(server, "user/grant", { user: "root", role: "root" });
+  await administer(server, "enable", {});
+  const login = { username: root.name, password: root.password };
+  const store = await EtcdStore.open({ ...common, ...login, addresses: [server.address], path: "/auth/" });
+  await store.put("log/01", new Uint8Array([1]));
+  const { token } = await administer(server, "authenticate", root);
+  await administer(server, "user/add", { name: "somebody", password: "else" }, token);
+  assert.deepEqual(await store.get("log/01"), new Uint8Array([1]));
+  await store.close();
+});
+
+runStoreContract({
+  name: "Consul",
+  skip: consulMissing(),
+  start: () => KeyValueServer.consul(),
+  open: ({ address }, path) => ConsulStore.open({ ...common, addresses: [address], path, token: undefined }),
+});
+
+runStoreContract({
+  name: "S3",
+  skip: minioMissing(),
+  start: startMinio,
+  open: storeInBucket,
+  more: (server) => {
+    test("no write succeeds when the bucket is gone", async () => {
+      const store = await storeInBucket(server(), "removed");
+      await store.remove({ after: "cluster/", before: "cluster/~" });
+      await askMinio(server(), "DELETE", "removed");
+      await assert.rejects(store.put("log/01", new Uint8Array([1])), /NoSuchBucket|404/);
+      await assert.rejects(store.create("log/01", new Uint8Array([1])), /NoSuchBucket|404/);
+      await store.close();
+    });
+  },
+});
+
+async function storeInBucket(server: KeyValueServer, bucket: string): Promise<ObjectStore> {
+  await makeBucket(server, bucket);
+  const source = {
+    obtain: async () => ({ value: KEYS, endsAtMs: undefined }),
+    files: [],
+    isAboutCredentials: () => false,
+  };
+  const context = cloudContext();
+  const settings = { region: REGION, credentials: source, context, kmsKeyId: undefined };
+  const calls = new S3Bucket({ ...common, ...settings, address: `${server.address}/${bucket}` });
+  return ObjectStore.open(calls, { path: "a&b'c", pause: context.pause, isReadOnly: false });
+}

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { PostgresqlStore } from "#physical/postgresql/postgresql-store.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+import { requireNewAuthority, runStoreContract } from "../../conformance/shared-store-contract.ts";
+
+function urlOf({ port }: Postgresql, login = "postgres:root-pw", query = "sslmode=require"): string {
+  return `postgres://${login}@127.0.0.1:${port}/postgres?${query}`;
+}
+
+function storeIn(
+  server: Postgresql,
+  url = urlOf(server),
+  table = "vault_kv_store",
+): Promise<PostgresqlStore> {
+  return PostgresqlStore.open({ connectionUrl: url, table, maxConnections: 4 });
+}
+
+runStoreContract({
+  name: "PostgreSQL",
+  skip: postgresqlMissing(),
+  start: () => Postgresql.start(),
+  open: (server, name) => storeIn(server, undefined, name),
+  more: (server) => {
+    test("an account that may make no table is told the statement, and uses a table that Vault had", async () => {
+      await server().query("CREATE ROLE small LOGIN PASSWORD 'pw'");
+      const url = urlOf(server(), "small:pw", "sslmode=disable");
+      await assert.rejects(
+        storeIn(server(), url),
+        /table vault_kv_store does not exist, and this account may not create it. Run: CREATE TABLE "vault_kv_store"/,
+      );
+      await server().query(
+        `CREATE TABLE vault_kv_store (parent_path TEXT COLLATE "C" NOT NULL, path TEXT COLLATE "C", key TEXT COLLATE "C", value BYTEA, CONSTRAINT pkey PRIMARY KEY (path, key))`,
+      );
+      await server().query("GRANT SELECT, INSERT, UPDATE, DELETE ON vault_kv_store TO small");
+      const store = await storeIn(server(), url);
+      assert.equal(await store.create("log/01", new Uint8Array([1])), true);
+      await store.close();
+    });
+
+    test("a wrong password is an error at once, and no message repeats it", async () => {
+      const url = urlOf(server(), "postgres:wrong-canary");
+      const failure = await storeIn(server(), url).catch((error: Error) => error);
+      assert.ok(failure instanceof Error);
+      assert.match(failure.message, /password authentication failed/);
+      assert.doesNotMatch(failure.message, /canary/);
+    });
+
+    test("a new authority of the server is trusted without a restart", () =>
+      requireNewAuthority(server(), (caFile) => {
+        const query = `sslmode=verify-full&sslrootcert=${caFile}`;
+        return storeIn(server(), urlOf(server(), undefined, query), "renewed");
+      }));
+  },
+});

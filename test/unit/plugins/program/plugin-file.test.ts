@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { sha256 as hash } from "#lib/crypto/sha256.ts";
+import { openPluginFile } from "#plugins/program/plugin-file.ts";
+
+const root = mkdtempSync(join(tmpdir(), "plugin-file-"));
+after(() => rmSync(root, { recursive: true }));
+const directory = join(root, "plugins");
+mkdirSync(directory);
+const text = "#!/bin/sh\n";
+const sha256 = hash(text).toHex();
+
+function write(name: string, mode = 0o755): string {
+  writeFileSync(join(root, name), text);
+  chmodSync(join(root, name), mode);
+  return name;
+}
+
+write("plugins/fits");
+write("plugins/asleep", 0o644);
+write("plugins/open", 0o777);
+write("outside");
+mkdirSync(join(directory, "folder"));
+symlinkSync("fits", join(directory, "link"));
+symlinkSync("../outside", join(directory, "escape"));
+
+for (const command of ["fits", "link"]) {
+  test(`opened: ${command}`, async () => {
+    const file = await openPluginFile({ directory }, { command, sha256 });
+    assert.equal(await file.readFile("utf8"), text);
+    await file.close();
+  });
+}
+
+for (const [command, reason] of [
+  ["absent", /"absent": not found in .* on this node/],
+  ["folder", /"folder": it is not a regular file/],
+  ["asleep", /"asleep": it is not executable/],
+  ["open", /"open": all users can write to it/],
+  ["escape", /"escape": it is a link to a file outside the plugin directory/],
+] as const) {
+  test(`refused: ${command}`, async () => {
+    await assert.rejects(openPluginFile({ directory }, { command, sha256 }), reason);
+  });
+}
+
+test("refused: another program under the registered name, with both hashes", async () => {
+  const wrong = "00".repeat(32);
+  const reason = new RegExp(`checksums did not match: its SHA-256 is ${sha256}, but ${wrong} is registered`);
+  await assert.rejects(openPluginFile({ directory }, { command: "fits", sha256: wrong }), reason);
+});
+
+test("refused: a plugin directory that is not there", async () => {
+  const absent = join(root, "absent");
+  await assert.rejects(
+    openPluginFile({ directory: absent }, { command: "fits", sha256 }),
+    /cannot read the plugin directory/,
+  );
+});

@@ -1,0 +1,18 @@
+// `npm run sim:mutants` takes a while; that its bugs still fit the sources is seen at once.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { EFFECT_BUGS } from "#test/effects/simulation/planted-bugs.ts";
+import { PLANTED_BUGS } from "#test/mutants/planted-bugs.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+
+test("every planted bug fits exactly one place of the sources", () => {
+  for (const { name, patches } of [...PLANTED_BUGS, ...EFFECT_BUGS]) {
+    for (const { file, find } of patches) {
+      const places = readFileSync(join(ROOT, file), "utf8").split(find).length - 1;
+      assert.equal(places, 1, `${name}: ${file}`);
+    }
+  }
+});

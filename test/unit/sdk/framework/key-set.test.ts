@@ -1,0 +1,79 @@
+// The keys that a provider of tokens publishes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { exportJWK, generateKeyPair, SignJWT } from "jose";
+import { KeySet } from "#sdk/framework/jwt/key-set.ts";
+import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
+import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
+
+const MINUTE_MS = 60_000;
+
+const URL = "https://id.example";
+
+for (const kind of ["keys", "document"]) {
+  test(`while a provider is away, logins by its old ${kind} wait for it once, not each of them`, async (t) => {
+    const { publicKey, privateKey } = await generateKeyPair("ES256");
+    const token = await new SignJWT({ sub: "ann", iss: URL })
+      .setProtectedHeader({ alg: "ES256" })
+      .sign(privateKey);
+    const published = { issuer: URL, jwks_uri: URL, keys: [await exportJWK(publicKey)] };
+    const text = JSON.stringify(published);
+    let isAway = false;
+    let asked = 0;
+    const request = async () => {
+      asked++;
+      if (isAway) throw new OutsideError("timed out", "no answer within 10 s");
+      return { status: 200, text, contentType: "application/json" };
+    };
+    let nowMs = 0;
+    t.mock.method(performance, "now", () => nowMs);
+    const outside = { request } as unknown as Outside;
+    const [keys, issuer] = [
+      new KeySet(outside, new RecordingLogger()),
+      new PublishedIssuer(outside, new RecordingLogger()),
+    ];
+    const logIn = async () => {
+      const claims =
+        kind === "keys"
+          ? keys.verify(token, ["ES256"], { url: URL, caPem: "" })
+          : issuer.verify(URL, token, ["ES256"]);
+      assert.equal((await claims)?.sub, "ann");
+    };
+    await logIn();
+    const once = asked;
+    isAway = true;
+    nowMs += 11 * MINUTE_MS;
+    for (const _ of [1, 2, 3]) await logIn();
+    assert.equal(asked, 2 * once);
+    nowMs += MINUTE_MS;
+    isAway = false;
+    await logIn();
+    assert.equal(asked, 3 * once);
+  });
+}
+
+for (const [members, isUsed] of [
+  [{ use: "jwt-svid" }, true],
+  [{ key_ops: ["sign", "verify"] }, true],
+  [{ key_ops: ["sign"] }, true],
+  [{ use: "enc" }, false],
+  [{ key_ops: ["deriveKey"] }, false],
+  [{ alg: "ES384" }, false],
+] as const) {
+  test(`a key with ${JSON.stringify(members)} ${isUsed ? "verifies" : "is named in one warning"}`, async (t) => {
+    const { publicKey, privateKey } = await generateKeyPair("ES256");
+    const token = await new SignJWT({ sub: "ann" })
+      .setProtectedHeader({ alg: "ES256", kid: "a" })
+      .sign(privateKey);
+    const text = JSON.stringify({ keys: [{ ...(await exportJWK(publicKey)), kid: "a", ...members }] });
+    const logger = new RecordingLogger();
+    const warn = t.mock.method(logger, "warn");
+    const keys = new KeySet({ request: async () => ({ status: 200, text }) } as unknown as Outside, logger);
+    for (const _ of [1, 2]) {
+      const claims = await keys.verify(token, ["ES256"], { url: URL, caPem: "" }, false);
+      assert.equal(claims?.sub, isUsed ? "ann" : undefined);
+    }
+    assert.equal(warn.mock.callCount(), isUsed ? 0 : 1);
+  });
+}

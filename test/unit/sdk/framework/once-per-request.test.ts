@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import type { Request } from "#sdk/logical/request.ts";
+
+const requestWith = (parameters: Request["parameters"]) => ({ parameters }) as Request;
+
+test("the second run of a request gets the answer of the first, other requests ask for themselves", async () => {
+  const asked = new OncePerRequest();
+  let questions = 0;
+  const ask = async () => ++questions;
+  const parameters = new Map();
+  assert.equal(await asked.run(requestWith(parameters), ask), 1);
+  assert.equal(await asked.run(requestWith(parameters), ask), 1);
+  assert.equal(await asked.run(requestWith(new Map()), ask), 2);
+});
+
+test("settings that have changed between the runs make the answer stale", async () => {
+  const asked = new OncePerRequest();
+  const request = requestWith(new Map());
+  assert.equal(await asked.run(request, async () => "of a", "a"), "of a");
+  assert.equal(await asked.run(request, async () => "of b", "b"), "of b");
+});

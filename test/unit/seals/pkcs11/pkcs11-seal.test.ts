@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { utf8 } from "#lib/base/bytes.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { EnvelopeSeal } from "#seals/envelope-seal.ts";
+import { openPkcs11Seal, PKCS11 } from "#seals/pkcs11/pkcs11-seal.ts";
+import type { Pkcs11Settings } from "#seals/pkcs11/pkcs11-settings.ts";
+import { nonceOfEnvelope } from "#test/nonce-of-envelope.ts";
+import { PIN, SoftHsm, withoutSoftHsm } from "#test/pkcs11/soft-hsm.ts";
+import { runSealContract } from "../../../conformance/seal-contract.ts";
+
+test("a token of SoftHSM is there", { skip: withoutSoftHsm }, () => {});
+if (!withoutSoftHsm) testWithTokens();
+
+function testWithTokens(): void {
+  const hsm = new SoftHsm("one", "two");
+  const modules = hsm.modules();
+  after(() => {
+    modules.close();
+    hsm[Symbol.dispose]();
+  });
+  let isAway = false;
+
+  const open = (changes: Partial<Pkcs11Settings> = {}): EnvelopeSeal<Pkcs11Settings> => {
+    const settings = {
+      library: hsm.library,
+      token: { label: "one" },
+      pin: { kind: "value", secret: Secret.ofText(PIN) },
+      key: { label: "unseal" },
+      hmacKey: undefined,
+      mechanism: undefined,
+      oaepHash: "sha1",
+      makesKeys: true,
+      encryptsInToken: false,
+      ...changes,
+    } as const;
+    return openPkcs11Seal(settings, {
+      ask: (library, question) =>
+        modules.ask(
+          library,
+          isAway ? { ...question, access: { ...question.access, token: { slot: 1 } } } : question,
+        ),
+    });
+  };
+
+  runSealContract({
+    ...PKCS11,
+    open: async () => open(),
+    openWithOtherKey: async () => open({ token: { label: "two" } }),
+    openAfterRotation: async () => open({ key: { label: "next" } }),
+    cutOff: () => {
+      isAway = true;
+      return () => {
+        isAway = false;
+      };
+    },
+    nonceOf: (blob) => nonceOfEnvelope(blob, "pkcs11"),
+    keyBytes: [utf8(PIN)],
+  });
+
+  test("each mechanism opens what another setting has wrapped since", async () => {
+    const root = Secret.ofText("the root key");
+    const ways = {
+      "aes-cbc-pad": { hmacKey: { label: "hmac" } },
+      "rsa-oaep": { mechanism: "rsa-oaep", key: { label: "rsa" } },
+      "rsa-oaep in the token": { mechanism: "rsa-oaep", key: { label: "rsa" }, encryptsInToken: true },
+    } as const;
+    for (const [name, changes] of Object.entries(ways)) {
+      const seal = open(changes);
+      const wrapped = await seal.wrap(root, "root-key");
+      assert.ok(wrapped.kind === "wrapped", name);
+      assert.ok(
+        Buffer.from(wrapped.blob)
+          .toString("latin1")
+          .includes(name.split(" ")[0] ?? ""),
+      );
+      const outcome = await open().unwrap(wrapped.blob, "root-key");
+      assert.deepEqual(outcome.kind === "unwrapped" && outcome.secret.reveal(), root.reveal());
+    }
+  });
+
+  test("a key that has wrapped the root key is not generated again when it is missing", async () => {
+    const key = { label: "lost" };
+    const wrapped = await open({ key }).wrap(Secret.ofText("the root key"), "root-key");
+    assert.ok(wrapped.kind === "wrapped");
+    const token = { label: "two" };
+    const restarted = open({ key, token });
+    assert.equal((await restarted.unwrap(wrapped.blob, "root-key")).kind, "wrong-key");
+    assert.match(JSON.stringify(await restarted.checkHealth()), /in use but missing from the token/);
+    assert.equal((await open({ key, token, makesKeys: false }).checkHealth()).healthy, false);
+  });
+
+  test("an OAEP hash that the token rejects is named", async () => {
+    const seal = open({ mechanism: "rsa-oaep", key: { label: "rsa" }, oaepHash: "sha256" });
+    assert.match(JSON.stringify(await seal.checkHealth()), /may not support rsa_oaep_hash/);
+  });
+
+  test("a missing key is made only if that is wanted, and a refused PIN is told", async () => {
+    const reasonOf = async (changes: Partial<Pkcs11Settings>) => {
+      const health = await open(changes).checkHealth();
+      return health.healthy ? "" : health.reason;
+    };
+    assert.match(await reasonOf({ makesKeys: false, key: { label: "none" } }), /no aes or rsa key "none"/);
+    const pin = { kind: "value", secret: Secret.ofText("wrong") } as const;
+    assert.match(await reasonOf({ pin }), /the token one rejected the PIN: Coffer does not send it again/);
+    assert.equal(await reasonOf({}), "");
+  });
+}

@@ -1,0 +1,132 @@
+// A node over another ordered log than Raft's: proposals, conditions, reads and the state are the same (storage/ordered-log.ts).
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
+import type { Check, Outcome } from "#storage/consensus.ts";
+import { ProposalBatch } from "#storage/proposal-codec.ts";
+import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
+import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options.ts";
+import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
+import { EventRingWriter } from "#storage/shared/event-ring.ts";
+import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
+import { StateMachine } from "#storage/state/state-machine.ts";
+import { decodeStored } from "#storage/state/stored-value.ts";
+import { SharedList, SharedLog } from "#test/shared-log.ts";
+import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import { SimulatedStatePort, storeOf } from "#test/simulation/node/simulated-state-port.ts";
+import { SimulatedStateStore } from "#test/simulation/node/simulated-state-store.ts";
+
+const RING_BYTES = 64 * 1024 + 8;
+const KEY = "logical/greeting";
+const MEMBERSHIP = { ...EMPTY_MEMBERSHIP, voters: [1, 2] };
+let nowMs = 0;
+
+async function aNode(id: number, list: SharedList) {
+  const store = new SimulatedStateStore();
+  const opened = await StateMachine.open(storeOf(store));
+  store.write(opened.begin(1, 1));
+  const machine = await StateMachine.open(storeOf(store));
+  const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+  status.set("unsealed", 1);
+  const due: (() => void | Promise<void>)[] = [];
+  const node = new ReplicatedNode({
+    id,
+    clock: { wallMs: () => 1e12 + nowMs, monotonicMs: () => nowMs },
+    openLog: (user) => new SharedLog(id, list, user),
+    state: new SimulatedStatePort({
+      store: () => store,
+      replace: () => assert.fail("nothing is replaced"),
+      random: new SeededRandom(id),
+      slowFactor: () => 1,
+      later: (_ms, run) => due.push(run),
+      onOperation: () => {},
+      recentIds: 64,
+    }),
+    status,
+    changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
+    events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
+    limits: DEFAULT_NODE_LIMITS,
+    start: { machine, membership: MEMBERSHIP, isVerified: true },
+    onRole: () => {},
+    onVerified: () => {},
+  });
+  node.start();
+  const valueNow = () => {
+    const bytes = store.getRaw(KEY);
+    return bytes && utf8Text(decodeStored(bytes).value);
+  };
+  return { node, due, valueNow };
+}
+
+type Running = Awaited<ReturnType<typeof aNode>>;
+
+/** A few turns of both nodes. */
+async function pass(nodes: readonly Running[]): Promise<void> {
+  for (let turn = 0; turn < 12; turn++) {
+    nowMs += 10;
+    for (const { node, due } of nodes) {
+      for (const run of due.splice(0)) await run();
+      node.tick();
+    }
+    await setImmediate();
+  }
+}
+
+let sequence = 0;
+async function write(at: Running, nodes: readonly Running[], value: string, checks: Check[] = []) {
+  const told: Outcome[] = [];
+  const batch = new ProposalBatch();
+  const id = { origin: 1, sequence: ++sequence, sentAtMs: at.node.clock.nowMs() };
+  batch.add(1, { epoch: 0, checks, writes: [{ key: KEY, value: utf8(value) }], id }, 4096);
+  const answers = {
+    committed: (_call: number, version: number) => void told.push({ kind: "committed", version }),
+    other: (_call: number, outcome: Outcome) => void told.push(outcome),
+    gate: () => {},
+  };
+  at.node.submit(answers, batch.take(), undefined);
+  await pass(nodes);
+  return told[0] ?? assert.fail("nobody has answered");
+}
+
+async function mayRead(at: Running, nodes: readonly Running[]): Promise<boolean | undefined> {
+  let isOpen: boolean | undefined;
+  const answers = {
+    committed: () => {},
+    other: () => {},
+    gate: (_gate: number, open: boolean) => {
+      isOpen = open;
+    },
+  };
+  at.node.submit(answers, undefined, 1);
+  await pass(nodes);
+  return isOpen;
+}
+
+test("writes reach all nodes in one order, and who was replaced without hearing of it serves nobody", async () => {
+  const list = new SharedList(2);
+  const [first, second] = [await aNode(1, list), await aNode(2, list)];
+  const both = [first, second];
+  list.lead(1);
+  await pass(both);
+  const made = await write(first, both, "hello");
+  assert.equal(made.kind, "committed");
+  assert.deepEqual([first.valueNow(), second.valueNow()], ["hello", "hello"]);
+  assert.equal((await write(second, both, "no")).kind, "not-leader");
+  assert.equal((await write(first, both, "stale", [{ key: KEY, version: 0 }])).kind, "conflict");
+  assert.equal(await mayRead(first, both), true);
+
+  first.node.log.isCutOff = true;
+  list.lead(2);
+  await pass(both);
+  assert.notEqual(await mayRead(first, both), true);
+  assert.notEqual((await write(first, both, "lost")).kind, "committed");
+  assert.equal((await write(second, both, "next")).kind, "committed");
+  assert.ok(second.node.clock.nowMs() >= first.node.clock.nowMs() - 1000);
+
+  first.node.log.isCutOff = false;
+  await pass(both);
+  assert.deepEqual([first.valueNow(), second.valueNow()], ["next", "next"]);
+  assert.equal(first.node.machine.applied.setHash.toHex(), second.node.machine.applied.setHash.toHex());
+});

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { aStagedCore, aVault } from "#test/in-process-import.ts";
+import { checkPolicyNames } from "#vault-import/content/policy-names.ts";
+import { ImportReport } from "#vault-import/import-report.ts";
+
+const rule = (path: string, capability: string) => `path "${path}" { capabilities = ["${capability}"] }`;
+const READER = rule("kv/*", "read");
+const DENY = rule("kv/payroll", "deny");
+const NEW_TOKEN = { "sys/token/id/new": { policies: ["reader", "limits"] } };
+
+/** Runs `-since` after this cluster has deleted the policy limits. */
+async function obstaclesOf(limits: string, changes: object): Promise<string> {
+  const first = {
+    "sys/policy/reader": { Raw: READER },
+    "sys/policy/limits": { Raw: limits },
+    "sys/token/id/old": { policies: ["reader", "limits"] },
+  };
+  const core = await aStagedCore({ reader: READER });
+  const report = new ImportReport();
+  const vault = aVault({ ...first, ...changes }, first);
+  await checkPolicyNames({ core, vault, report, mounts: new Map() }, []);
+  return String(report.describe().obstacles);
+}
+
+test("-since stops if a new token names a deleted policy that restricts it", async () => {
+  for (const limits of [DENY, rule("kv/payroll", "list")])
+    assert.match(await obstaclesOf(limits, NEW_TOKEN), /policy limits was deleted in this cluster/);
+});
+
+test("-since stops if a changed policy grants more to the holder of a deleted restriction", async () => {
+  const changes = { "sys/policy/reader": { Raw: rule("*", "read") } };
+  assert.match(await obstaclesOf(DENY, changes), /policy limits was deleted/);
+});
+
+test("-since does not need a deleted policy that only grants, or that no change names", async () => {
+  assert.equal(await obstaclesOf(rule("other/*", "read"), NEW_TOKEN), "");
+  assert.equal(await obstaclesOf(DENY, { "sys/token/id/new": { policies: ["reader"] } }), "");
+});

@@ -1,0 +1,94 @@
+// Imports that fail leave nothing behind: neither files on a disk that is already full, nor a plan with parts missing.
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import type { Outcome, Proposal } from "#storage/consensus.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
+import { CLAIM_KEY } from "#storage/snapshot/restore-progress.ts";
+import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { ImportService, type ImportServiceOptions } from "#vault-import/import-service.ts";
+import { IMPORT_STORE } from "#vault-import/source/received-vault.ts";
+import { IMPORTED_KEY } from "#vault-import/staged/earlier-import.ts";
+
+const ID = "0123456789abcdef";
+
+/** A node with a converted import in its data directory. */
+async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome) {
+  const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-import-"));
+  t.after(() => rmSync(dataDirectory, { recursive: true }));
+  const directory = join(dataDirectory, `import-${ID}`);
+  {
+    await using staged = await LevelStore.open({ directory, ...IMPORT_STORE, mustExist: false });
+    await staged.write([
+      { key: IMPORTED_KEY, value: encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(4000)) },
+    ]);
+  }
+  mkdirSync(`${directory}.source`);
+  await (
+    await LevelStore.open({ directory: `${directory}.base`, ...IMPORT_STORE, mustExist: false })
+  ).close();
+  const status = {
+    diskRoom: 0,
+    openLeaderTerm: 1,
+    get: (name: string) => (name === "diskRoom" ? status.diskRoom : 0),
+  };
+  const pieces = new Set<string>();
+  const thread = {
+    status,
+    logger: recordingLogger(),
+    barrier: { epoch: 1 },
+    store: {
+      get: () => undefined,
+      keys: async ({ prefix }: { prefix: string }) => (prefix === "" ? [] : [...pieces]),
+    },
+    consensus: {
+      propose: async (proposal: Proposal) => {
+        for (const { key, value } of proposal.writes)
+          if (value === undefined) pieces.delete(key);
+          else if (key !== CLAIM_KEY) pieces.add(key);
+        return propose(proposal);
+      },
+    },
+    nextId: () => 1,
+    monotonicMs: () => 0,
+    logTimeMs: () => 0,
+    pause: async () => {},
+  };
+  const service = new ImportService({
+    thread,
+    dataDirectory,
+    maxEntryBytes: 2000,
+    record: { nodeId: "n1" },
+    outdatedMembers: () => [],
+  } as unknown as ImportServiceOptions);
+  return { service, status, files: () => readdirSync(dataDirectory) };
+}
+
+test("a full disk gets back what a failed import has taken", async (t) => {
+  const { service, status, files } = await aPlan(t, () => ({ kind: "not-leader" }) as Outcome);
+  status.diskRoom = 1;
+  await assert.rejects(service.finish(ID, {}), /not imported: the disk of node n1 .* is full/);
+  assert.deepEqual(files(), []);
+});
+
+test("the files go before the entries of the log, for whose deletion a full disk has no room", async (t) => {
+  const filesAtDeletion: number[] = [];
+  let proposals = 0;
+  const { service, files } = await aPlan(t, ({ writes }) => {
+    if (writes.every(({ value }) => value === undefined)) filesAtDeletion.push(files().length);
+    return (++proposals === 1 ? { kind: "committed", version: 1 } : { kind: "not-leader" }) as Outcome;
+  });
+  await assert.rejects(service.finish(ID, {}), /no longer the leader/);
+  assert.deepEqual([filesAtDeletion.at(-1), files()], [0, []]);
+});
+
+test("an import stops when another node becomes the active one", async (t) => {
+  const { service, status } = await aPlan(t, () => {
+    status.openLeaderTerm = 2;
+    return { kind: "committed", version: 1 };
+  });
+  await assert.rejects(service.finish(ID, {}), /another node became active; import again/);
+});

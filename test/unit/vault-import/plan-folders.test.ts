@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import { removeOtherStates } from "#storage/disk/state-directory.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { BASE, PlanFolders } from "#vault-import/plan-folders.ts";
+
+const HOUR_MS = 3_600_000;
+
+function aPlan(t: TestContext) {
+  const directory = mkdtempSync(join(tmpdir(), "coffer-plans-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const plans = new PlanFolders(directory);
+  const path = plans.path("0123456789abcdef");
+  mkdirSync(path);
+  for (const suffix of ["source", BASE]) writeFileSync(`${path}.${suffix}`, "");
+  return { directory, plans, path };
+}
+
+test("the data of a plan that nobody confirms are deleted after a day", async (t) => {
+  const { directory, plans, path } = aPlan(t);
+  t.mock.timers.enable({ apis: ["setTimeout", "Date"], now: Date.now() });
+  plans.removeWhenForgotten(recordingLogger());
+  t.mock.timers.tick(23 * HOUR_MS);
+  await plans.removeForgotten();
+  assert.ok(existsSync(path));
+  t.mock.timers.tick(2 * HOUR_MS);
+  while (readdirSync(directory).length > 0) await turn();
+});
+
+test("a start deletes all files of an import that was not finished", (t) => {
+  const { directory } = aPlan(t);
+  removeOtherStates(directory);
+  assert.deepEqual(readdirSync(directory), []);
+});

@@ -1,0 +1,66 @@
+// The root key of an OpenBao that a token unsealed, in both forms that its seal has written.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { openSeal } from "#apps/server/main/open-seals.ts";
+import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { SILENT_LOGGER } from "#lib/base/logger.ts";
+import { PIN, SoftHsm, withoutSoftHsm } from "#test/pkcs11/soft-hsm.ts";
+import { wrappedRootKeys } from "#vault-import/reader/root-key.ts";
+import { rootKeyOfSeal } from "#vault-import/source/old-seal.ts";
+
+/** BlobInfo of go-kms-wrapping, with a KeyInfo that has only the key's id. */
+function blobInfo(ciphertext: Uint8Array, iv: Uint8Array, keyId: string): Uint8Array {
+  const keyInfo = new BinaryWriter().tag(3, 2).string(keyId).finish();
+  const writer = new BinaryWriter().tag(1, 2).bytes(ciphertext);
+  if (iv.length > 0) writer.tag(2, 2).bytes(iv);
+  return writer.tag(5, 2).bytes(keyInfo).finish();
+}
+
+test("a root key that OpenBao's seal has encrypted is opened by the same token", {
+  skip: withoutSoftHsm,
+}, async () => {
+  const hsm = new SoftHsm("bao");
+  const modules = hsm.modules();
+  process.env.SOFTHSM2_CONF = hsm.environment.SOFTHSM2_CONF;
+  after(() => {
+    modules.close();
+    hsm[Symbol.dispose]();
+  });
+  const access = () => ({ token: { label: "bao" }, pin: utf8(PIN) });
+  const key = { type: "aes" } as const;
+  await modules.ask(hsm.library, { access: access(), operation: "make", argument: { label: "root:1", key } });
+  const [found] = await modules.ask(hsm.library, {
+    access: access(),
+    operation: "find",
+    argument: { label: "root:1" },
+  });
+  const rootKey = crypto.getRandomValues(new Uint8Array(32));
+  const iv = crypto.getRandomValues(new Uint8Array(12));
+  const box = await modules.ask(hsm.library, {
+    access: access(),
+    operation: "use",
+    argument: {
+      verb: "Encrypt",
+      key: { label: "root:1" },
+      mechanism: { name: "aes-gcm", iv },
+      data: utf8(JSON.stringify([encodeBase64(rootKey)])),
+    },
+  });
+  const text = `seal "pkcs11" {
+    lib         = "${hsm.library}"
+    token_label = "bao"
+    pin         = "${PIN}"
+    key_label   = "root:1"
+  }`;
+  for (const [form, stored] of Object.entries({
+    "2.6, built in": blobInfo(box, iv, `root:1:${found?.id}`),
+    "2.7, the plugin": blobInfo(concatBytes(iv, box), new Uint8Array(), ":"),
+  })) {
+    const wrapped = wrappedRootKeys(() => stored);
+    const opened = await rootKeyOfSeal(wrapped, { type: "pkcs11", text }, (named) =>
+      openSeal(named, SILENT_LOGGER),
+    );
+    assert.deepEqual(opened && new Uint8Array(opened), rootKey, form);
+  }
+});
