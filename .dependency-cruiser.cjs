@@ -76,7 +76,7 @@ module.exports = {
     rule(
       "http-api imports only the response type of core",
       { path: "^src/http-api/" },
-      { path: "^src/core/", pathNot: "^src/core/model/answer\\.ts$" },
+      { path: "^src/core/", pathNot: "^src/core/model/core-response\\.ts$" },
     ),
     ...Object.entries(packageImporters).map(([name, importers]) =>
       rule(

@@ -31,7 +31,7 @@ const MAX_WRITES = 4;
 const options = readOptions({ ...LOAD_OPTIONS, nodes: 1 });
 const { quick: isQuick, json, directory, nodes } = options;
 const plan = loadPlan(options);
-const { warmupAnswers } = plan;
+const { warmupResponses } = plan;
 const scratch = mkdtempSync(join(directory, "coffer-bench-accounts-"));
 const report = newReport("accounts", { ...plan, connections: 1, nodes });
 
@@ -52,8 +52,8 @@ try {
     order(requestOf("kv2 write", app.token)),
     order(accountRequest(ACCOUNT, app.token)),
   ];
-  await warmUp(write, warmupAnswers);
-  await warmUp(account, Math.min(warmupAnswers, MAX_WARMUP_ACCOUNTS));
+  await warmUp(write, warmupResponses);
+  await warmUp(account, Math.min(warmupResponses, MAX_WARMUP_ACCOUNTS));
   using writes = await Load.open(write);
   using accounts = await Load.open(account);
   const serverPid = app.cluster.nodes.map(({ pid }) => pid);

@@ -19,9 +19,9 @@ import { newReport, type Row } from "./report/report.ts";
 
 const KEYS = 1000;
 /** By numbers of answers, so that a busy machine compares code that is as warm as on an idle one. */
-const SHORT = { rounds: 3, sliceMs: 0, answers: 1500, warmupAnswers: 6000, connections: [32] };
+const SHORT = { rounds: 3, sliceMs: 0, responses: 1500, warmupResponses: 6000, connections: [32] };
 /** Three nodes write slowly on two processors: the gate has no minutes for them. */
-const SHORT_OF_CLUSTERS = { answers: 500, warmupAnswers: 2000 };
+const SHORT_OF_CLUSTERS = { responses: 500, warmupResponses: 2000 };
 
 const others: string[] = [];
 const options = readOptions({ ...LOAD_OPTIONS, short: false, only: "" }, others);

@@ -66,13 +66,13 @@ async function measure({ name, path, body, token }: Case, count: number): Promis
   (await root.put("/v1/transit/keys/k", {})).expect(200, 204);
   (await root.put("/v1/kv/small", { a: 1 })).expect(204);
   const posts = { address: node.address, token: await token(server), path, body, count };
-  const { peakMiB, readMs, answers, tookMs } = await postWatched(node.pid, posts, {
+  const { peakMiB, readMs, responses, tookMs } = await postWatched(node.pid, posts, {
     token: rootToken,
     path: "kv/small",
   });
   const sorted = readMs.toSorted((a, b) => a - b);
   const at = (part: number) => rounded(sorted[Math.floor((sorted.length - 1) * part)] ?? Number.NaN);
-  const statuses = Object.entries(Object.groupBy(answers, ({ status }) => String(status)));
+  const statuses = Object.entries(Object.groupBy(responses, ({ status }) => String(status)));
   report.rows.push({
     name: `${count} at once: ${name}`,
     figures: {

@@ -51,9 +51,9 @@ async function measure(server: Server, protocol: Protocol, method: Method): Prom
   const run = await LoadRun.start({ protocol, method, port: server.port, connections: CONNECTIONS });
   const roundMs = (seconds * 1000) / (ROUNDS * VARIANTS.length);
   await pause(roundMs / 5);
-  const [before, first] = [await cpuOf(server), run.answers];
+  const [before, first] = [await cpuOf(server), run.responses];
   await pause(roundMs);
-  const [after, last] = [await cpuOf(server), run.answers];
+  const [after, last] = [await cpuOf(server), run.responses];
   run.stop();
   return (after - before) / (last - first);
 }

@@ -70,7 +70,7 @@ function handlerOf(core: TestCore, test: TestRequest): () => Transaction {
       mount,
       transaction,
       views: viewsOfMount(transaction, { namespace: "root", uuid: mount.entry.uuid }, thread.cache),
-      credentials: thread.outside.effects.credentials(transaction, "root", mount),
+      credentials: thread.effectServices.effects.credentials(transaction, "root", mount),
       warnings: [],
       attempt: { identifyAgain: () => undefined },
     };

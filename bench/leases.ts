@@ -35,7 +35,7 @@ const plan = {
   endings: isQuick ? 1 : Math.min(3, options.rounds ?? 3),
   timeoutMs: (options.patience ?? (isQuick ? 15 : 40)) * 1000,
   rounds: options.rounds ?? (isQuick ? 1 : 10),
-  answers: isQuick ? 1000 : 30_000,
+  responses: isQuick ? 1000 : 30_000,
 };
 const scratch = mkdtempSync(join(options.directory, "coffer-bench-leases-"));
 const report = newReport("leases", plan);

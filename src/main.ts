@@ -1,9 +1,9 @@
 // Picks what to run: the server, a local cluster, the agent, or a client command. Nothing else is loaded.
 import { runCli } from "#apps/cli/cli.ts";
 import { ProcessTerminal } from "#apps/cli/terminal.ts";
-import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
+import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 
-refuseCodeFromStrings();
+rejectCodeFromStrings();
 const program = process.env.COFFER_PROGRAM || "coffer";
 // Also hides the arguments from `ps`: they may hold secrets.
 process.title = program;

@@ -18,7 +18,7 @@ export interface Entrant {
 
 export interface BesideRunOptions extends LoadPlan {
   /** A turn takes so many answers, in place of `sliceMs`. */
-  readonly answers?: number;
+  readonly responses?: number;
   readonly keys: number;
   readonly here: Entrant;
   readonly others: readonly Entrant[];
@@ -26,7 +26,7 @@ export interface BesideRunOptions extends LoadPlan {
 
 /** @returns a row for each of the others */
 export async function beside(options: BesideRunOptions, row: BesideRow, connections: number): Promise<Row[]> {
-  const { here, others, keys, warmupAnswers } = options;
+  const { here, others, keys, warmupResponses } = options;
   using loads = new DisposableStack();
   const contestants: Contestant[] = [];
   for (const { name, cluster, allocations } of [here, ...others]) {
@@ -34,7 +34,7 @@ export async function beside(options: BesideRunOptions, row: BesideRow, connecti
     const order = { target, connections, request: requestOf(row, token), keys };
     const load = loads.use(await Load.open(order));
     // Compiled ahead of time, other programs have only caches to warm.
-    await load.answers(allocations ? warmupAnswers : Math.min(warmupAnswers, keys));
+    await load.responses(allocations ? warmupResponses : Math.min(warmupResponses, keys));
     contestants.push({ name, load, serverPid: pids, ...(allocations && { allocations }) });
   }
   const [ours, ...theirs] = await contest(contestants, options);

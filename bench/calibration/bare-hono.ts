@@ -4,7 +4,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 
 /** The answer to send: taken from the measured server. */
-export interface CannedAnswer {
+export interface CannedResponse {
   status: number;
   headers: Record<string, string>;
   body: string;
@@ -30,8 +30,8 @@ export class BareHono implements Disposable {
   }
 
   /** From now on this is answered. */
-  async answerWith(answer: CannedAnswer): Promise<void> {
-    this.#child.send(answer);
+  async respondWith(response: CannedResponse): Promise<void> {
+    this.#child.send(response);
     await once(this.#child, "message");
   }
 

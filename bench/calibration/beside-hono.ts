@@ -6,7 +6,7 @@ import { Load } from "../load/load.ts";
 import { numbered, type RequestParts } from "../load/request-parts.ts";
 import { warmUp } from "../load/warm-up.ts";
 import type { Row } from "../report/report.ts";
-import type { BareHono, CannedAnswer } from "./bare-hono.ts";
+import type { BareHono, CannedResponse } from "./bare-hono.ts";
 
 /** The request, and the server that gets it. `{n}` in the request is below `keys`. */
 export interface Question {
@@ -30,12 +30,12 @@ export interface BesideHonoOptions {
   rounds: number;
   sliceMs: number;
   /** That each of them gives before anything is measured. */
-  warmupAnswers: number;
+  warmupResponses: number;
 }
 
 export async function besideHono(options: BesideHonoOptions, entrants: readonly Entrant[]): Promise<Row[]> {
-  const { hono, sample, connections, warmupAnswers } = options;
-  await hono.answerWith(await answerOf(sample));
+  const { hono, sample, connections, warmupResponses } = options;
+  await hono.respondWith(await responseOf(sample));
   using loads = new DisposableStack();
   const enter = async ({ target, request, keys }: Question): Promise<Load> =>
     loads.use(await Load.open({ target, connections, request, keys }));
@@ -43,7 +43,7 @@ export async function besideHono(options: BesideHonoOptions, entrants: readonly 
   const { path, token = "" } = sample.request;
   const bare: Question = { ...sample, target, request: { method: "GET", path, token } };
   // All before the first is entered: a server closes connections that ask nothing for ten seconds.
-  for (const question of [bare, ...entrants]) await warmUp(question, warmupAnswers);
+  for (const question of [bare, ...entrants]) await warmUp(question, warmupResponses);
   const contestants: Contestant[] = [{ name: "hono", serverPid: hono.pid, load: await enter(bare) }];
   for (const entrant of entrants) {
     contestants.push({ name: entrant.name, serverPid: entrant.pid, load: await enter(entrant) });
@@ -70,14 +70,14 @@ function figuresOf(own: Standing, hono: Standing): Record<string, number> {
 }
 
 /** The server's answer, byte for byte, without the headers that Node adds. */
-async function answerOf({ target: { host, port }, request }: Question): Promise<CannedAnswer> {
+async function responseOf({ target: { host, port }, request }: Question): Promise<CannedResponse> {
   const { method, path, token, body } = numbered(request, 0);
-  const answer = await fetch(`http://${host}:${port}${path}`, {
+  const response = await fetch(`http://${host}:${port}${path}`, {
     method,
     headers: { "X-Vault-Token": token ?? "", "X-Vault-Request": "true" },
     ...(body !== undefined && { body }),
   });
-  const headers = Object.fromEntries(answer.headers);
+  const headers = Object.fromEntries(response.headers);
   for (const name of ["date", "connection", "keep-alive", "content-length"]) delete headers[name];
-  return { status: answer.status, headers, body: await answer.text() };
+  return { status: response.status, headers, body: await response.text() };
 }

@@ -85,8 +85,8 @@ export class AppCluster implements AsyncDisposable {
 
   /** How long `node` waits for a leader that it hears nothing of, as it has adapted to its surroundings. */
   async electionTimeoutMs(node: ClusterNode): Promise<number> {
-    const answer = await this.cluster.root(node).get("/v1/sys/metrics?format=prometheus");
-    const seconds = new Exposition(answer.expect(200).text).value("coffer_raft_election_timeout_seconds");
+    const response = await this.cluster.root(node).get("/v1/sys/metrics?format=prometheus");
+    const seconds = new Exposition(response.expect(200).text).value("coffer_raft_election_timeout_seconds");
     return Math.round(seconds * 1000);
   }
 

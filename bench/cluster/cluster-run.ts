@@ -15,7 +15,7 @@ const ROWS = ["kv2 write", "kv2 read"] as const satisfies readonly KvRow[];
 export interface ClusterRunOptions {
   readonly rounds: number;
   readonly sliceMs: number;
-  readonly warmupAnswers: number;
+  readonly warmupResponses: number;
   readonly connections: readonly number[];
   readonly hono: BareHono;
   readonly app: AppCluster;

@@ -98,8 +98,8 @@ export class FailoverRun {
 }
 
 async function leads(nodes: readonly ClusterNode[]): Promise<true | undefined> {
-  const answers = await Promise.all(nodes.map(({ client }) => client.get("/v1/sys/leader")));
-  return answers.some(({ json }) => json.is_self === true) ? true : undefined;
+  const responses = await Promise.all(nodes.map(({ client }) => client.get("/v1/sys/leader")));
+  return responses.some(({ json }) => json.is_self === true) ? true : undefined;
 }
 
 const isDone = ({ status }: WriteResult): boolean => status === 200;

@@ -13,7 +13,7 @@ export interface Load {
 
 /** Requests one after the other on every connection; counts answers. */
 export class LoadRun {
-  answers = 0;
+  responses = 0;
   #stopped = false;
   readonly #closers: (() => void)[] = [];
 
@@ -46,10 +46,10 @@ export class LoadRun {
       socket.setNoDelay(true);
       socket.on("error", reject);
       this.#closers.push(() => socket.destroy());
-      const left = new AnswerCounter();
+      const left = new ResponseCounter();
       socket.on("data", (chunk: Buffer) => {
         if (!left.ends(chunk)) return;
-        this.answers++;
+        this.responses++;
         if (!this.#stopped) socket.write(request);
       });
     });
@@ -72,7 +72,7 @@ export class LoadRun {
       stream.resume();
       stream.on("error", () => {});
       stream.on("end", () => {
-        this.answers++;
+        this.responses++;
         if (!this.#stopped) ask();
       });
     };
@@ -87,7 +87,7 @@ export class LoadRun {
 }
 
 /** Finds the end of one answer with a content length. */
-class AnswerCounter {
+class ResponseCounter {
   #missing = -1;
 
   ends(chunk: Buffer): boolean {

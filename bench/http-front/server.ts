@@ -10,7 +10,7 @@ import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { Listener } from "#lib/http/listener.ts";
 import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
-import { ANSWER, type Protocol } from "./wire.ts";
+import { type Protocol, RESPONSE } from "./wire.ts";
 
 const [variant, protocol] = process.argv.slice(2) as [string, Protocol];
 
@@ -19,7 +19,7 @@ const ENVELOPE = `${JSON.stringify({
   lease_id: "",
   renewable: false,
   lease_duration: 0,
-  data: ANSWER,
+  data: RESPONSE,
   wrap_info: null,
   warnings: null,
   auth: null,
@@ -36,20 +36,20 @@ const certificate = Buffer.from(made.certificatePem);
 const privateKey = Buffer.from(made.keyPem);
 
 function bareNode(incoming: IncomingMessage, outgoing: ServerResponse): void {
-  const answer = (): void => {
+  const respond = (): void => {
     const body = Buffer.from(ENVELOPE);
     outgoing.writeHead(200, { ...HEADERS, "Content-Length": body.length });
     outgoing.end(body);
   };
   if (incoming.method === "GET") {
-    answer();
+    respond();
     return;
   }
   const chunks: Buffer[] = [];
   incoming.on("data", (chunk: Buffer) => chunks.push(chunk));
   incoming.on("end", () => {
     JSON.parse(Buffer.concat(chunks).toString());
-    answer();
+    respond();
   });
 }
 
@@ -84,7 +84,7 @@ function front(): Promise<number> {
       operation: request.operation,
       mountType: "kv",
       warnings: [],
-      reply: { data: ANSWER },
+      response: { data: RESPONSE },
     }),
   });
   const app = buildVaultApp(api, {

@@ -2,7 +2,7 @@
 // the size that a kv v2 read has.
 
 export const PATH = "/v1/secret/data/team/service/config";
-export const ANSWER = {
+export const RESPONSE = {
   data: { password: "correct horse battery staple", user: "service" },
   metadata: {
     created_time: "2026-11-23T22:48:59.656646984Z",

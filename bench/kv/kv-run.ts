@@ -12,7 +12,7 @@ export const GATED_CONNECTIONS = 32;
 export interface KvRunOptions {
   rounds: number;
   sliceMs: number;
-  warmupAnswers: number;
+  warmupResponses: number;
   connections: readonly number[];
   rows: readonly KvRow[];
   hono: BareHono;
@@ -71,7 +71,7 @@ export class KvRun {
   }
 
   async #contest(row: KvRow, connections: number, entries: readonly Entry[]): Promise<void> {
-    const { hono, few, report, rounds, sliceMs, warmupAnswers } = this.#options;
+    const { hono, few, report, rounds, sliceMs, warmupResponses } = this.#options;
     const sample = { target: few.plain, request: requestOf(row, few.token), keys: few.keys };
     const entrants = entries.map(({ name, node, target }) => ({
       name,
@@ -81,7 +81,7 @@ export class KvRun {
       pid: node.pid,
     }));
     report.rows.push(
-      ...(await besideHono({ hono, sample, connections, rounds, sliceMs, warmupAnswers }, entrants)),
+      ...(await besideHono({ hono, sample, connections, rounds, sliceMs, warmupResponses }, entrants)),
     );
   }
 }

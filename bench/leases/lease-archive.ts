@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
 import { openRecord, type RecordKey, sealRecord } from "#core/barrier/sealed-record.ts";
 import { indexKeys, type LeaseEntry, leaseKey, leaseRecord } from "#core/leases/lease-entry.ts";
-import { markRecord } from "#core/model/outside-work.ts";
+import { markRecord } from "#core/model/external-work.ts";
 import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nodeKeySources } from "#seals/static-key.ts";

@@ -29,7 +29,7 @@ export interface LifePlan {
   /** How often the lead is passed on. */
   readonly rounds: number;
   /** Before memory is looked at: what a process does first decides how large it becomes. */
-  readonly answers: number;
+  readonly responses: number;
 }
 
 /** @param what `WITH` or `WITHOUT` */
@@ -37,7 +37,7 @@ export async function lifeOf(app: AppCluster, what: string, plan: LifePlan): Pro
   const { cleanMs = Number.NaN, votesMs = Number.NaN } = (await restarts(app)).figures;
   await app.cluster.whole();
   const { gapP50Ms = Number.NaN, gapMaxMs = Number.NaN } = await stepDowns(app, plan.rounds);
-  const memory = await memoryOf(app, plan.answers);
+  const memory = await memoryOf(app, plan.responses);
   return { name: what, figures: { cleanMs, votesMs, gapP50Ms, gapMaxMs, ...memory } };
 }
 
@@ -49,7 +49,7 @@ async function stepDowns(app: AppCluster, rounds: number): Promise<Row["figures"
 }
 
 /** Of new processes that have all done the same. */
-async function memoryOf(app: AppCluster, answers: number): Promise<Row["figures"]> {
+async function memoryOf(app: AppCluster, responses: number): Promise<Row["figures"]> {
   const { cluster, token, keys } = app;
   for (const node of cluster.nodes) {
     await node.restart();
@@ -58,7 +58,7 @@ async function memoryOf(app: AppCluster, answers: number): Promise<Row["figures"
   const leader = await cluster.leader();
   const target = app.targetOf(leader);
   for (const row of ["kv2 read", "kv2 write"] as const) {
-    await warmUp({ target, request: requestOf(row, token), keys }, answers);
+    await warmUp({ target, request: requestOf(row, token), keys }, responses);
   }
   const standbys = cluster.nodes.filter((node) => node !== leader).map(({ pid }) => rssAnonMiB(pid));
   return { leaderMiB: rssAnonMiB(leader.pid), standbyMiB: Math.max(...standbys) };

@@ -19,7 +19,7 @@ export interface ContestOptions {
   rounds: number;
   sliceMs: number;
   /** A turn takes so many answers, in place of `sliceMs`. */
-  answers?: number;
+  responses?: number;
 }
 
 export interface Standing {
@@ -42,9 +42,9 @@ interface Turn extends Slice {
 /** @returns standings in the order of the contestants */
 export async function contest(
   contestants: readonly Contestant[],
-  { rounds, sliceMs, answers }: ContestOptions,
+  { rounds, sliceMs, responses }: ContestOptions,
 ): Promise<Standing[]> {
-  const turn = (load: Load) => (answers === undefined ? load.slice(sliceMs) : load.answers(answers));
+  const turn = (load: Load) => (responses === undefined ? load.slice(sliceMs) : load.responses(responses));
   // The load programs are new and have to warm up as well.
   for (const { load } of contestants) await turn(load);
   const turns: Turn[][] = contestants.map(() => []);
@@ -64,9 +64,9 @@ async function takeTurn(
   const slice = await turn(load).catch((error: Error) => {
     throw new Error(`${name}: ${error.message}`, { cause: error });
   });
-  const cpuUs = (processMicros(serverPid) - before) / slice.answers;
+  const cpuUs = (processMicros(serverPid) - before) / slice.responses;
   const bytes = await allocations?.bytes();
-  return { ...slice, cpuUs, allocated: bytes && (bytes - (bytesBefore ?? 0)) / slice.answers };
+  return { ...slice, cpuUs, allocated: bytes && (bytes - (bytesBefore ?? 0)) / slice.responses };
 }
 
 function standing(own: readonly Turn[], first: readonly Turn[]): Standing {

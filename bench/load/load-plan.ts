@@ -2,7 +2,7 @@
 export interface LoadPlan {
   rounds: number;
   sliceMs: number;
-  warmupAnswers: number;
+  warmupResponses: number;
   connections: number[];
 }
 
@@ -20,7 +20,7 @@ export function loadPlan(asked: AskedLoad, quickConnections = "1,32"): LoadPlan 
   return {
     rounds: rounds ?? (quick ? 2 : 9),
     sliceMs: sliceMs ?? (quick ? 200 : 700),
-    warmupAnswers: quick ? 0 : 30_000,
+    warmupResponses: quick ? 0 : 30_000,
     connections: (connections || (quick ? quickConnections : "1,32,256")).split(",").map(Number),
   };
 }

@@ -17,12 +17,12 @@ export interface LoadOrder {
 }
 
 /** `each`: every key once, in order. That and `answers` take as long as they take. */
-export type LoadCall = { open: LoadOrder } | { sliceMs: number } | { answers: number } | { each: true };
+export type LoadCall = { open: LoadOrder } | { sliceMs: number } | { responses: number } | { each: true };
 
 export interface Slice {
   /** Whole answers, by status. */
   statuses: Record<string, number>;
-  answers: number;
+  responses: number;
   perSecond: number;
   p50Ms: number;
   p99Ms: number;
@@ -37,13 +37,13 @@ let requests: PreparedRequest[] = [];
 // Nobody is left to ask.
 process.on("disconnect", () => process.exit());
 process.on("message", (call: LoadCall) => {
-  answer(call).then(
+  respond(call).then(
     (result) => process.send?.({ result }),
     (error) => process.send?.({ error: String(error) }),
   );
 });
 
-async function answer(call: LoadCall): Promise<Slice | undefined> {
+async function respond(call: LoadCall): Promise<Slice | undefined> {
   if ("open" in call) {
     order = call.open;
     const { target, connections } = order;
@@ -52,8 +52,8 @@ async function answer(call: LoadCall): Promise<Slice | undefined> {
     return undefined;
   }
   if ("each" in call) return eachOnce();
-  if ("answers" in call) {
-    let left = call.answers;
+  if ("responses" in call) {
+    let left = call.responses;
     return slice(() => left-- > 0);
   }
   const endAt = performance.now() + call.sliceMs;
@@ -90,7 +90,7 @@ async function measured(next: () => PreparedRequest | undefined): Promise<Slice>
   const at = (share: number): number => sorted[Math.floor(sorted.length * share)] ?? Number.NaN;
   return {
     statuses,
-    answers: times.length,
+    responses: times.length,
     perSecond: times.length / seconds,
     p50Ms: at(0.5),
     p99Ms: at(0.99),

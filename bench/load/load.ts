@@ -26,8 +26,8 @@ export class Load implements Disposable {
   }
 
   /** So many answers. @throws Error when any of them is no success */
-  answers(answers: number): Promise<Slice> {
-    return this.#succeed({ answers });
+  responses(responses: number): Promise<Slice> {
+    return this.#succeed({ responses });
   }
 
   /** One request for each key. @throws Error when any answer is no success */
@@ -41,8 +41,8 @@ export class Load implements Disposable {
 
   async #succeed(call: LoadCall): Promise<Slice> {
     const slice = (await this.#ask(call)) as Slice;
-    const refused = Object.keys(slice.statuses).filter((status) => !status.startsWith("2"));
-    if (refused.length > 0) throw new Error(`answers under load: ${JSON.stringify(slice.statuses)}`);
+    const rejected = Object.keys(slice.statuses).filter((status) => !status.startsWith("2"));
+    if (rejected.length > 0) throw new Error(`answers under load: ${JSON.stringify(slice.statuses)}`);
     return slice;
   }
 
@@ -50,10 +50,10 @@ export class Load implements Disposable {
     const { promise, resolve, reject } = Promise.withResolvers<Slice | undefined>();
     const ended = (code: number | null): void => reject(new Error(`the load ended with code ${code}`));
     this.#child.once("exit", ended);
-    this.#child.once("message", (answer: { result?: Slice; error?: string }) => {
+    this.#child.once("message", (response: { result?: Slice; error?: string }) => {
       this.#child.off("exit", ended);
-      if (answer.error === undefined) resolve(answer.result);
-      else reject(new Error(answer.error));
+      if (response.error === undefined) resolve(response.result);
+      else reject(new Error(response.error));
     });
     this.#child.send(call);
     return promise;

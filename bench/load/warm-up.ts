@@ -11,12 +11,12 @@ const MAX_SLICES = 80;
 /** @param answers by them and not by time, since machines differ; 0: none */
 export async function warmUp(
   { target, request, keys }: Pick<LoadOrder, "target" | "request" | "keys">,
-  answers: number,
+  responses: number,
 ): Promise<void> {
-  if (answers === 0) return;
+  if (responses === 0) return;
   using load = await Load.open({ target, request, keys, connections: CONNECTIONS });
   let given = 0;
-  for (let slice = 0; slice < MAX_SLICES && given < answers; slice++) {
-    given += (await load.slice(SLICE_MS)).answers;
+  for (let slice = 0; slice < MAX_SLICES && given < responses; slice++) {
+    given += (await load.slice(SLICE_MS)).responses;
   }
 }

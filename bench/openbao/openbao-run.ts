@@ -61,7 +61,7 @@ export async function besideOpenbao(
   row: OpenbaoRow,
   connections: number,
 ): Promise<Row> {
-  const { app, openbao, warmupAnswers } = options;
+  const { app, openbao, warmupResponses } = options;
   const { keys, cluster } = app;
   const leader = app.targetOf(await cluster.leader());
   const entrants = [
@@ -69,7 +69,7 @@ export async function besideOpenbao(
     { name: "coffer", target: leader, token: app.token, serverPid: cluster.nodes.map(({ pid }) => pid) },
   ].map(({ token, ...entrant }) => ({ ...entrant, keys, request: requestFor(row, token) }));
   // Compiled ahead of time, OpenBao has only caches to warm. All before the first is entered: idle connections are closed.
-  const enough = Math.min(warmupAnswers, warmupFor(row));
+  const enough = Math.min(warmupResponses, warmupFor(row));
   for (const entrant of entrants) {
     await warmUp(entrant, entrant.name === "coffer" ? enough : Math.min(enough, keys));
   }

@@ -122,8 +122,8 @@ export class VaultCluster implements AsyncDisposable {
 async function until(client: HttpClient, path: string, status: number): Promise<void> {
   const deadline = Date.now() + START_MS;
   for (;;) {
-    const answer = await client.get(path).catch(() => undefined);
-    if (answer?.status === status) return;
+    const response = await client.get(path).catch(() => undefined);
+    if (response?.status === status) return;
     if (Date.now() > deadline) throw new Error(`the server does not answer ${path} with ${status}`);
     await delay(CHECK_INTERVAL_MS);
   }

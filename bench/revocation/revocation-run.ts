@@ -35,9 +35,9 @@ export class RevocationRun {
     const { root } = this.#node.server;
     const serials: string[] = [];
     const issue = (role: string) => async () => {
-      const answer = await root.put(`/v1/pki/issue/${role}`, { common_name: "www.example.org" });
-      if (role === "stored") serials.push(serialOf(answer));
-      return answer;
+      const response = await root.put(`/v1/pki/issue/${role}`, { common_name: "www.example.org" });
+      if (role === "stored") serials.push(serialOf(response));
+      return response;
     };
     this.#note(`issue without storing, ${when}`, await this.#node.cost(this.#sample, issue("fleeting")));
     this.#note(`issue, ${when}`, await this.#node.cost(this.#sample, issue("stored")));
@@ -50,7 +50,7 @@ export class RevocationRun {
     this.#note(`revoke, ${when}`, revoke);
     this.#costs.push(revoke.cpuUs / (2 * write.cpuUs));
     await this.#lists(when);
-    await this.#answers(when, serials);
+    await this.#responses(when, serials);
   }
 
   async afterRestart(): Promise<void> {
@@ -96,7 +96,7 @@ export class RevocationRun {
     return performance.now() - startedMs;
   }
 
-  async #answers(when: string, serials: readonly string[]): Promise<void> {
+  async #responses(when: string, serials: readonly string[]): Promise<void> {
     const { root } = this.#node.server;
     const ca = readCertificate((await root.get("/v1/pki/cert/ca")).data.certificate);
     if (!ca) throw new TypeError("the CA's certificate cannot be read");

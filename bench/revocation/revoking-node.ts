@@ -9,7 +9,7 @@ import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
 import { signerOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { processMicros, rssAnonMiB } from "../process/usage.ts";
 
@@ -60,7 +60,7 @@ export class RevokingNode implements AsyncDisposable {
   }
 
   /** Has the server answer so many requests, some at a time. */
-  async cost(count: number, ask: (at: number) => Promise<HttpAnswer>): Promise<Cost> {
+  async cost(count: number, ask: (at: number) => Promise<HttpResponse>): Promise<Cost> {
     let next = 0;
     const { pid } = this.server.process;
     const [startedMs, startedMicros] = [performance.now(), processMicros(pid)];
@@ -109,6 +109,6 @@ async function maker(caPem: string, keyPem: string): Promise<Made> {
 }
 
 /** Of a certificate that the server has answered. */
-export function serialOf({ data }: HttpAnswer): string {
+export function serialOf({ data }: HttpResponse): string {
   return data.serial_number;
 }

@@ -14,7 +14,7 @@ const SIGNING_CONNECTIONS = 8;
 export interface TransitRunOptions {
   rounds: number;
   sliceMs: number;
-  warmupAnswers: number;
+  warmupResponses: number;
   connections: readonly number[];
   rows: readonly TransitRow[];
   hono: BareHono;
@@ -35,8 +35,8 @@ export class TransitRun {
   }
 
   async #contest(row: TransitRow, connections: number): Promise<void> {
-    const { hono, node, report, rounds, sliceMs, warmupAnswers } = this.#options;
-    const pace = { rounds, sliceMs, warmupAnswers };
+    const { hono, node, report, rounds, sliceMs, warmupResponses } = this.#options;
+    const pace = { rounds, sliceMs, warmupResponses };
     const question = { target: node.target, request: node.requestOf(row), keys: 1 };
     const made = await besideHono({ hono, sample: question, connections, ...pace }, [
       { ...question, name: rowName(row, connections), pid: node.pid },

@@ -1,5 +1,5 @@
 // The only source files that may go around core/model/authorize.ts, each with its reason. Adding one is a security
-// decision: try `call.requests` or `call.otherPaths()` first (docs/decisions/authorization.md).
+// decision: try `call.requests` or `call.subRequests()` first (docs/decisions/authorization.md).
 
 export interface AuthorizationRule {
   readonly name: string;
@@ -70,7 +70,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       [`${REQUEST}events/event-delivery.ts`]: "filters each event for each subscriber, too often for routing",
       [`${REQUEST}events/outdated-events.ts`]: "withholds more events; never allows",
       "cluster/membership/lineage/missing-writes-view.ts": "filters lost writes, whose mounts may be gone",
-      "cluster/membership/paths/take-over-paths.ts": "filters lost writes, whose mounts may be gone",
+      "cluster/membership/paths/failover-paths.ts": "filters lost writes, whose mounts may be gone",
     },
   },
   {

@@ -10,7 +10,7 @@ import { globSync, mkdirSync, renameSync, rmSync, statSync, utimesSync, writeFil
 import { dirname, join, relative } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 import { versionLine } from "#lib/base/version.ts";
-import { buildPage } from "./build-page.ts";
+import { buildPage } from "./build-ui.ts";
 import { builtInPackages, isBuiltIn } from "./built-in-packages.ts";
 import { bundledLicenses } from "./bundled-licenses.ts";
 import { currentCommit } from "./current-commit.ts";

@@ -81,8 +81,8 @@ function generateWithProtobufEs(names: readonly string[]): void {
     protoFile: [...known, ...names.map((name) => described(name, known))],
   });
   const plugin = "node_modules/@bufbuild/protoc-gen-es/bin/protoc-gen-es";
-  const answer = run([plugin], toBinary(CodeGeneratorRequestSchema, request));
-  const { file, error } = fromBinary(CodeGeneratorResponseSchema, answer);
+  const response = run([plugin], toBinary(CodeGeneratorRequestSchema, request));
+  const { file, error } = fromBinary(CodeGeneratorResponseSchema, response);
   if (error) throw new Error(error);
   for (const { name, content } of file) writeFileSync(join(HOME, name), withoutComments(content));
 }

@@ -9,7 +9,7 @@ const { mib, site: isOfOtherSite } = readOptions({ mib: 1024, site: false });
 const figures = await catchUp({ mib, isDiskLost: false, isOfOtherSite });
 for (const [name, value] of Object.entries(figures))
   console.log(`${name.padEnd(20)} ${typeof value === "number" ? value.toFixed(1) : value}`);
-if (Math.max(figures.giverMib, figures.takerMib) >= LIMIT_MIB) {
+if (Math.max(figures.delegatorMib, figures.takerMib) >= LIMIT_MIB) {
   console.error(`memory grew by more than ${LIMIT_MIB} MiB`);
   process.exitCode = 1;
 }

@@ -7,7 +7,7 @@ import { simulateSites } from "#test/simulation/sites/simulate-sites.ts";
 const options = readOptions({ seeds: 300, from: 1, seed: undefined });
 const from = options.seed ?? options.from;
 const count = options.seed === undefined ? options.seeds : 1;
-const totals = { takeOvers: 0, rivalries: 0, answered: 0, lost: 0, kept: 0, renewed: 0 };
+const totals = { failovers: 0, rivalries: 0, received: 0, lost: 0, kept: 0, renewed: 0 };
 let failures = 0;
 let incidents = 0;
 for (let seed = from; seed < from + count; seed++) {
@@ -22,8 +22,8 @@ for (let seed = from; seed < from + count; seed++) {
     console.log(`seed ${seed}: ${error instanceof Error ? error.stack : error}`);
   }
 }
-const { takeOvers, rivalries, answered, lost, kept, renewed } = totals;
+const { failovers, rivalries, received, lost, kept, renewed } = totals;
 console.log(
-  `${count} seeds, ${failures} violations: ${incidents} incidents, ${takeOvers} failovers, ${rivalries} times by two sites at once, ${answered} writes answered, ${lost} of them lost and listed; ${kept} nodes kept their data, ${renewed} got new ones`,
+  `${count} seeds, ${failures} violations: ${incidents} incidents, ${failovers} failovers, ${rivalries} times by two sites at once, ${received} writes answered, ${lost} of them lost and listed; ${kept} nodes kept their data, ${renewed} got new ones`,
 );
 process.exitCode = failures === 0 ? 0 : 1;

@@ -1,4 +1,4 @@
-// `npm test`: what everybody runs before a commit, in a few minutes on two cores (everyday-tests.ts).
+// `npm test`: what everybody runs before a commit, in a few minutes on two cores (suites.ts).
 // `npm test -- filter ...`: every test file whose path contains a filter. `--others`, `--nightly`: those suites.
 // Slow suites are commands of their own; what runs here is their short form.
 import { spawn, spawnSync } from "node:child_process";
@@ -7,9 +7,9 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { SHARED_BROWSER, startSharedBrowser, withoutBrowser } from "#test/browser/browser.ts";
 import { SHARED_SERVER, startPageServer } from "#test/browser/server-with-page.ts";
-import { type Part, partOf, type Suite, suiteOf } from "./everyday-tests.ts";
 import { shareProcesses } from "./shared-processes.ts";
 import { slowestFiles } from "./slowest-files.ts";
+import { type Part, partOf, type Suite, suiteOf } from "./suites.ts";
 
 const FAILED = "failed.txt";
 

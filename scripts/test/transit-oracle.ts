@@ -26,9 +26,9 @@ for (const [name, play] of Object.entries(SCENARIOS)) {
   asked += mine.notes.length;
   for (const [at, note] of mine.notes.entries()) {
     const other = theirs.notes[at];
-    if (note.answered === other?.answered || other?.answered === "(hung up)") continue;
+    if (note.received === other?.received || other?.received === "(hung up)") continue;
     different++;
-    console.log(`${name}: ${note.asked}\n  ours  ${note.answered}\n  model ${other?.answered}\n`);
+    console.log(`${name}: ${note.asked}\n  ours  ${note.received}\n  model ${other?.received}\n`);
   }
 }
 console.log(`${asked} answers, ${different} of them different`);

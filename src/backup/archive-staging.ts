@@ -1,7 +1,7 @@
 // Sends an archive's state to every node through the log, in pieces that are not read until the switch. A new
 // restore takes over from an earlier one, whose pieces are refused from then on.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Check } from "#storage/consensus.ts";
@@ -21,7 +21,7 @@ import { ArchiveError } from "#storage/storage-errors.ts";
 import { type ProposalNeeds, proposeConfirmed } from "./propose-confirmed.ts";
 
 type Needs = ProposalNeeds & {
-  readonly store: ThreadResources["store"];
+  readonly store: CoreResources["store"];
   /** The largest entry of the log. */
   readonly maxEntryBytes: number;
 };

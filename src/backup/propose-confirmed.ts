@@ -1,14 +1,11 @@
 // Proposes writes of a restore or an import, and waits while the log is overloaded: no client can repeat
 // them.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Proposal } from "#storage/consensus.ts";
 
-export type ProposalNeeds = Pick<
-  ThreadResources,
-  "consensus" | "barrier" | "nextId" | "pause" | "monotonicMs"
->;
+export type ProposalNeeds = Pick<CoreResources, "consensus" | "barrier" | "nextId" | "pause" | "monotonicMs">;
 
 /** How long it waits for an overloaded log. */
 const TIMEOUT_MS = 30_000;

@@ -6,7 +6,7 @@ import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/sna
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
@@ -24,7 +24,7 @@ export interface SnapshotServiceOptions {
     readonly dataDirectory: string;
     readonly record: { readonly nodeId: string };
   };
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly peers: { freeze(): RecordSnapshot };
   readonly verifier: Pick<MemberVerifier, "forgeries">;
   readonly membership: Pick<MembershipOperations, "withoutImports">;
@@ -95,7 +95,7 @@ export class SnapshotService implements SnapshotPort {
       await this.#requireRoom(stateBytes);
     } catch (error) {
       await staging.discard();
-      throw error instanceof ArchiveError ? refusalOf(error) : error;
+      throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
     const owner = this.#options.effectsOwner();
     const idBefore = owner.originalDataId();
@@ -120,7 +120,7 @@ export class SnapshotService implements SnapshotPort {
   }
 }
 
-function refusalOf({ message, isTooLarge }: ArchiveError): VaultError {
+function rejectionOf({ message, isTooLarge }: ArchiveError): VaultError {
   const text = `failed checking integrity of snapshot: ${message}`;
   return new VaultError(isTooLarge ? "too_large" : "invalid_request", text);
 }

@@ -49,7 +49,7 @@ export function readAddresses(stanza: Stanza<AddressKey>, listener: ListenerOpti
     host: clusterAddr.host,
     port: clusterAddr.port + ports.forwarding - ports.cluster,
   };
-  refuseClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
+  rejectClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
   const clusteringDisabled = stanza.flag("disable_clustering") ?? false;
   return { apiAddr: api.text, clusterAddr, forwardingAddr, clusteringDisabled };
 }
@@ -70,7 +70,7 @@ interface Advertised {
 }
 
 /** Reports a clash at the key that caused the address. Those within a listener are reported already. */
-function refuseClashes(stanza: Stanza<AddressKey>, { api, cluster, forwarding }: Advertised): void {
+function rejectClashes(stanza: Stanza<AddressKey>, { api, cluster, forwarding }: Advertised): void {
   const hasCluster = stanza.has("cluster_addr");
   const forwardingKey = stanza.has("forwarding_addr") ? "forwarding_addr" : "cluster_addr";
   const clusterKey = hasCluster ? "cluster_addr" : "api_addr";

@@ -21,15 +21,15 @@ const DEFAULT_ADDRESS = "127.0.0.1:8200";
 export function devSettings(flags: DevFlags, variables: EnvironmentVariables) {
   const environment = new Environment(variables);
   const problems = new ProblemList();
-  const refuse = (flag: string, reason: string): void => {
+  const reject = (flag: string, reason: string): void => {
     problems.error({ source: `-${flag}`, line: 0, column: 0 }, "", reason);
   };
   const address = flags.listenAddress || environment.find("DEV_LISTEN_ADDRESS")?.value || DEFAULT_ADDRESS;
   const parsed = parseHostPort(address);
-  if (typeof parsed === "string") refuse("dev-listen-address", parsed);
+  if (typeof parsed === "string") reject("dev-listen-address", parsed);
   const token = flags.rootTokenId || environment.find("DEV_ROOT_TOKEN_ID")?.value;
   // Vault refuses dots as well: a token with one would look like another kind of token.
-  if (token?.includes(".")) refuse("dev-root-token-id", "must not contain a dot");
+  if (token?.includes(".")) reject("dev-root-token-id", "must not contain a dot");
   return {
     /** To be loaded before the files of -config. */
     source: { name: "-dev", text: devText(address, flags.tls) },

@@ -7,7 +7,7 @@ import {
   ignored,
   type KeyRule,
   type KeyTable,
-  refused,
+  rejected,
   type StanzaShape,
   used,
 } from "#lib/config-reader/key-table.ts";
@@ -86,7 +86,7 @@ const OWN_KEYS = {
   redact_version: used("Omit version and build date in sys/health and sys/seal-status.", {
     defaultValue: "false",
   }),
-  chroot_namespace: refused("it is not supported: name the namespace in each request"),
+  chroot_namespace: rejected("it is not supported: name the namespace in each request"),
   disable_replication_status_endpoints: ignored("replication between clusters is not supported"),
   disable_request_limiter: ignored("the adaptive request limiter is not supported"),
   purpose: ignored("listener roles are not supported"),
@@ -122,8 +122,8 @@ const SOCKET_LISTENER = {
   keys: {
     ...TCP_LISTENER.keys,
     ...allAs(TLS_KEYS, ignored(NO_TLS)),
-    ...allAs(FORWARDED_FOR_KEYS, refused(NO_ADDRESS)),
-    tls_require_and_verify_client_cert: refused(NO_TLS),
+    ...allAs(FORWARDED_FOR_KEYS, rejected(NO_ADDRESS)),
+    tls_require_and_verify_client_cert: rejected(NO_TLS),
     cluster_address: ignored('cluster peers connect to a listener "tcp"'),
     forwarding_address: ignored('cluster peers connect to a listener "tcp"'),
     ...UNIX_LISTENER.keys,
@@ -161,7 +161,7 @@ export function readListeners(root: Root, defaults: ListenerDefaults): readonly 
   for (const [index, block] of blocks.entries()) {
     const type = block.labels[0]?.toLowerCase() ?? "";
     if (type !== "tcp" && type !== "unix") {
-      refuseType(root, block, type);
+      rejectType(root, block, type);
       continue;
     }
     const location = { block, name: `listener[${index}]`, field: `listener.${type}` };
@@ -169,7 +169,7 @@ export function readListeners(root: Root, defaults: ListenerDefaults): readonly 
       type === "unix"
         ? root.child(SOCKET_LISTENER, location, (stanza) => readSocketListener(stanza, defaults))
         : root.child(TCP_LISTENER, location, (stanza) => readListener(stanza, defaults));
-    refuseOverlap(root, block, listener, listeners);
+    rejectOverlap(root, block, listener, listeners);
     listeners.push(listener);
   }
   if (blocks.length === 0 && !root.isWrong("listener"))
@@ -257,7 +257,7 @@ function onePortUp({ host, port }: HostPort): HostPort {
   return { host, port: port + 1 };
 }
 
-function refuseType(root: Root, block: HclBlock, type: string): void {
+function rejectType(root: Root, block: HclBlock, type: string): void {
   root.context.problems.error(
     block.position,
     "listener",
@@ -265,7 +265,7 @@ function refuseType(root: Root, block: HclBlock, type: string): void {
   );
 }
 
-function refuseOverlap(
+function rejectOverlap(
   root: Root,
   block: HclBlock,
   listener: ListenerOptions,
@@ -277,19 +277,19 @@ function refuseOverlap(
       root.context.problems.error(block.position, "listener.unix.address", "is already used by a listener");
     return;
   }
-  const refuse = (key: string, reason: string): void =>
+  const reject = (key: string, reason: string): void =>
     root.context.problems.error(block.position, `listener.tcp.${key}`, reason);
   const [beyond] = Object.entries(namedAddresses(listener)).filter(([, address]) => address.port > 65_535);
-  if (beyond !== undefined) refuse(beyond[0], "is above port 65535; set it explicitly");
+  if (beyond !== undefined) reject(beyond[0], "is above port 65535; set it explicitly");
   if (overlap(listener.address, listener.clusterAddress))
-    refuse("cluster_address", "is already the API address");
+    reject("cluster_address", "is already the API address");
   if (overlap(listener.address, listener.forwardingAddress))
-    refuse("forwarding_address", "is already the API address");
+    reject("forwarding_address", "is already the API address");
   if (overlap(listener.clusterAddress, listener.forwardingAddress))
-    refuse("forwarding_address", "is cluster_address");
+    reject("forwarding_address", "is cluster_address");
   const duplicate = earlier.find((other) => !other.socket && overlap(other.address, listener.address));
   if (duplicate !== undefined)
-    refuse("address", `is already used by the listener at ${formatHostPort(duplicate.address)}`);
+    reject("address", `is already used by the listener at ${formatHostPort(duplicate.address)}`);
 }
 
 function namedAddresses(listener: ListenerOptions): Readonly<Record<string, HostPort>> {

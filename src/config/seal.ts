@@ -34,7 +34,7 @@ export function readSeals(root: Root) {
   const declared = root.blocks("seal", 1).map((block, index) => declare(root, block, index));
   const enabled = chooseEnabled(root, declared);
   const disabled = declared.filter((one) => one.disabled);
-  refuseSameNames(root, [...enabled, ...disabled]);
+  rejectSameNames(root, [...enabled, ...disabled]);
   /** By priority: one Shamir seal, or one or more auto-unseal seals. */
   const seals = enabled
     .toSorted((a, b) => (a.priority ?? 0) - (b.priority ?? 0))
@@ -112,7 +112,7 @@ function evaluateSeveral(root: Root, enabled: readonly DeclaredSeal[]): void {
   }
 }
 
-function refuseSameNames(root: Root, declared: readonly DeclaredSeal[]): void {
+function rejectSameNames(root: Root, declared: readonly DeclaredSeal[]): void {
   for (const [name, [, second]] of Map.groupBy(declared, (one) => one.name)) {
     // An enabled and a disabled seal of one type need no different names.
     if (second === undefined || declared.filter((one) => one.name === name && !one.disabled).length < 2)

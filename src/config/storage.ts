@@ -5,7 +5,7 @@ import {
   ignored,
   type KeyTable,
   overriddenBy,
-  refused,
+  rejected,
   type StanzaShape,
   used,
 } from "#lib/config-reader/key-table.ts";
@@ -107,10 +107,10 @@ export const RAFT_STORAGE = {
     raft_wal: ignored(NO_RAFT_WAL),
     raft_log_verifier_enabled: ignored(NO_RAFT_WAL),
     raft_log_verification_interval: ignored(NO_RAFT_WAL),
-    redirect_addr: refused("use api_addr at the top level"),
-    advertise_addr: refused("use api_addr at the top level"),
-    cluster_addr: refused("use cluster_addr at the top level"),
-    disable_clustering: refused("Raft requires the cluster port"),
+    redirect_addr: rejected("use api_addr at the top level"),
+    advertise_addr: rejected("use api_addr at the top level"),
+    cluster_addr: rejected("use cluster_addr at the top level"),
+    disable_clustering: rejected("Raft requires the cluster port"),
   },
 } satisfies StanzaShape;
 
@@ -169,10 +169,10 @@ const SINGLE_KEYS = {
   max_entry_size: used("Maximum write size in bytes.", { defaultValue: "1048576" }),
   max_parallel: ignored("writes are queued and committed in groups"),
   max_value_size: ignored("use max_entry_size"),
-  redirect_addr: refused("use api_addr at the top level"),
-  advertise_addr: refused("use api_addr at the top level"),
-  cluster_addr: refused("use cluster_addr at the top level"),
-  disable_clustering: refused("use disable_clustering at the top level"),
+  redirect_addr: rejected("use api_addr at the top level"),
+  advertise_addr: rejected("use api_addr at the top level"),
+  cluster_addr: rejected("use cluster_addr at the top level"),
+  disable_clustering: rejected("use disable_clustering at the top level"),
 } satisfies KeyTable;
 
 export const FILE_STORAGE = {
@@ -214,7 +214,7 @@ export function readStorageBlock(root: AnyRoot, block: HclBlock): StorageOptions
       }));
   }
   if (!Object.hasOwn(STORE_TYPES, type)) {
-    root.context.problems.error(block.position, "storage", refusalOf(type));
+    root.context.problems.error(block.position, "storage", rejectionOf(type));
     return undefined;
   }
   const kind = type as keyof typeof STORE_TYPES;
@@ -243,7 +243,7 @@ function sharedStorage(
 }
 
 /** Configurations of Vault may name a database. The message says what to write instead. */
-function refusalOf(type: string): string {
+function rejectionOf(type: string): string {
   const name = JSON.stringify(type.slice(0, 32));
   return (
     `type ${name} is not supported: use postgresql, mysql, etcd, consul, s3, dynamodb, gcs or azure, ` +

@@ -3,7 +3,7 @@ import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toTexts, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { emptyBlock } from "#lib/base/hcl/hcl-block.ts";
 import { toDurationMs } from "#lib/config-reader/convert-value.ts";
-import { ignored, refused, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import { ignored, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
 export type TelemetryOptions = SettingsOf<typeof readOptions>;
@@ -53,7 +53,7 @@ export const TELEMETRY = {
     stackdriver_debug_logs: ignored(PULLED),
     add_mount_point_rollback_metrics: ignored(UNUSED),
     rollback_metrics_include_mount_point: ignored(UNUSED),
-    disable_per_mount_metrics: refused(
+    disable_per_mount_metrics: rejected(
       "per-mount metrics are always enabled; exclude them with prefix_filter",
     ),
   },

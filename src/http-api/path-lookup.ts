@@ -8,7 +8,7 @@ export interface RequestedPath {
 
 /** The traits of paths that must be known before a request is complete. */
 export interface PathLookup {
-  answersHead(requested: RequestedPath): boolean;
+  supportsHead(requested: RequestedPath): boolean;
   /** Whether slashes side by side are a part of a value. */
   endsWithBase64(requested: RequestedPath): boolean;
   /** Undefined: the body is JSON or a form. */

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Connections } from "#lib/http/client-connection.ts";
 import type { Exchange } from "#lib/http/exchange.ts";
@@ -32,7 +32,7 @@ import {
 function operationOf(
   method: string,
   query: ReadonlyMap<string, Parameter>,
-  { answersHead, recovers }: { readonly answersHead: boolean; readonly recovers: boolean },
+  { supportsHead, recovers }: { readonly supportsHead: boolean; readonly recovers: boolean },
 ): Operation {
   if (query.size > 0 && asksForHelp(query)) return "help";
   switch (method) {
@@ -54,14 +54,14 @@ function operationOf(
     case "HELP":
       return "help";
     case "HEAD":
-      if (answersHead) return "read";
+      if (supportsHead) return "read";
   }
   throw new VaultError("unsupported_operation", "unsupported operation");
 }
 
 function questionOf(query: ReadonlyMap<string, Parameter>): Operation {
   const [isList, isScan] = [queryFlag(query, "list"), queryFlag(query, "scan")];
-  if (isList && isScan) refuse("a request is either a list or a scan");
+  if (isList && isScan) throwInvalidRequest("a request is either a list or a scan");
   return isList ? "list" : isScan ? "scan" : "read";
 }
 
@@ -86,7 +86,7 @@ function recoveryOf(
 const PREFIX = "/v1/";
 
 /** The path is not below `/v1/`. */
-export class OutsideApiError extends VaultError {
+export class NonApiPathError extends VaultError {
   /** Whether a browser or a health check looks what is there. Clients of the API better get errors. */
   readonly isLook: boolean;
 
@@ -113,21 +113,21 @@ export function readRequest(
   const headers = pickHeaders(incoming.rawHeaders);
   checkFraming(incoming, headers);
   const rawPath = rawPathOf(target);
-  if (outsidePath === undefined && !rawPath.startsWith(PREFIX)) throw new OutsideApiError(incoming);
+  if (outsidePath === undefined && !rawPath.startsWith(PREFIX)) throw new NonApiPathError(incoming);
   const query = parseQuery(rawQueryOf(target));
   const asked = askedNamespace(headers.namespace);
   const isBase64 = (whole: string) =>
     options.paths?.endsWithBase64({ path: whole, askedNamespace: asked }) === true;
   const path = outsidePath ?? canonicalPath(rawPath.slice(PREFIX.length), isBase64);
   const { method = "" } = incoming;
-  const answersHead =
-    method === "HEAD" && options.paths?.answersHead({ path, askedNamespace: asked }) === true;
+  const supportsHead =
+    method === "HEAD" && options.paths?.supportsHead({ path, askedNamespace: asked }) === true;
   const recovery = recoveryOf(headers, query);
-  const operation = operationOf(method, query, { answersHead, recovers: recovery.size > 0 });
+  const operation = operationOf(method, query, { supportsHead, recovers: recovery.size > 0 });
   const parameters = operation === "recover" ? recovery : query;
   const request = requestOf(incoming, { headers, operation, path, query: parameters }, options);
   if (asked !== undefined) request.askedNamespace = asked;
-  if (answersHead) request.isHead = true;
+  if (supportsHead) request.isHead = true;
   if (operation !== "update" && operation !== "patch") return request;
   return andThen(readParameters(exchange, { headers, request }, options), (parameters) => {
     if (parameters === "streamed") request.rawBody = streamedBody(incoming, options.bodyDeadlines);

@@ -2,7 +2,7 @@
 // joins repeated headers or drops them, but a header that may occur once is refused when it occurs twice.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { FramingError } from "#lib/http/framing.ts";
 import { MAX_HEADERS } from "#lib/http/limits.ts";
 import type { RequestHeaders } from "#sdk/logical/request.ts";
@@ -70,7 +70,7 @@ export function pickHeaders(rawHeaders: readonly string[]): PickedHeaders {
 function pick(picked: PickedHeaders, name: string, value: string): void {
   switch (name as (typeof NAMES)[number]) {
     case "x-vault-token":
-      if (picked.token !== undefined) refuse("multiple tokens: X-Vault-Token is given twice");
+      if (picked.token !== undefined) throwInvalidRequest("multiple tokens: X-Vault-Token is given twice");
       picked.token = value;
       break;
     case "authorization":
@@ -116,7 +116,7 @@ function pick(picked: PickedHeaders, name: string, value: string): void {
 }
 
 function single(before: string | undefined, name: string, value: string): string {
-  return before === undefined ? value : refuse(`multiple ${name} headers`);
+  return before === undefined ? value : throwInvalidRequest(`multiple ${name} headers`);
 }
 
 /** @throws FramingError when the header stands twice: it is not known where the request ends */
@@ -131,7 +131,7 @@ export function wrapTtlOf(header: string): number | undefined {
   const seconds = parseDurationSeconds(header);
   if (typeof seconds === "number") return seconds > 0 ? seconds : undefined;
   const reason = seconds === "negative" ? "requested wrap ttl cannot be negative" : "expected a duration";
-  refuse(`error parsing X-Vault-Wrap-TTL header: ${reason}`);
+  throwInvalidRequest(`error parsing X-Vault-Wrap-TTL header: ${reason}`);
 }
 
 /**
@@ -141,7 +141,7 @@ export function wrapTtlOf(header: string): number | undefined {
  */
 export function checkFurtherHeaders({ mfa, policyOverride }: PickedHeaders): void {
   if (policyOverride && parseBoolean(policyOverride) === undefined) {
-    refuse("failed to parse X-Vault-Policy-Override header: expected a boolean");
+    throwInvalidRequest("failed to parse X-Vault-Policy-Override header: expected a boolean");
   }
   for (const value of mfa) checkSecondFactor(value);
 }
@@ -152,7 +152,9 @@ function checkSecondFactor(value: string): void {
   if (colon < 0) return;
   const what = colon === 0 ? "method name or ID" : "method value";
   if (colon > 0 && colon < value.length - 1) return;
-  refuse(`failed to parse X-Vault-MFA header: invalid data in header "X-Vault-MFA"; missing ${what}`);
+  throwInvalidRequest(
+    `failed to parse X-Vault-MFA header: invalid data in header "X-Vault-MFA"; missing ${what}`,
+  );
 }
 
 const NAMESPACE_PATH = /^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/;
@@ -166,7 +168,7 @@ export function askedNamespace(header: string | undefined): string | undefined {
   const name = withoutSlashes(header).replace(ROOT, "");
   if (name === "") return undefined;
   if (NAMESPACE_PATH.test(name)) return name;
-  refuse("X-Vault-Namespace is not a valid namespace path");
+  throwInvalidRequest("X-Vault-Namespace is not a valid namespace path");
 }
 
 /** By hand: a regular expression for the end would take quadratic time on many slashes. */

@@ -1,11 +1,11 @@
 // A request for a WebSocket passes the same steps as any other: reading, token, policies, audit.
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { HttpAnswer } from "#lib/http/exchange.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
 import { asWebSocket, type MessageSocket } from "#lib/http/websocket.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { VaultApi } from "./vault-api.ts";
-import { type Outcome, writeError } from "./write-answer.ts";
+import { type Outcome, writeError } from "./write-response.ts";
 
 type Taker = (socket: MessageSocket) => void;
 
@@ -16,23 +16,23 @@ export function servesWebSocket(url: string): boolean {
 
 /** Without a body there is nothing that a response would be needed for. */
 const NO_RESPONSE = {} as ServerResponse;
-const TAKEN: Outcome = { requestId: "", reply: undefined, operation: "read", warnings: [], mountType: "" };
+const TAKEN: Outcome = { requestId: "", response: undefined, operation: "read", warnings: [], mountType: "" };
 
 /** @param serve gives the answer, or takes the socket */
 export async function upgrade(
   api: VaultApi,
   incoming: IncomingMessage,
   serve: (request: Request) => Promise<Outcome | Taker>,
-): Promise<HttpAnswer | TakeChannel> {
+): Promise<HttpResponse | TakeChannel> {
   let taker: Taker | undefined;
   try {
-    const answer = await api.answer({ incoming, outgoing: NO_RESPONSE }, undefined, async (request) => {
+    const result = await api.respond({ incoming, outgoing: NO_RESPONSE }, undefined, async (request) => {
       const served = await serve(request);
       if (typeof served !== "function") return served;
       taker = served;
       return TAKEN;
     });
-    return taker ? asWebSocket(incoming, taker) : answer;
+    return taker ? asWebSocket(incoming, taker) : result;
   } catch (error) {
     return writeError(error, incoming.url);
   }

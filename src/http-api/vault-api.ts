@@ -5,15 +5,15 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { type App, type AppOptions, buildApp } from "#lib/http/app.ts";
 import { type ConnectionRules, Connections } from "#lib/http/client-connection.ts";
 import { Deadlines } from "#lib/http/deadlines.ts";
-import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import type { RequestLog } from "#lib/http/request-log.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestLimits } from "./limits.ts";
 import type { PathLookup } from "./path-lookup.ts";
-import { OutsideApiError, type ReadRequestOptions, readRequest } from "./read-request.ts";
+import { NonApiPathError, type ReadRequestOptions, readRequest } from "./read-request.ts";
 import type { LargeBodyRules } from "./request-body.ts";
-import { type Outcome, writeError, writeOutcome } from "./write-answer.ts";
+import { type Outcome, writeError, writeOutcome } from "./write-response.ts";
 
 export interface VaultApiOptions extends ConnectionRules {
   limits: RequestLimits;
@@ -55,7 +55,7 @@ export class VaultApi {
    * @param handle where it differs from the listener's
    * @throws VaultError
    */
-  answer(exchange: Exchange, path?: string, handle = this.#options.handle): MaybePromise<HttpAnswer> {
+  respond(exchange: Exchange, path?: string, handle = this.#options.handle): MaybePromise<HttpResponse> {
     return andThen(readRequest(exchange, this.#reading, path), (request) => {
       request.remainingMs = this.#remainingTimeOf(exchange, request);
       this.#options.requestLog?.read(exchange.incoming, request);
@@ -92,7 +92,7 @@ export class VaultApi {
   }
 }
 
-interface VaultAppOptions extends Omit<AppOptions, "answer" | "refusal"> {
+interface VaultAppOptions extends Omit<AppOptions, "respond" | "rejection"> {
   /** Where browsers and health checks are sent that ask for `/` and the like. Absent: they get 404. */
   startPage?: string | undefined;
 }
@@ -102,14 +102,14 @@ export function buildVaultApp(api: VaultApi, { startPage, ...options }: VaultApp
   return buildApp({
     ...options,
     headers: { ...options.headers, repeated: "X-Vault-Namespace" },
-    answer: (exchange) => api.answer(exchange),
-    refusal(error, target) {
-      const page = error instanceof OutsideApiError && error.isLook ? startPage : undefined;
+    respond: (exchange) => api.respond(exchange),
+    rejection(error, target) {
+      const page = error instanceof NonApiPathError && error.isLook ? startPage : undefined;
       return page === undefined ? writeError(error, target) : redirectTo(page);
     },
   });
 }
 
-export function redirectTo(location: string): HttpAnswer {
+export function redirectTo(location: string): HttpResponse {
   return { status: 307, contentType: undefined, body: undefined, headers: { Location: location } };
 }

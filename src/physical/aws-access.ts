@@ -1,7 +1,7 @@
 // Signed requests of a SharedStore to a service of AWS, or to one that is compatible with it.
 
-import { type AwsCredentials, awsRefusal, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CloudAccess, type StoreAccount } from "./cloud-access.ts";
 
@@ -32,8 +32,8 @@ export function awsAccess(options: AwsAccessOptions): CloudAccess<AwsCredentials
       const signed = await signedRequest(request, { service, region }, credentials, Date.now());
       return Object.entries(signed.headers ?? {});
     },
-    refusalOf: ({ status, headers, body }) =>
-      awsRefusal(name, { status, headers, bytes: body }) ??
-      new ServiceRefusal(name, { status, code: "", said: "" }),
+    rejectionOf: ({ status, headers, body }) =>
+      awsRejection(name, { status, headers, bytes: body }) ??
+      new ServiceRejection(name, { status, code: "", said: "" }),
   });
 }

@@ -1,7 +1,7 @@
 // Requests of a SharedStore to a service of a cloud, each with a proof of who sends it.
 import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
-import type { CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
-import { HttpAccess, type HttpAccessOptions, type StoreAnswer, type StoreRequest } from "./http-access.ts";
+import type { CloudContext, ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { HttpAccess, type HttpAccessOptions, type StoreRequest, type StoreResponse } from "./http-access.ts";
 
 export interface StoreAccount<Credentials>
   extends Pick<HttpAccessOptions, "tls" | "maxConnections" | "proxy"> {
@@ -16,7 +16,7 @@ export interface CloudAccessOptions<Credentials> extends StoreAccount<Credential
   /** @returns the headers of the request, with the proof */
   readonly headersOf: (request: StoreRequest, credentials: Credentials) => Promise<StoreHeaders>;
   /** Called for statuses that mean no success. */
-  readonly refusalOf: (answer: StoreAnswer) => ServiceRefusal;
+  readonly rejectionOf: (response: StoreResponse) => ServiceRejection;
 }
 
 export type StoreHeaders = NonNullable<StoreRequest["headers"]>;
@@ -33,27 +33,30 @@ export class CloudAccess<Credentials> {
   }
 
   /**
-   * @param expected statuses that the caller handles, besides those of success @throws ServiceRefusal for all
+   * @param expected statuses that the caller handles, besides those of success @throws ServiceRejection for all
    * others; TransportError if there was no response: the request may have been executed
    */
-  send(request: StoreRequest, expected: readonly number[] = []): Promise<StoreAnswer> {
-    const { headersOf, refusalOf } = this.#options;
+  send(request: StoreRequest, expected: readonly number[] = []): Promise<StoreResponse> {
+    const { headersOf, rejectionOf } = this.#options;
     return this.#account.use(async (credentials) => {
       const headers = await headersOf(request, credentials);
-      const answer = await this.#access.send({ ...request, headers });
-      const isSuccess = answer.status >= 200 && answer.status < 300;
-      if (isSuccess || expected.includes(answer.status)) return answer;
-      throw refusalOf(answer);
+      const response = await this.#access.send({ ...request, headers });
+      const isSuccess = response.status >= 200 && response.status < 300;
+      if (isSuccess || expected.includes(response.status)) return response;
+      throw rejectionOf(response);
     });
   }
 
   /** @returns the content, read while it arrives @throws as `send` */
   open(request: StoreRequest): Promise<AsyncIterable<Uint8Array>> {
-    const { headersOf, refusalOf } = this.#options;
+    const { headersOf, rejectionOf } = this.#options;
     return this.#account.use(async (credentials) => {
-      const answer = await this.#access.open({ ...request, headers: await headersOf(request, credentials) });
-      if ("content" in answer) return answer.content;
-      throw refusalOf(answer);
+      const response = await this.#access.open({
+        ...request,
+        headers: await headersOf(request, credentials),
+      });
+      if ("content" in response) return response.content;
+      throw rejectionOf(response);
     });
   }
 

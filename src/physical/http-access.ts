@@ -1,8 +1,8 @@
 // HTTP requests of a SharedStore to one of several addresses: the next one after a failure.
 import { Readable } from "node:stream";
-import { readBody } from "#lib/client/answer.ts";
 import { NodeTransport } from "#lib/client/node-transport.ts";
 import type { ProxySettings } from "#lib/client/proxy-settings.ts";
+import { readBody } from "#lib/client/response.ts";
 import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import { requestLineOf, TransportError, type WireRequest } from "#lib/client/transport.ts";
@@ -33,11 +33,11 @@ export interface LargeBody {
 export type StoreBody = Uint8Array | LargeBody;
 
 /** A success whose body has not been read. It ends with an error when nothing more arrives. */
-export interface OpenAnswer extends Pick<StoreAnswer, "status" | "headers"> {
+export interface OpenResponse extends Pick<StoreResponse, "status" | "headers"> {
   readonly content: AsyncIterable<Uint8Array>;
 }
 
-export interface StoreAnswer {
+export interface StoreResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly body: Uint8Array;
@@ -48,7 +48,7 @@ const TIMEOUT_MS = 5000;
 const STALL_MS = 60_000;
 const IDLE_MS = 30_000;
 /** A list of many large entries. */
-const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 256 * 1024 * 1024;
 
 export class HttpAccess {
   readonly #transport: NodeTransport;
@@ -59,11 +59,11 @@ export class HttpAccess {
   constructor({ addresses, tls, maxConnections, proxy }: HttpAccessOptions) {
     this.#addresses = addresses.map(parseServerAddress);
     const connections = { limit: maxConnections, idleMs: IDLE_MS };
-    this.#transport = new NodeTransport({ tls, proxy, connections, leavesRefusing: true });
+    this.#transport = new NodeTransport({ tls, proxy, connections, leavesRejecting: true });
   }
 
   /** @throws TransportError if there was no response: the request may have been executed */
-  async send(request: StoreRequest): Promise<StoreAnswer> {
+  async send(request: StoreRequest): Promise<StoreResponse> {
     for (let tried = 1; ; tried++) {
       try {
         return await this.#sendOnce(request);
@@ -75,14 +75,14 @@ export class HttpAccess {
   }
 
   /** The first address answers with content that is read while it arrives. @throws as `send` */
-  async open({ method, target, headers = [] }: StoreRequest): Promise<StoreAnswer | OpenAnswer> {
+  async open({ method, target, headers = [] }: StoreRequest): Promise<StoreResponse | OpenResponse> {
     const address = this.#addresses[0] as ServerAddress;
     const stall = new StallWatch();
     const request = { method, address, target: address.basePath + target, headers, body: undefined };
     const response = await this.#transport.send({ ...request, signal: stall.signal });
     const { status, headers: received } = response;
     if (status === 200) return { status, headers: received, content: stall.watched(response.body) };
-    const body = await readBody(response, MAX_ANSWER_BYTES, requestLineOf(request));
+    const body = await readBody(response, MAX_RESPONSE_BYTES, requestLineOf(request));
     return { status, headers: received, body };
   }
 
@@ -90,7 +90,7 @@ export class HttpAccess {
     this.#transport.close();
   }
 
-  async #sendOnce({ method, target, headers = [], body }: StoreRequest): Promise<StoreAnswer> {
+  async #sendOnce({ method, target, headers = [], body }: StoreRequest): Promise<StoreResponse> {
     const at = this.#next;
     const address = this.#addresses[at] as ServerAddress;
     const { stall, ...transfer } = transferOf(headers, body);
@@ -99,7 +99,7 @@ export class HttpAccess {
       const response = await this.#transport.send(request);
       // While S3 completes a multipart upload, it sends blanks for minutes to show progress.
       const watched = stall ? { ...response, body: Readable.from(stall.watched(response.body)) } : response;
-      const content = await readBody(watched, MAX_ANSWER_BYTES, requestLineOf(request));
+      const content = await readBody(watched, MAX_RESPONSE_BYTES, requestLineOf(request));
       if (response.status >= 500) this.#moveOn(at);
       return { status: response.status, headers: response.headers, body: content };
     } catch (error) {

@@ -1,5 +1,5 @@
 // Keys that all storages with a shared log have.
-import { ignored, type KeyTable, refused, used } from "#lib/config-reader/key-table.ts";
+import { ignored, type KeyTable, rejected, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 const SEVERAL_NODES = "high availability is always enabled";
@@ -12,10 +12,10 @@ export const COMMON_KEYS = {
   max_entry_size: used("Maximum write size in bytes.", { defaultValue: "1048576" }),
   max_idle_connections: ignored("idle connections are closed after ten seconds"),
   ha_enabled: ignored(SEVERAL_NODES),
-  redirect_addr: refused("use api_addr at the top level"),
-  advertise_addr: refused("use api_addr at the top level"),
-  cluster_addr: refused("use cluster_addr at the top level"),
-  disable_clustering: refused("use disable_clustering at the top level"),
+  redirect_addr: rejected("use api_addr at the top level"),
+  advertise_addr: rejected("use api_addr at the top level"),
+  cluster_addr: rejected("use cluster_addr at the top level"),
+  disable_clustering: rejected("use disable_clustering at the top level"),
 } satisfies KeyTable;
 
 export function readMaxConnections(stanza: Stanza<"max_parallel">): number {

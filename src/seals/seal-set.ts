@@ -25,7 +25,7 @@ export class SealSet implements Seal {
   /** Members that could not be used when they were last asked. */
   readonly #ill = new Set<Seal>();
   /** The own copy that a member has refused to open: its key was replaced, and the copy must be made anew. */
-  readonly #refused = new WeakMap<Seal, Uint8Array>();
+  readonly #rejected = new WeakMap<Seal, Uint8Array>();
 
   /** @param members in the order in which they are asked to open */
   constructor(members: readonly SealMember[], pause: Pause) {
@@ -137,7 +137,7 @@ export class SealSet implements Seal {
   hasCopyOfAny(blob: Uint8Array, members: readonly SealMember[]): boolean {
     const copies = copiesIn(blob);
     return members.some((member) =>
-      copies.some((copy) => this.#isOwn(member, copy) && !this.#isRefused(member, copy)),
+      copies.some((copy) => this.#isOwn(member, copy) && !this.#isRejected(member, copy)),
     );
   }
 
@@ -162,12 +162,12 @@ export class SealSet implements Seal {
 
   #hasFreshCopy(member: SealMember, copies: readonly SealedCopy[]): boolean {
     const copy = copies.find((one) => this.#isNamedAs(member, one));
-    return copy !== undefined && !member.seal.needsRewrap(copy.blob) && !this.#isRefused(member, copy);
+    return copy !== undefined && !member.seal.needsRewrap(copy.blob) && !this.#isRejected(member, copy);
   }
 
-  #isRefused({ seal }: SealMember, { blob }: SealedCopy): boolean {
-    const refused = this.#refused.get(seal);
-    return refused !== undefined && sameBytes(refused, blob);
+  #isRejected({ seal }: SealMember, { blob }: SealedCopy): boolean {
+    const rejected = this.#rejected.get(seal);
+    return rejected !== undefined && sameBytes(rejected, blob);
   }
 
   async #open(member: SealMember, copy: SealedCopy, purpose: SealPurpose): Promise<UnwrapOutcome> {
@@ -175,8 +175,8 @@ export class SealSet implements Seal {
     const outcome = await seal.unwrap(copy.blob, purpose);
     this.#note(seal, outcome.kind !== "unreachable");
     if (outcome.kind === "unreachable" || !this.#isOwn(member, copy)) return outcome;
-    if (outcome.kind === "unwrapped") this.#refused.delete(seal);
-    else this.#refused.set(seal, copy.blob);
+    if (outcome.kind === "unwrapped") this.#rejected.delete(seal);
+    else this.#rejected.set(seal, copy.blob);
     return outcome;
   }
 

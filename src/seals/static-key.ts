@@ -75,7 +75,7 @@ function fromFile(
   path: string,
   { sources, onWarning }: { sources: KeySources; onWarning: (warning: string) => void },
 ): Uint8Array | undefined {
-  const { bytes, readableByOthers } = readOrRefuse(setting, path, sources);
+  const { bytes, readableByOthers } = readOrReject(setting, path, sources);
   if (readableByOthers) onWarning(`${setting}: every user of this machine can read ${path}`);
   if (bytes.length > MAX_KEY_FILE_BYTES) {
     throw new SealSettingError(setting, `${path} is longer than ${MAX_KEY_FILE_BYTES} bytes`);
@@ -85,7 +85,7 @@ function fromFile(
   return key;
 }
 
-function readOrRefuse(setting: string, path: string, sources: KeySources): KeyFile {
+function readOrReject(setting: string, path: string, sources: KeySources): KeyFile {
   try {
     return sources.readFile(path);
   } catch (error) {

@@ -49,7 +49,7 @@ export function readStaticSeal(stanza: Stanza<StaticKeyName>): StaticSettings | 
     if (!stanza.has("current_key")) stanza.error("current_key", "is required");
     return undefined;
   }
-  if (previous !== undefined) refuseMixUp(stanza, current, previous);
+  if (previous !== undefined) rejectMixUp(stanza, current, previous);
   return { current, previous };
 }
 
@@ -69,7 +69,7 @@ function readKey(
   return key === undefined || id === undefined ? undefined : { id, key };
 }
 
-function refuseMixUp(stanza: Stanza<StaticKeyName>, current: StaticKey, previous: StaticKey): void {
+function rejectMixUp(stanza: Stanza<StaticKeyName>, current: StaticKey, previous: StaticKey): void {
   const sameKey = sameSource(current.key, previous.key);
   if (current.id === previous.id)
     stanza.error("previous_key_id", "is the same as current_key_id: each key needs its own ID");

@@ -114,7 +114,7 @@ export type AppendOutcome =
       readonly firstIndex: number;
       readonly lastIndex: number;
       /** Why a change of the members was refused: an entry without data has taken its place. */
-      readonly refusedChange: string | undefined;
+      readonly rejectedChange: string | undefined;
     }
   /** `uncommitted-limit`: too many entries are waiting. Any other reason: this node does not lead. */
   | { readonly kind: "dropped"; readonly reason: string }

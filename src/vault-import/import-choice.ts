@@ -1,7 +1,7 @@
 // Which mounts of the old server are imported, and to which paths.
 
 import { mountPath, requireFreeName } from "#core/mounts/mount-names.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { VaultMount } from "./content/imported-mounts.ts";
 
 export interface ImportChoice {
@@ -40,7 +40,7 @@ export function readChoice(given: GivenChoice): ImportChoice {
   const slashed = (path: string): string => (path.endsWith("/") ? path : `${path}/`);
   const pairs = rename.map((pair) => {
     const [from = "", to = ""] = pair.split("=");
-    if (from === "" || to === "") refuse("rename: expected pairs such as old/=new/");
+    if (from === "" || to === "") throwInvalidRequest("rename: expected pairs such as old/=new/");
     return [slashed(from), slashed(to)] as const;
   });
   for (const [from, to] of pairs) requireSameKind(from, to);
@@ -48,8 +48,10 @@ export function readChoice(given: GivenChoice): ImportChoice {
     paths?.map(slashed),
   );
   for (const path of [...replace, ...keep]) {
-    if (replace.includes(path) && keep.includes(path)) refuse(`${path} is in both replace and keep`);
-    if (only.length > 0 && !only.includes(path)) refuse(`only: add ${path} to replace or keep it`);
+    if (replace.includes(path) && keep.includes(path))
+      throwInvalidRequest(`${path} is in both replace and keep`);
+    if (only.length > 0 && !only.includes(path))
+      throwInvalidRequest(`only: add ${path} to replace or keep it`);
   }
   return { only, renamed: new Map(pairs), replace, keep, allowsRotation: allow_rotation === true };
 }
@@ -58,7 +60,7 @@ export function readChoice(given: GivenChoice): ImportChoice {
 function requireSameKind(from: string, to: string): void {
   if (!from.startsWith(AUTH)) requireFreeName(mountPath(to), "mount");
   else if (to.startsWith(AUTH)) mountPath(to.slice(AUTH.length));
-  else refuse(`rename: ${from} is an auth method: its new path must begin with ${AUTH}`);
+  else throwInvalidRequest(`rename: ${from} is an auth method: its new path must begin with ${AUTH}`);
 }
 
 /** @param mounts that can be imported @throws VaultError invalid_request for others, which may be mistyped */
@@ -69,6 +71,7 @@ export function requireKnown(
   const known = new Set(mounts.map(({ entry }) => entry.path));
   for (const [setting, paths] of Object.entries({ only, replace, keep, rename: [...renamed.keys()] })) {
     const unknown = paths.find((path) => !known.has(path));
-    if (unknown !== undefined) refuse(`${setting}: the old server has no mount at ${unknown} to import`);
+    if (unknown !== undefined)
+      throwInvalidRequest(`${setting}: the old server has no mount at ${unknown} to import`);
   }
 }

@@ -5,13 +5,13 @@ import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
@@ -41,16 +41,16 @@ import {
   importedServers,
   requireNotOlder,
 } from "./staged/earlier-import.ts";
-import { type CommitGuard, commitIfCurrent, recordBase } from "./staged/plan-base.ts";
+import { type CheckedCommit, commitIfCurrent, recordBase } from "./staged/plan-base.ts";
 
 export interface ImportServiceOptions {
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly dataDirectory: string;
   readonly maxEntryBytes: number;
   readonly record: { readonly nodeId: string };
   readonly openSeal: OpenSeal;
   /** Wires a core on other resources than the thread's own. */
-  readonly assemble: (thread: ThreadResources) => CoreServices;
+  readonly assemble: (thread: CoreResources) => CoreServices;
   /** Names of members whose version does not know namespaces, which an import may contain. */
   readonly outdatedMembers: () => readonly string[];
 }
@@ -93,7 +93,7 @@ export class ImportService {
     const before = since ? this.#kept.find(thread.cache) : this.#kept.findIfKept(thread.cache);
     const id = received.keys.id ?? encodeHex(secureRandom.bytes(8));
     await mkdir(this.#plans.path(id), { mode: 0o700 }).catch(() =>
-      refuse("id: an import with this id already exists"),
+      throwInvalidRequest("id: an import with this id already exists"),
     );
     const report = new ImportReport();
     using progress = this.#progressOf(id, request);
@@ -111,7 +111,7 @@ export class ImportService {
       const isWhole = source.choice.only.length === 0;
       const earlier = isWhole ? this.#earlierImport(source.vault) : undefined;
       if (since && !earlier)
-        refuse("since: the last import was from another server, or was not a full import");
+        throwInvalidRequest("since: the last import was from another server, or was not a full import");
       if (since && earlier) requireNotOlder(earlier, source.index);
       const vault = earlier ? source.vault : source.vault.whole;
       const core = StagedCore.of({ thread, staged, assemble, earlier });
@@ -124,7 +124,7 @@ export class ImportService {
     } catch (error) {
       await this.discard(id);
       if (isNoSpace(error)) throw this.#diskFull(error);
-      throw error instanceof ArchiveError ? refusalOf(error) : error;
+      throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
     if (report.isBlocked) await this.discard(id);
     else this.#plans.removeWhenForgotten(thread.logger);
@@ -184,7 +184,7 @@ export class ImportService {
     const { thread, maxEntryBytes } = this.#options;
     using progress = this.#progressOf(id, request);
     await using base = await this.#open(id, true, BASE);
-    const guard: CommitGuard = (commit) => commitIfCurrent(thread, { staged, base }, commit);
+    const guard: CheckedCommit = (commit) => commitIfCurrent(thread, { staged, base }, commit);
     if (await addedAtOnce(thread, staged, { maxEntryBytes, guard })) return;
     progress.begin("distributing", await sizeOfFiles(this.#plans.path(id)));
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes });
@@ -212,7 +212,7 @@ export class ImportService {
     const { barrier, cache, logger } = this.#options.thread;
     this.#mounts = parts.mounts;
     cache.onChange("core", (key) => {
-      if (key !== OWNER_KEY || barrier.isSealed || parts.outside.effectsOwner.holdReason()) return;
+      if (key !== OWNER_KEY || barrier.isSealed || parts.effectServices.effectsOwner.holdReason()) return;
       this.#kept.removeOthers().catch((error: unknown) => {
         logger.warn("cannot delete the data of an earlier import", { error: String(error) });
       });
@@ -255,12 +255,14 @@ export class ImportService {
     const directory = this.#plans.path(id, suffix);
     return LevelStore.open({ directory, ...IMPORT_STORE, mustExist }).catch((error: unknown) => {
       if (!mustExist) throw error;
-      return refuse("import not found on this node: the active node may have changed; import again");
+      return throwInvalidRequest(
+        "import not found on this node: the active node may have changed; import again",
+      );
     });
   }
 }
 
-function refusalOf({ message, isTooLarge }: ArchiveError): VaultError {
+function rejectionOf({ message, isTooLarge }: ArchiveError): VaultError {
   return new VaultError(
     isTooLarge ? "too_large" : "invalid_request",
     `this is not a Vault snapshot: ${message}`,

@@ -3,8 +3,8 @@ import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
-import { bringMounts, type Came } from "./content/bring-mounts.ts";
-import { bringNamespaces, folderOf } from "./content/bring-namespaces.ts";
+import { type Came, copyMounts } from "./content/copy-mounts.ts";
+import { copyNamespaces, folderOf } from "./content/copy-namespaces.ts";
 import { fillMount } from "./content/fill-mount.ts";
 import { FormerMounts } from "./content/former-mounts.ts";
 import type { ImportPart } from "./content/import-part.ts";
@@ -46,7 +46,7 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
   if (!isWhole) return await finishChosen(root, came.get("") ?? [], choice);
   const imported: ImportedNamespace[] = [{ part: root, came: came.get("") ?? [] }];
   await importCallers(root, came.get("") ?? []);
-  for (const namespace of await bringNamespaces(root)) {
+  for (const namespace of await copyNamespaces(root)) {
     const part = {
       core: core.in(namespace),
       vault: vault.below(folderOf(namespace)),
@@ -68,11 +68,7 @@ async function importMounts(
 ): Promise<Came[]> {
   const { core, vault, report } = part;
   const former = await FormerMounts.of(vault, namespace);
-  const came = await bringMounts(
-    { core, vault, former, report },
-    await vaultMounts(vault, namespace),
-    choice,
-  );
+  const came = await copyMounts({ core, vault, former, report }, await vaultMounts(vault, namespace), choice);
   const isWhole = choice.only.length === 0;
   // Before the mounts are filled: roles may name password policies.
   if (isWhole) await importPolicies(part);
@@ -137,7 +133,7 @@ async function importCluster(
   };
   await importRateLimits(root, renamed);
   const clusterId = clusterIdOf(vault);
-  await core.run((transaction) => core.parts.outside.effectsOwner.leaveTo(transaction, clusterId));
+  await core.run((transaction) => core.parts.effectServices.effectsOwner.leaveTo(transaction, clusterId));
 }
 
 export function clusterIdOf(vault: StoredVault): string {

@@ -79,8 +79,8 @@ describe("KMIP clients", { skip: python.skip }, () => {
     using there = await until("its port", () => KmipConnection.open({ port: own, ...client }));
     readResponse(await there.ask(writeRequest(4, OPERATION.query, [])));
     const locate = writeRequest(4, OPERATION.locate, []);
-    const refused = await there.ask(locate);
-    assert.throws(() => readResponse(refused), /does not allow the operation Locate/);
+    const rejected = await there.ask(locate);
+    assert.throws(() => readResponse(rejected), /does not allow the operation Locate/);
     await assert.rejects(KmipConnection.open({ port, ...client, maxVersion: "TLSv1.2" }));
   });
 

@@ -10,7 +10,7 @@ type Call = (...args: unknown[]) => Promise<Record<string, never>>;
 type Client = Record<string, Call> & { token: string };
 const nodeVault = createRequire(import.meta.url)("node-vault") as (options: object) => Client;
 
-async function refusedWith(status: number, call: Promise<unknown>): Promise<void> {
+async function rejectedWith(status: number, call: Promise<unknown>): Promise<void> {
   await assert.rejects(
     call,
     (error: { response?: { statusCode?: number } }) => error.response?.statusCode === status,
@@ -42,13 +42,13 @@ test("node-vault initialises, unseals, mounts, writes policies and secrets, logs
   await vault.update?.("box/data/a/b", { data: { more: 1 } });
   assert.deepEqual(any(await vault.read?.("box/data/a/b")).data.data, { k: "v", more: 1 });
   await vault.delete?.("box/metadata/a/b");
-  await refusedWith(404, any(vault.read?.("box/data/a/b")));
+  await rejectedWith(404, any(vault.read?.("box/data/a/b")));
 
   await vault.write?.("box/data/v", { data: { n: 1 } });
   await vault.write?.("box/data/v", { data: { n: 2 }, options: { cas: 1 } });
-  await refusedWith(400, any(vault.write?.("box/data/v", { data: { n: 3 }, options: { cas: 1 } })));
+  await rejectedWith(400, any(vault.write?.("box/data/v", { data: { n: 3 }, options: { cas: 1 } })));
   await vault.delete?.("box/data/v");
-  await refusedWith(404, any(vault.read?.("box/data/v")));
+  await rejectedWith(404, any(vault.read?.("box/data/v")));
   await vault.write?.("box/undelete/v", { versions: [2] });
   await vault.write?.("box/destroy/v", { versions: [1] });
   assert.equal(any(await vault.read?.("box/data/v")).data.data.n, 2);
@@ -59,7 +59,7 @@ test("node-vault initialises, unseals, mounts, writes policies and secrets, logs
   assert.deepEqual(any(await vault.read?.("/old/a")).data, { k: "v" });
   assert.deepEqual(any(await vault.list?.("old")).data.keys, ["a"]);
   await vault.delete?.("old/a");
-  await refusedWith(404, any(vault.read?.("old/a")));
+  await rejectedWith(404, any(vault.read?.("old/a")));
   await vault.unmount?.({ mount_point: "old" });
 
   await vault.enableAudit?.({
@@ -83,7 +83,7 @@ test("node-vault initialises, unseals, mounts, writes policies and secrets, logs
   assert.equal(any(await vault.tokenLookupAccessor?.({ accessor: token.accessor })).data.id, "");
   assert.equal(any(await limited.tokenRenewSelf?.({ increment: "20m" })).auth.lease_duration, 1200);
   await limited.tokenRevokeSelf?.();
-  await refusedWith(403, any(limited.tokenLookupSelf?.()));
+  await rejectedWith(403, any(limited.tokenLookupSelf?.()));
 
   await vault.enableAuth?.({ mount_point: "userpass", type: "userpass" });
   await vault.write?.("auth/userpass/users/bob", { password: "long enough", policies: "reader" });

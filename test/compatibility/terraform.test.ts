@@ -36,13 +36,13 @@ test("an account that may do everything but make tokens is of no use to the prov
   await using server = await ServerProcess.start({ dev: ["-dev-root-token-id=root"] });
   const send = async (token: string, path: string, body: object) => {
     const headers = { "X-Vault-Token": token };
-    const reply = await fetch(`${server.address}/v1/${path}`, {
+    const response = await fetch(`${server.address}/v1/${path}`, {
       method: "POST",
       headers,
       body: JSON.stringify(body),
     });
-    const text = await reply.text();
-    return { status: reply.status, ...(text !== "" && JSON.parse(text)) };
+    const text = await response.text();
+    return { status: response.status, ...(text !== "" && JSON.parse(text)) };
   };
   const policy = `path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
     path "auth/token/create" { capabilities = ["deny"] }`;

@@ -237,10 +237,10 @@ const CASES: Readonly<Record<string, Case>> = {
 for (const [what, { path, bodies, read = {}, warning }] of Object.entries(CASES)) {
   test(what, async () => {
     const core = await withMountOf(path);
-    let answer = await core.post(path, bodies[0]);
-    for (const body of bodies.slice(1)) answer = await core.post(path, body);
-    assert.ok(answer.status < 300, answer.errors.join());
-    if (warning) assert.match(`${answer.warnings}`, warning);
+    let response = await core.post(path, bodies[0]);
+    for (const body of bodies.slice(1)) response = await core.post(path, body);
+    assert.ok(response.status < 300, response.errors.join());
+    if (warning) assert.match(`${response.warnings}`, warning);
     const names = Object.keys(read);
     const { data } = await core.get(path);
     assert.deepEqual(Object.fromEntries(names.map((name) => [name, data?.[name]])), read);

@@ -11,7 +11,7 @@ const SEED = 7;
 
 test("every kind of account that an engine makes has its row", () => {
   const made = ENGINES.flatMap(({ type, secrets = [] }) =>
-    secrets.filter(({ isOutside }) => isOutside).map(({ name }) => `${type} ${name}`),
+    secrets.filter(({ isExternal }) => isExternal).map(({ name }) => `${type} ${name}`),
   );
   const known = ACCOUNTS_ROWS.map(({ engine, secret }) => `${engine.type} ${secret}`);
   assert.deepEqual(known.toSorted(), made.toSorted());

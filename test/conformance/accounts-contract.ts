@@ -74,17 +74,17 @@ export const ACCOUNTS_CASES: readonly Case<AccountsRow>[] = [
   {
     name: "the answer to a creation is lost, and other servers do not know the account yet",
     async check(row, random) {
-      if (row.isNamedByAnswer) return;
+      if (row.isNamedByResponse) return;
       for (const lostAt of [1, 2]) {
         await using world = await AccountsWorld.with(row);
         let changes = 0;
         let route = 0;
-        const losesAnswer = () => {
+        const losesResponse = () => {
           if (++changes !== lostAt) return false;
           route = 1;
           return true;
         };
-        world.faults = { lagMs: LAG_MS, route: () => route, losesAnswer };
+        world.faults = { lagMs: LAG_MS, route: () => route, losesResponse };
         await account(world, row);
         await nothingIsLeft(world);
         random.below(1);
@@ -94,7 +94,7 @@ export const ACCOUNTS_CASES: readonly Case<AccountsRow>[] = [
   {
     name: "a creation arrives long after everybody has given up",
     async check(row) {
-      if (row.isNamedByAnswer) return;
+      if (row.isNamedByResponse) return;
       await using world = await AccountsWorld.with(row);
       world.faults = { lagMs: LAG_MS, delaysMs: () => [50_000, 0] };
       const { status } = await account(world, row);
@@ -106,12 +106,12 @@ export const ACCOUNTS_CASES: readonly Case<AccountsRow>[] = [
   {
     name: "a server that refuses the second step of a creation, and another one that is asked to take back the first",
     async check(row) {
-      if (row.isNamedByAnswer) return;
+      if (row.isNamedByResponse) return;
       await using world = await AccountsWorld.with(row);
       let calls = 0;
       world.faults = {
         lagMs: LAG_MS,
-        refuses: () => world.server.accounts.length > 0 && calls++ === 0,
+        rejects: () => world.server.accounts.length > 0 && calls++ === 0,
         route: () => (calls > 0 ? 1 : 0),
       };
       await account(world, row);
@@ -128,14 +128,14 @@ export const ACCOUNTS_CASES: readonly Case<AccountsRow>[] = [
         route: () => random.below(2),
         delaysMs: () =>
           [random.below(10) === 0 ? 20_000 : 100, random.below(10) === 0 ? 20_000 : 100] as const,
-        losesAnswer: () => random.below(5) === 0,
+        losesResponse: () => random.below(5) === 0,
       };
-      if (!row.isNamedByAnswer) world.faults = wild;
+      if (!row.isNamedByResponse) world.faults = wild;
       for (let made = 0; made < 6; made++) {
         const { status, body } = await account(world, row);
         world.faults = wild;
         if (status === 200 && random.below(2) === 0) await world.during(revoke(world, body.lease_id));
-        if (row.isNamedByAnswer) break;
+        if (row.isNamedByResponse) break;
       }
       await nothingIsLeft(world);
     },
@@ -198,10 +198,10 @@ export const ACCOUNTS_CASES: readonly Case<AccountsRow>[] = [
         world.during(core.request({ method, path, body, namespace: "shop" }));
       const lease = await newLease(world, row, "shop/m/");
       world.faults = { keepsAccounts: true };
-      const refused = await inShop("POST", "sys/leases/revoke", { lease_id: lease, sync: true });
-      assert.match(refused.errors.join(), /^failed to revoke the lease; will retry: .*permission denied/s);
+      const rejected = await inShop("POST", "sys/leases/revoke", { lease_id: lease, sync: true });
+      assert.match(rejected.errors.join(), /^failed to revoke the lease; will retry: .*permission denied/s);
       await world.pass(3 * DAY_MS);
-      requireLongerPauses(server.refusedAtMs);
+      requireLongerPauses(server.rejectedAtMs);
       const { leases } = (await inShop("GET", "sys/leases", { type: "irrevocable" })).data;
       assert.deepEqual([leases.length, leases[0].lease_id], [1, lease]);
       assert.match(leases[0].error, /permission denied/);
@@ -212,10 +212,10 @@ export const ACCOUNTS_CASES: readonly Case<AccountsRow>[] = [
       assert.equal(move.status, "failure");
       assert.match(move.error, /permission denied.*revoke-force/s);
 
-      const before = server.refusedAtMs.length;
+      const before = server.rejectedAtMs.length;
       const warned = await world.during(core.delete("sys/namespaces/shop"));
       await world.pass(30 * MINUTE_MS);
-      assert.ok(server.refusedAtMs.length - before <= 3, "a namespace that waits asks no more than before");
+      assert.ok(server.rejectedAtMs.length - before <= 3, "a namespace that waits asks no more than before");
       const shown = await world.during(core.get("sys/namespaces/shop"));
       assert.match([...warned.warnings, ...shown.warnings].join(), /permission denied.*force=true/s);
       await world.during(
@@ -270,7 +270,7 @@ export const PASSWORDS_CASES: readonly Case<PasswordsRow>[] = [
       await using world = await AccountsWorld.with(row);
       for (let changes = 0; changes < 5; changes++) {
         const lateMs = random.below(2) * 50_000;
-        world.faults = { delaysMs: () => [lateMs, 0], losesAnswer: () => random.below(2) === 0 };
+        world.faults = { delaysMs: () => [lateMs, 0], losesResponse: () => random.below(2) === 0 };
         await world.during(world.core.post(`m/${row.change}`));
         await world.pass(random.below(MINUTE_MS));
       }
@@ -290,8 +290,8 @@ export const LOANS_CASES: readonly Case<EngineRow>[] = [
       await using world = await AccountsWorld.with(row);
       world.faults = { delaysMs: () => [100, 100] };
       const ask = () => world.core.post("m/library/team/check-out");
-      const answers = await world.during(Promise.all([ask(), ask()]));
-      const [lent, ...others] = answers.filter(({ status }) => status === 200);
+      const responses = await world.during(Promise.all([ask(), ask()]));
+      const [lent, ...others] = responses.filter(({ status }) => status === 200);
       assert.ok(lent && others.length === 0, "one gets it");
       assert.ok(world.server.knows(lent.data.password), "with the password that is valid");
       await world.must(world.core.post("m/library/team/check-in"));
@@ -306,7 +306,7 @@ export const LOANS_CASES: readonly Case<EngineRow>[] = [
       await using world = await AccountsWorld.with(row);
       const { data, body } = await world.must(world.core.post("m/library/team/check-out"));
       let changes = 0;
-      world.faults = { lagMs: LAG_MS, route: () => 1, losesAnswer: () => ++changes === 1 };
+      world.faults = { lagMs: LAG_MS, route: () => 1, losesResponse: () => ++changes === 1 };
       await world.during(revoke(world, body.lease_id));
       await world.pass(10 * MINUTE_MS);
       assert.ok(!world.server.knows(data.password), "the borrower's password ends");

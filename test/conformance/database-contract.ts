@@ -4,7 +4,7 @@ import { after, before, describe, test } from "node:test";
 import { pluginOf } from "#engines/database/plugins/all.ts";
 import type { ConnectionDetails, Session } from "#engines/database/plugins/plugin.ts";
 import { SessionPool } from "#engines/database/plugins/session-pool.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 
 export interface Login {
@@ -77,7 +77,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       const plugin = pluginOf(String(type));
       const settings = plugin.settingsOf({ ...details, ...changes });
       const pool = new SessionPool({
-        outside: connectOnlyTo([
+        egress: connectOnlyTo([
           ...[0, 1].map((at) => `tcp://127.0.0.1:${server.port + at}`),
           server.origin ?? "",
         ]),
@@ -153,9 +153,9 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
         const { creation, rollback, details } = cutShort;
         const wish = { ...accountOf("half", "pw"), statements: creation, rollbackStatements: rollback };
         const create = () => ask((session) => session.create(wish, 9000), details);
-        await assert.rejects(create, { refusal: "half done" });
+        await assert.rejects(create, { rejection: "half done" });
         assert.deepEqual(await server.users(), []);
-        await assert.rejects(create, { refusal: "half done" });
+        await assert.rejects(create, { rejection: "half done" });
       });
     }
 
@@ -163,7 +163,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       await ask((session) => session.create(accountOf("bob", "his own"), 9000));
       await assert.rejects(
         ask((session) => session.create(accountOf("bob", "another"), 9000)),
-        { refusal: "taken" },
+        { rejection: "taken" },
       );
       assert.equal(await kind.whoAmI(server, { username: "bob", password: "his own" }), "bob");
       await ask(async (session) => void (await session.drop("bob", [], 9000)));
@@ -188,7 +188,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       test("a server without a free connection has not answered", async () => {
         await crowd(server);
         const login = ask(async () => {}, { username: "crowded" });
-        await assert.rejects(login, { name: "OutsideError", failure: "unreachable" });
+        await assert.rejects(login, { name: "EgressError", failure: "unreachable" });
         await ask(async (session) => void (await session.drop("crowded", [], 9000)));
       });
     }
@@ -198,7 +198,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       test("a standby has refused nothing", async () => {
         await watchOnly(server);
         const made = ask((session) => session.create(accountOf("eve", "pw"), 9000), { username: "watcher" });
-        await assert.rejects(made, { name: "OutsideError", failure: "busy" });
+        await assert.rejects(made, { name: "EgressError", failure: "busy" });
         await ask(async (session) => void (await session.drop("watcher", [], 9000)));
       });
     }
@@ -214,7 +214,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       if (!secure) return;
       await ask(nothing, secure(server, server.caPem));
       await assert.rejects(ask(nothing, secure(server, "")), (error: Error) => {
-        assert.ok(error instanceof OutsideError, String(error));
+        assert.ok(error instanceof EgressError, String(error));
         assert.equal(error.failure, "untrusted");
         assert.match(
           error.message,

@@ -151,8 +151,8 @@ export async function requireNewAuthority(
   writeFileSync(caFile, await server.certify({ names: [], addresses: ["127.0.0.1"] }));
   // Each needs a connection of its own, and the first ones fail.
   await until("all connections trust the new authority", async () => {
-    const answers = await Promise.allSettled(Array.from({ length: 4 }, () => store.get("log/01")));
-    return answers.every(({ status }) => status === "fulfilled") || undefined;
+    const responses = await Promise.allSettled(Array.from({ length: 4 }, () => store.get("log/01")));
+    return responses.every(({ status }) => status === "fulfilled") || undefined;
   });
   await store.close();
   rmSync(folder, { recursive: true });

@@ -92,7 +92,7 @@ for (const field of lists.filter(({ name, field: { type } }) => type === "array"
     const [first, settings] = FIRST[`${mount} ${path}`] ?? [];
     if (first) assert.equal((await core.post(first, { ...settings })).status, 204);
     const target = `${mount}/${path.replaceAll(/[+*]/g, "sample")}`;
-    const answer = await core.post(target, { ...BESIDE[mount], [name]: ["app", " ROOT"] });
-    assert.equal(answer.status, 400);
-    assert.match(answer.errors.join(), /root/);
+    const response = await core.post(target, { ...BESIDE[mount], [name]: ["app", " ROOT"] });
+    assert.equal(response.status, 400);
+    assert.match(response.errors.join(), /root/);
   });

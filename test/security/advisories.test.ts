@@ -15,7 +15,7 @@ import { aCore } from "#test/core-harness/a-core.ts";
 import { aFront } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf, UnsealedServer } from "#test/server/unsealed-server.ts";
 
@@ -72,9 +72,9 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
     for (const request of requests) {
       await using connection = await RawConnection.open({ port });
       await connection.send(request);
-      const answer = await connection.answer();
-      assert.ok(answer.status >= 300, request);
-      assert.doesNotMatch(JSON.stringify(answer), /\d{1,3}(\.\d{1,3}){3}|\bfd00:|localhost/);
+      const response = await connection.respond();
+      assert.ok(response.status >= 300, request);
+      assert.doesNotMatch(JSON.stringify(response), /\d{1,3}(\.\d{1,3}){3}|\bfd00:|localhost/);
     }
   });
 
@@ -90,24 +90,24 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
       "autopilot/state",
     ]) {
       for (const method of ["GET", "PUT", "POST", "DELETE"]) {
-        const answer = await server.anybody.send({
+        const response = await server.anybody.send({
           method,
           path: `/v1/sys/storage/raft/${path}`,
           body: { server_id: "a" },
         });
-        assert.equal(answer.status, 403, `${method} ${path}: ${answer.text}`);
+        assert.equal(response.status, 403, `${method} ${path}: ${response.text}`);
       }
     }
   });
 
   test("CVE-2021-45042: a key or a value that is too large is refused by its limit, and the server goes on", async () => {
     const key = await server.root.put(`/v1/kv/${"k".repeat(40_000)}`, { x: 1 });
-    assertRefused(key, 400, "key is too large: a path has at most 32768 bytes");
+    assertRejected(key, 400, "key is too large: a path has at most 32768 bytes");
     const parts = Object.fromEntries(
       Array.from({ length: 4 }, (_, at) => [`p${at}`, "v".repeat(MEGABYTE - 10)]),
     );
-    assertRefused(await server.root.put("/v1/kv/large", parts), 413, /1048576/);
-    assertRefused(await server.root.get("/v1/kv/large"), 404, "");
+    assertRejected(await server.root.put("/v1/kv/large", parts), 413, /1048576/);
+    assertRejected(await server.root.get("/v1/kv/large"), 404, "");
     (await server.root.put("/v1/kv/small", { x: 1 })).expect(204);
   });
 
@@ -122,7 +122,7 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
         await connection.send(chunk);
       }
       // Who may not write is refused before the body is read.
-      assert.equal((await connection.answer()).status, token === "" ? 403 : 413);
+      assert.equal((await connection.respond()).status, token === "" ? 403 : 413);
     }
     // V8 leaves the garbage of some bodies until it needs the room, but not three quarters of the 512 MiB that came in.
     assert.ok(memoryOf(server.process.pid) - before < 384);
@@ -137,15 +137,15 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
       await connection.send(
         `${method} /v1/auth/token/create HTTP/1.1\r\nHost: x\r\nX-Vault-Token: ${server.rootToken}\r\n\r\n`,
       );
-      assert.ok([400, 405].includes((await connection.answer()).status), method);
+      assert.ok([400, 405].includes((await connection.respond()).status), method);
     }
     for (const operation of ["alias-lookahead", "renew", "revoke", "rollback", "resolve-role"]) {
       const headers = {
         "X-Vault-Inline-Auth-Path": "auth/token/create",
         "X-Vault-Inline-Auth-Operation": operation,
       };
-      const answer = await server.anybody.send({ method: "GET", path: "/v1/kv/a", headers });
-      assertRefused(answer, 403, /permission denied/);
+      const response = await server.anybody.send({ method: "GET", path: "/v1/kv/a", headers });
+      assertRejected(response, 403, /permission denied/);
     }
     assert.equal(await accessors(), before);
   });
@@ -154,10 +154,10 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
     (await server.root.put("/v1/sys/mounts/gone", { type: "kv" })).expect(204);
     (await server.root.put("/v1/gone/a", { x: 1 })).expect(204);
     (await server.root.delete("/v1/sys/mounts/gone")).expect(204);
-    assertRefused(await server.root.get("/v1/gone/a"), 404, /no handler for route/);
+    assertRejected(await server.root.get("/v1/gone/a"), 404, /no handler for route/);
     (await server.root.put("/v1/sys/mounts/gone", { type: "kv" })).expect(204);
-    assertRefused(await server.root.get("/v1/gone/a"), 404, "");
-    assertRefused(await server.root.list("/v1/gone"), 404, "");
+    assertRejected(await server.root.get("/v1/gone/a"), 404, "");
+    assertRejected(await server.root.list("/v1/gone"), 404, "");
   });
 
   test("CVE-2022-25244: what was written as a secret setting is never read back", async () => {
@@ -196,20 +196,20 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
     const { nonce } = (await server.root.put("/v1/sys/rekey/init", parameters)).expect(200).json;
     for (const method of ["PUT", "DELETE"]) {
       const body = method === "PUT" ? parameters : undefined;
-      assertRefused(
+      assertRejected(
         await server.anybody.send({ method, path: "/v1/sys/rekey/init", body }),
         403,
         /permission denied/,
       );
     }
-    assertRefused(
+    assertRejected(
       await server.root.put("/v1/sys/rekey/init", parameters),
       400,
       /already in progress|in progress/,
     );
     const update = { key: server.unsealKey, nonce: "00000000-0000-0000-0000-000000000000" };
-    assertRefused(await server.root.put("/v1/sys/rekey/update", update), 400, /^incorrect nonce supplied/);
-    assertRefused(await server.root.put("/v1/sys/rekey/update", { key: server.unsealKey }), 400, /nonce/);
+    assertRejected(await server.root.put("/v1/sys/rekey/update", update), 400, /^incorrect nonce supplied/);
+    assertRejected(await server.root.put("/v1/sys/rekey/update", { key: server.unsealKey }), 400, /nonce/);
     assert.equal((await server.root.get("/v1/sys/rekey/init")).expect(200).json.nonce, nonce);
     (await server.root.send({ method: "DELETE", path: "/v1/sys/rekey/init", body: { nonce } })).expect(
       200,
@@ -269,7 +269,7 @@ test("CVE-2026-4525: no header that carries a token reaches an engine, though it
   await using connection = await RawConnection.open(front);
   for (const token of [`Authorization: Bearer ${core.rootToken}`, `X-Vault-Token: ${core.rootToken}`]) {
     await connection.send(`GET /v1/l/headers HTTP/1.1\r\nHost: x\r\n${token}\r\nX-Other: y\r\n\r\n`);
-    assert.equal((await connection.answer()).status, 200, token);
+    assert.equal((await connection.respond()).status, 200, token);
   }
   const alone = { authorization: undefined, "x-vault-token": undefined, "x-other": "y" };
   assert.deepEqual(seen, [alone, alone]);

@@ -70,7 +70,7 @@ describe("bad configurations", () => {
     return promise;
   }
 
-  const refusals: [
+  const rejections: [
     id: string,
     says: string,
     config: () => string | Buffer,
@@ -131,7 +131,7 @@ describe("bad configurations", () => {
     ],
   ];
 
-  for (const [id, says, config, line, env] of refusals) {
+  for (const [id, says, config, line, env] of rejections) {
     test(`${id}: ${says} → exit 1 and one line`, async () => {
       const { code, output } = await start(config(), env);
       assert.equal(code, 1, output);

@@ -2,10 +2,10 @@
 // threads, TLS and the core are behind it, and the process survives all of it.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
 import { badHttpCases, LIMIT } from "#test/http/bad-http-cases.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 const LISTENER = `max_request_size = ${LIMIT}\n  http_read_header_timeout = "3s"\n  http_read_timeout = "3s"`;
@@ -34,9 +34,9 @@ for (const tls of [false, true]) {
       test(`${id}: ${says} → ${status}`, async () => {
         await using connection = await RawConnection.open(place);
         for (const packet of [send].flat()) await connection.send(packet);
-        const answer = await connection.answer(message === "HEAD" ? "HEAD" : "GET");
-        if (message === "HEAD") assert.deepEqual([answer.status, answer.body], [status, ""]);
-        else assertRefusal(answer, status, message);
+        const response = await connection.respond(message === "HEAD" ? "HEAD" : "GET");
+        if (message === "HEAD") assert.deepEqual([response.status, response.body], [status, ""]);
+        else assertRejection(response, status, message);
       });
     }
 
@@ -50,7 +50,7 @@ for (const tls of [false, true]) {
         Buffer.from([0x7b, 0xff]),
       ];
       for (const body of bodies) {
-        assertRefused(await server.root.put("/v1/kv/a", body), 400, /^failed to parse JSON input: /);
+        assertRejected(await server.root.put("/v1/kv/a", body), 400, /^failed to parse JSON input: /);
       }
     });
 
@@ -84,19 +84,19 @@ for (const tls of [false, true]) {
         const token = `X-Vault-Token: ${server.rootToken}\r\n`;
         for (const method of ["GET", "DELETE", "LIST"]) {
           await connection.send(`${method} /v1/kv/${tail} HTTP/1.1\r\nHost: vault\r\n${token}\r\n`);
-          const answer = await connection.answer();
+          const response = await connection.respond();
           const status = tail.includes("//") ? 307 : 400;
-          assert.equal(answer.status, status, `${method} ${tail}: ${answer.body}`);
+          assert.equal(response.status, status, `${method} ${tail}: ${response.body}`);
         }
       }
     });
 
     test("P15: mounts named as the core's own, as JavaScript's, or as nothing → 400", async () => {
       for (const name of ["sys", "sys/x", "auth", "auth/x", "audit", "cubbyhole", "kv", "kv/below"]) {
-        const answer = await server.root.put(`/v1/sys/mounts/${name}`, { type: "kv" });
-        assertRefused(answer, 400, /cannot mount|already in use|reserved/i);
+        const response = await server.root.put(`/v1/sys/mounts/${name}`, { type: "kv" });
+        assertRejected(response, 400, /cannot mount|already in use|reserved/i);
       }
-      assertRefused(
+      assertRejected(
         await server.root.put("/v1/sys/mounts/", { type: "kv" }),
         400,
         "cannot write to a path ending in '/'",

@@ -1,7 +1,7 @@
 // Row A of the corpus of bad inputs: policy texts and names, against a running server.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 const rules = (count: number): string =>
@@ -98,9 +98,9 @@ describe("bad policies", () => {
   for (const [id, says, policy, status, reason] of texts) {
     test(`${id}: ${says} → ${status}, within a second, and nothing is stored`, async () => {
       const startedAt = performance.now();
-      assertRefused(await server.root.put("/v1/sys/policies/acl/bad", { policy }), status, reason);
+      assertRejected(await server.root.put("/v1/sys/policies/acl/bad", { policy }), status, reason);
       assert.ok(performance.now() - startedAt < 5_000);
-      assertRefused(await server.root.get("/v1/sys/policies/acl/bad"), 404, "");
+      assertRejected(await server.root.get("/v1/sys/policies/acl/bad"), 404, "");
     });
   }
 
@@ -117,15 +117,15 @@ describe("bad policies", () => {
   test("A7: names that are root's, whatever their spelling, or that leave their place → 400; a slash is part of a name", async () => {
     const policy = 'path "x" { capabilities = ["read"] }';
     for (const name of ["root", "ROOT", "Root", "%20root", "root%20"]) {
-      assertRefused(
+      assertRejected(
         await server.root.put(`/v1/sys/policies/acl/${name}`, { policy }),
         400,
         'cannot update "root" policy',
       );
     }
     for (const name of ["..", "%2e%2e", "a/../b", "a%2f..%2fb", "."]) {
-      const answer = await server.root.put(`/v1/sys/policies/acl/${name}`, { policy });
-      assertRefused(answer, 400, /path cannot contain parent references|non-canonical path/);
+      const response = await server.root.put(`/v1/sys/policies/acl/${name}`, { policy });
+      assertRejected(response, 400, /path cannot contain parent references|non-canonical path/);
     }
     (await server.root.put("/v1/sys/policies/acl/a/b", { policy })).expect(204);
     assert.equal((await server.root.get("/v1/sys/policies/acl/a/b")).data.policy, policy);
@@ -133,8 +133,8 @@ describe("bad policies", () => {
 
   test("A8: root is neither written nor deleted, default not deleted", async () => {
     for (const route of ["policies/acl", "policy"]) {
-      assertRefused(await server.root.delete(`/v1/sys/${route}/root`), 400, 'cannot delete "root" policy');
-      assertRefused(
+      assertRejected(await server.root.delete(`/v1/sys/${route}/root`), 400, 'cannot delete "root" policy');
+      assertRejected(
         await server.root.delete(`/v1/sys/${route}/default`),
         400,
         "cannot delete default policy",

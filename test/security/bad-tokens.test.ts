@@ -1,8 +1,8 @@
 // Row T of the corpus of bad inputs: tokens, passwords and what is asked of them, against a running server.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 /** Vault Agent and Vault Proxy log in again when they read "invalid token". */
@@ -34,8 +34,8 @@ describe("bad tokens and credentials", () => {
   }
 
   test("T1: no token → 403, and health is told to anybody", async () => {
-    assertRefused(await server.anybody.get("/v1/kv/a"), 403, /permission denied/);
-    assertRefused(await server.anybody.get("/v1/sys/mounts"), 403, /permission denied/);
+    assertRejected(await server.anybody.get("/v1/kv/a"), 403, /permission denied/);
+    assertRejected(await server.anybody.get("/v1/sys/mounts"), 403, /permission denied/);
     (await server.anybody.get("/v1/sys/health")).expect(200);
   });
 
@@ -63,14 +63,14 @@ describe("bad tokens and credentials", () => {
       "T7 with what is no ASCII": `${token}\u00e9`,
       "T8 its accessor": good.accessor,
     };
-    const answers = new Set<string>();
+    const responses = new Set<string>();
     for (const [what, value] of Object.entries(bad)) {
       using client = server.as(value);
-      const answer = await client.get(SELF);
-      assertRefused(answer, 403, DENIED);
-      const { date: _, ...headers } = answer.headers;
-      answers.add(JSON.stringify([answer.text, headers]));
-      assert.equal(answers.size, 1, what);
+      const response = await client.get(SELF);
+      assertRejected(response, 403, DENIED);
+      const { date: _, ...headers } = response.headers;
+      responses.add(JSON.stringify([response.text, headers]));
+      assert.equal(responses.size, 1, what);
     }
     (await server.as(token).get(SELF)).expect(200);
   });
@@ -78,8 +78,8 @@ describe("bad tokens and credentials", () => {
   test("T9: a batch token cannot be revoked → 400, by itself or by another", async () => {
     const { client_token: token } = await made({ policies: ["maker"], type: "batch" });
     const reason = "batch tokens cannot be revoked";
-    assertRefused(await server.root.put("/v1/auth/token/revoke", { token }), 400, reason);
-    assertRefused(await server.as(token).put("/v1/auth/token/revoke-self"), 400, reason);
+    assertRejected(await server.root.put("/v1/auth/token/revoke", { token }), 400, reason);
+    assertRejected(await server.as(token).put("/v1/auth/token/revoke-self"), 400, reason);
   });
 
   test("T10: a child does not outlive its parent, an orphan does", async () => {
@@ -90,15 +90,15 @@ describe("bad tokens and credentials", () => {
     const orphan = await made({ policies: ["maker"], ttl: "1h" }, "create-orphan");
     (await server.root.put("/v1/auth/token/revoke", { token: parent.client_token })).expect(204);
     using gone = server.as(child.json.auth.client_token);
-    assertRefused(await gone.get(SELF), 403, DENIED);
+    assertRejected(await gone.get(SELF), 403, DENIED);
     (await server.as(orphan.client_token).get(SELF)).expect(200);
   });
 
   test("T11: of a hundred uses at once of a token with one, exactly one is served", async () => {
     const { client_token } = await made({ policies: ["maker"], num_uses: 1 });
     using client = server.as(client_token);
-    const answers = await Promise.all(Array.from({ length: 100 }, () => client.get(SELF)));
-    const statuses = answers.map(({ status }) => status).sort();
+    const responses = await Promise.all(Array.from({ length: 100 }, () => client.get(SELF)));
+    const statuses = responses.map(({ status }) => status).sort();
     assert.deepEqual(statuses, [200, ...Array.from({ length: 99 }, () => 403)]);
   });
 
@@ -116,7 +116,7 @@ describe("bad tokens and credentials", () => {
       "roo\uff34",
       "root,maker",
     ]) {
-      assertRefused(await client.put("/v1/auth/token/create", { policies: [name] }), 400, /polic/);
+      assertRejected(await client.put("/v1/auth/token/create", { policies: [name] }), 400, /polic/);
     }
   });
 
@@ -124,41 +124,41 @@ describe("bad tokens and credentials", () => {
     const values = ["-1s", -1, "9e99h", "2562048h", 1e30, "9223372036854775808", "1d2h", "1x", "NaN", " "];
     for (const field of ["ttl", "explicit_max_ttl", "period"]) {
       for (const value of values) {
-        const answer = await server.root.put("/v1/auth/token/create", {
+        const response = await server.root.put("/v1/auth/token/create", {
           policies: ["maker"],
           [field]: value,
         });
-        assertRefused(answer, 400, new RegExp(field));
+        assertRejected(response, 400, new RegExp(field));
       }
     }
   });
 
   test("T15: a password counts whole, to its 73rd byte and behind a NUL; beyond 4096 bytes → 400", async () => {
-    const login = (user: string, password: string): Promise<HttpAnswer> =>
+    const login = (user: string, password: string): Promise<HttpResponse> =>
       server.anybody.put(`/v1/auth/userpass/login/${user}`, { password });
     const long = "a".repeat(73);
     (await server.root.put("/v1/auth/userpass/users/long", { password: long })).expect(204);
     (await login("long", long)).expect(200);
     for (const near of [long.slice(1), `${long}a`, `${long.slice(1)}b`]) {
-      assertRefused(await login("long", near), 400, "invalid username or password");
+      assertRejected(await login("long", near), 400, "invalid username or password");
     }
     (await server.root.put("/v1/auth/userpass/users/nul", { password: "a\u0000b" })).expect(204);
-    assertRefused(await login("nul", "a"), 400, "invalid username or password");
-    assertRefused(await login("nul", "a\u0000c"), 400, "invalid username or password");
+    assertRejected(await login("nul", "a"), 400, "invalid username or password");
+    assertRejected(await login("nul", "a\u0000c"), 400, "invalid username or password");
     (await login("nul", "a\u0000b")).expect(200);
     const tooLong = "a".repeat(MAX_PASSWORD + 1);
     const reason = `a password has at most ${MAX_PASSWORD} bytes`;
-    assertRefused(await server.root.put("/v1/auth/userpass/users/x", { password: tooLong }), 400, reason);
-    assertRefused(await login("nobody", tooLong), 400, reason);
+    assertRejected(await server.root.put("/v1/auth/userpass/users/x", { password: tooLong }), 400, reason);
+    assertRejected(await login("nobody", tooLong), 400, reason);
   });
 
   test("T16: twenty logins at once on a locked user are all refused, with the right password too", async () => {
     (await server.root.put("/v1/auth/userpass/users/eve", { password: "right" })).expect(204);
-    const login = (password: string): Promise<HttpAnswer> =>
+    const login = (password: string): Promise<HttpResponse> =>
       server.anybody.put("/v1/auth/userpass/login/eve", { password });
     for (let time = 0; time < 5; time++)
-      assertRefused(await login("wrong"), 400, "invalid username or password");
-    const answers = await Promise.all(Array.from({ length: 20 }, () => login("right")));
-    for (const answer of answers) assertRefused(answer, 403, "permission denied");
+      assertRejected(await login("wrong"), 400, "invalid username or password");
+    const responses = await Promise.all(Array.from({ length: 20 }, () => login("right")));
+    for (const response of responses) assertRejected(response, 403, "permission denied");
   });
 });

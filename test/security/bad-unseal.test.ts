@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
 
@@ -46,12 +46,12 @@ describe("a server that is being initialised and unsealed", () => {
     await server[Symbol.asyncDispose]();
   });
 
-  const unseal = (body: unknown): Promise<HttpAnswer> => anybody.put("/v1/sys/unseal", body);
+  const unseal = (body: unknown): Promise<HttpResponse> => anybody.put("/v1/sys/unseal", body);
   const progress = async (): Promise<number> => (await anybody.get("/v1/sys/seal-status")).json.progress;
 
   test("U10: counts of shares that cannot be → 400 in Vault's words, and nothing is initialised", async () => {
     for (const [body, reason] of noCounts)
-      assertRefused(await anybody.put("/v1/sys/init", body), 400, reason);
+      assertRejected(await anybody.put("/v1/sys/init", body), 400, reason);
     assert.equal((await anybody.get("/v1/sys/init")).json.initialized, false);
   });
 
@@ -64,26 +64,26 @@ describe("a server that is being initialised and unsealed", () => {
     ];
     for (const [body, reason] of wrong) {
       const parameters = { secret_shares: 3, secret_threshold: 2, ...body };
-      assertRefused(await anybody.put("/v1/sys/init", parameters), 400, reason);
+      assertRejected(await anybody.put("/v1/sys/init", parameters), 400, reason);
     }
     assert.equal((await anybody.get("/v1/sys/init")).json.initialized, false);
   });
 
   test("before it is initialised nothing can be unsealed → 400", async () => {
-    assertRefused(await unseal({ key: "00".repeat(33) }), 400, /not initialized/);
+    assertRejected(await unseal({ key: "00".repeat(33) }), 400, /not initialized/);
   });
 
   test("U9: of ten who initialise at once one succeeds; the others, and who comes later → 400", async () => {
     const parameters = { secret_shares: 5, secret_threshold: 3 };
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 10 }, () => anybody.put("/v1/sys/init", parameters)),
     );
-    const [made, ...more] = answers.filter(({ status }) => status === 200);
+    const [made, ...more] = responses.filter(({ status }) => status === 200);
     assert.ok(made);
     assert.equal(more.length, 0);
-    for (const answer of answers)
-      if (answer !== made) assertRefused(answer, 400, "Vault is already initialized");
-    assertRefused(await anybody.put("/v1/sys/init", parameters), 400, "Vault is already initialized");
+    for (const response of responses)
+      if (response !== made) assertRejected(response, 400, "Vault is already initialized");
+    assertRejected(await anybody.put("/v1/sys/init", parameters), 400, "Vault is already initialized");
     keys = made.json.keys_base64;
     await using other = await ServerProcess.start({ tls: false });
     using client = clientOf(other);
@@ -92,18 +92,18 @@ describe("a server that is being initialised and unsealed", () => {
 
   test("U1: no key, an empty one, no body → 400", async () => {
     for (const body of [{}, { key: "" }, "", { reset: false }])
-      assertRefused(await unseal(body), 400, WANTED);
+      assertRejected(await unseal(body), 400, WANTED);
   });
 
   test("U2: what is neither hex nor base64 → 400, unrepeated", async () => {
     for (const key of ["zz!", "not a key at all", "%%%%", "a".repeat(43).concat("!"), 5]) {
-      assertRefused(await unseal({ key }), 400, NO_KEY);
+      assertRejected(await unseal({ key }), 400, NO_KEY);
     }
   });
 
   test("U3: a key that is too short or too long → 400 that names the limit", async () => {
-    assertRefused(await unseal({ key: "0011" }), 400, "invalid key: key is shorter than minimum 16 bytes");
-    assertRefused(
+    assertRejected(await unseal({ key: "0011" }), 400, "invalid key: key is shorter than minimum 16 bytes");
+    assertRejected(
       await unseal({ key: "ab".repeat(40) }),
       400,
       "invalid key: key is longer than maximum 33 bytes",
@@ -133,7 +133,7 @@ describe("a server that is being initialised and unsealed", () => {
     };
     for (const [what, key] of Object.entries(wrong)) {
       for (const good of keys.slice(0, 2)) (await unseal({ key: good })).expect(200);
-      assertRefused(await unseal({ key }), 400, INVALID);
+      assertRejected(await unseal({ key }), 400, INVALID);
       assert.equal(await progress(), 0, what);
     }
   });
@@ -154,19 +154,19 @@ describe("a server that is being initialised and unsealed", () => {
   });
 
   test("U14: two people who enter keys at once arrive at one unsealed server", async () => {
-    const answers = await Promise.all(keys.map((key) => unseal({ key })));
-    for (const answer of answers) answer.expect(200);
+    const responses = await Promise.all(keys.map((key) => unseal({ key })));
+    for (const response of responses) response.expect(200);
     assert.equal((await anybody.get("/v1/sys/seal-status")).json.sealed, false);
-    assertRefused(await unseal({ reset: true }), 400, "vault is unsealed");
+    assertRejected(await unseal({ reset: true }), 400, "vault is unsealed");
     assert.equal((await unseal({ key: keys[0] })).expect(200).json.sealed, false);
   });
 
   test("U12: after a restart everything that needs the barrier → 503, with and without a token", async () => {
     await server.restart();
     for (const path of ["sys/mounts", "kv/a", "auth/token/lookup-self", "nowhere"]) {
-      assertRefused(await anybody.get(`/v1/${path}`), 503, "Vault is sealed");
+      assertRejected(await anybody.get(`/v1/${path}`), 503, "Vault is sealed");
       using someone = anybody.with({ token: "hvs.x" });
-      assertRefused(await someone.put(`/v1/${path}`), 503, "Vault is sealed");
+      assertRejected(await someone.put(`/v1/${path}`), 503, "Vault is sealed");
     }
   });
 });

@@ -104,7 +104,7 @@ async function writeInEveryWay(server: UnsealedServer): Promise<string> {
   (await anybody.put("/v1/auth/userpass/login/ann", wrong)).expect(400);
   (await anybody.put("/v1/auth/userpass/login/nobody", { password: value("nobody's password") })).expect(400);
   canaries.set("a client token", new Canary(login.json.auth.client_token));
-  await refusedOnes(server);
+  await rejectedOnes(server);
   await transit(server);
   (await root.put("/v1/sys/seal")).expect(204);
   (await root.put("/v1/c1/k2", { field: value("a write while sealed") })).expect(503);
@@ -116,7 +116,7 @@ async function writeInEveryWay(server: UnsealedServer): Promise<string> {
 }
 
 /** The server reports refused requests, too. */
-async function refusedOnes({ root, anybody }: UnsealedServer): Promise<void> {
+async function rejectedOnes({ root, anybody }: UnsealedServer): Promise<void> {
   const json = { "Content-Type": "application/json" };
   const send = (body: string) => root.send({ method: "PUT", path: "/v1/c1/bad", body, headers: json });
   (await send(`{"field": "${value("bad JSON")}"`)).expect(400);

@@ -55,9 +55,9 @@ describe("every route of a server", () => {
       for (const { title, call, isOpen } of routes) {
         if (isOpen || UNWRAPPING.includes(title)) continue;
         if (who === "limited" && SELF_SERVICE.test(title)) continue;
-        const answer = await client.send(call);
-        assert.equal(answer.status, 403, `${title} for ${who}: ${answer.text}`);
-        assert.match(answer.errors.join(), /permission denied/, title);
+        const response = await client.send(call);
+        assert.equal(response.status, 403, `${title} for ${who}: ${response.text}`);
+        assert.match(response.errors.join(), /permission denied/, title);
       }
     }
     assert.deepEqual(await everything(server.root), before);
@@ -70,8 +70,8 @@ describe("every route of a server", () => {
     const sudo = routes.filter(({ needsSudo }) => needsSudo);
     assert.ok(sudo.length > 10);
     for (const { title, call } of sudo) {
-      const answer = await client.send(call);
-      assert.equal(answer.status, 403, `${title}: ${answer.text}`);
+      const response = await client.send(call);
+      assert.equal(response.status, 403, `${title}: ${response.text}`);
     }
   });
 
@@ -95,24 +95,27 @@ describe("every route of a server", () => {
 
   test("sealed, everybody is told so, whatever token comes", async () => {
     (await server.root.put("/v1/sys/seal")).expect(204);
-    await refusedAs503([server.root, server.anybody, server.as("hvs.unknown")], routes);
+    await rejectedAs503([server.root, server.anybody, server.as("hvs.unknown")], routes);
     await server.unseal();
   });
 
   test("not initialised, everybody is told that it is sealed", async () => {
     await using empty = await ServerProcess.start({ tls: false });
     using anybody = clientOf(empty);
-    await refusedAs503([anybody], routes);
+    await rejectedAs503([anybody], routes);
     assert.deepEqual((await anybody.get("/v1/sys/init")).expect(200).json, { initialized: false });
   });
 });
 
-async function refusedAs503(clients: readonly HttpClient[], routes: readonly DeclaredRoute[]): Promise<void> {
+async function rejectedAs503(
+  clients: readonly HttpClient[],
+  routes: readonly DeclaredRoute[],
+): Promise<void> {
   for (const client of clients) {
     for (const { title, call } of routes) {
       if (SERVED_WHILE_SEALED.includes(title)) continue;
-      const answer = await client.send(call);
-      assert.deepEqual([answer.status, answer.errors], [503, ["Vault is sealed"]], title);
+      const response = await client.send(call);
+      assert.deepEqual([response.status, response.errors], [503, ["Vault is sealed"]], title);
     }
   }
 }
@@ -146,7 +149,7 @@ async function everything(root: HttpClient): Promise<unknown> {
     "sys/rotate/config",
     "sys/seal-status",
   ];
-  const answers = [];
-  for (const path of lists) answers.push((await root.get(`/v1/${path}`)).json.data);
-  return answers;
+  const responses = [];
+  for (const path of lists) responses.push((await root.get(`/v1/${path}`)).json.data);
+  return responses;
 }

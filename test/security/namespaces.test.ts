@@ -1,8 +1,8 @@
 // What went wrong between namespaces in Vault and OpenBao, tried here.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 
@@ -110,7 +110,7 @@ describe("between namespaces", () => {
     return made.expect(200).json.lease_id;
   }
 
-  const isRefused = ({ status }: HttpAnswer): boolean => status >= 400 && status < 500;
+  const isRejected = ({ status }: HttpResponse): boolean => status >= 400 && status < 500;
 
   test("CVE-2020-35453, CVE-2023-3775: all rights in a namespace are none outside of it", async () => {
     (await admin.get("/v1/one/sys/mounts")).expect(200);
@@ -158,26 +158,26 @@ describe("between namespaces", () => {
       "__proto__",
     ];
     for (const name of names) {
-      const answer = await root.put(`/v1/sys/namespaces/${name}`);
-      assert.ok(isRefused(answer) || name === "__proto__", `${name}: ${answer.status}`);
+      const response = await root.put(`/v1/sys/namespaces/${name}`);
+      assert.ok(isRejected(response) || name === "__proto__", `${name}: ${response.status}`);
     }
     (await root.get("/v1/sys/health")).expect(200);
   });
 
   test("CVE-2026-55775: the root namespace cannot be changed, locked or deleted by its name", async () => {
     for (const name of ["root", "Root", "admin"]) {
-      assert.ok(isRefused(await root.put(`/v1/sys/namespaces/${name}`)), name);
+      assert.ok(isRejected(await root.put(`/v1/sys/namespaces/${name}`)), name);
       assert.notEqual((await root.delete(`/v1/sys/namespaces/${name}`)).json?.data?.status, "in-progress");
-      assert.ok(isRefused(await root.put(`/v1/sys/namespaces/api-lock/lock/${name}`)), name);
+      assert.ok(isRejected(await root.put(`/v1/sys/namespaces/api-lock/lock/${name}`)), name);
     }
-    assert.ok(isRefused(await root.put("/v1/sys/namespaces/api-lock/lock")));
+    assert.ok(isRejected(await root.put("/v1/sys/namespaces/api-lock/lock")));
     (await root.get("/v1/sys/mounts")).expect(200);
   });
 
   test("CVE-2026-45808, CVE-2026-55774: leases are renewed and revoked in their own namespace alone", async () => {
     const lease = await newLease("two");
     for (const path of ["sys/leases/lookup", "sys/leases/renew", "sys/renew"]) {
-      assert.ok(isRefused(await admin.put(`/v1/one/${path}`, { lease_id: lease })), path);
+      assert.ok(isRejected(await admin.put(`/v1/one/${path}`, { lease_id: lease })), path);
     }
     for (const path of [
       "sys/leases/revoke",
@@ -195,8 +195,8 @@ describe("between namespaces", () => {
     for (const action of ["lookup", "renew", "revoke"]) {
       await admin.put(`/v1/one/auth/token/${action}-accessor`, { accessor });
     }
-    assert.ok(isRefused(await admin.put("/v1/one/auth/token/lookup-accessor", { accessor })));
-    assert.ok(isRefused(await admin.put("/v1/one/sys/capabilities-accessor", { accessor, path: "kv/a" })));
+    assert.ok(isRejected(await admin.put("/v1/one/auth/token/lookup-accessor", { accessor })));
+    assert.ok(isRejected(await admin.put("/v1/one/sys/capabilities-accessor", { accessor, path: "kv/a" })));
     (await server.as(token).get("/v1/two/sys/mounts")).expect(200);
   });
 
@@ -206,12 +206,12 @@ describe("between namespaces", () => {
     ).expect(200);
     const own = (await admin.put("/v1/one/identity/entity", { name: "x" })).expect(200);
     const [theirs, ours] = [foreign.json.data.id, own.json.data.id];
-    assert.ok(isRefused(await admin.get(`/v1/one/identity/entity/id/${theirs}`)));
+    assert.ok(isRejected(await admin.get(`/v1/one/identity/entity/id/${theirs}`)));
     await admin.put("/v1/one/identity/entity/batch-delete", { entity_ids: [theirs] });
     await admin.delete(`/v1/one/identity/entity/id/${theirs}`);
     await admin.put("/v1/one/identity/entity/merge", { from_entity_ids: [theirs], to_entity_id: ours });
     assert.ok(
-      isRefused(await admin.put("/v1/one/identity/group", { name: "g", member_entity_ids: [theirs] })),
+      isRejected(await admin.put("/v1/one/identity/group", { name: "g", member_entity_ids: [theirs] })),
     );
     const left = (await root.get(`/v1/two/identity/entity/id/${theirs}`)).expect(200);
     assert.deepEqual(left.json.data.metadata, { of: "two" });

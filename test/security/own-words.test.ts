@@ -5,8 +5,8 @@ import { gcpLoginEngine } from "#auth/gcp/gcp-login-engine.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { standIn } from "#test/core-harness/stand-in.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { FakeGoogle, MACHINE, ORIGINS } from "#test/gcp/fake-google.ts";
 import { coreWith, JWT_ROLE, jwtCore, signedJwt } from "./bounds/bounds-stage.ts";
 
@@ -38,7 +38,7 @@ async function googleCore(): Promise<TestCore> {
       { path: "auth/gcp/", type: "gcp" },
       { path: "identity/", type: "identity" },
     ],
-    outside: () => standIn(ORIGINS, google.address),
+    egress: () => standIn(ORIGINS, google.address),
   });
   core.clock.advanceMs(Date.now() - core.clock.wallMs());
   const ancestor = [{ resourceId: { type: "project", id: "web" } }];
@@ -50,7 +50,7 @@ async function googleCore(): Promise<TestCore> {
 }
 
 /** Each logs in with the words in its request, and in what it signs itself. */
-const LOGINS: Readonly<Record<string, (words: object) => Promise<TestAnswer>>> = {
+const LOGINS: Readonly<Record<string, (words: object) => Promise<TestResponse>>> = {
   async userpass(words) {
     const core = await coreWith("auth/userpass");
     await core.post("auth/userpass/users/ann", { password: "pw" });
@@ -88,7 +88,7 @@ for (const [method, logIn] of Object.entries(LOGINS))
     assert.deepEqual(rightsOf(boasting), rightsOf(plain), boasting.errors.join());
   });
 
-function rightsOf({ status, auth }: TestAnswer) {
+function rightsOf({ status, auth }: TestResponse) {
   const { policies, token_policies, identity_policies, metadata } = auth ?? {};
   return { status, policies, token_policies, identity_policies, metadata };
 }

@@ -13,9 +13,9 @@ test("what a site has answered is there after a take-over, or in its list", asyn
   for (const seed of SEEDS) results.push(await simulateSites(seed, new SeededRandom(seed)));
   const sum = (of: (result: SitesResult) => number): number =>
     results.reduce((total, one) => total + of(one), 0);
-  assert.ok(sum(({ takeOvers }) => takeOvers) >= SEEDS.length);
+  assert.ok(sum(({ failovers }) => failovers) >= SEEDS.length);
   assert.ok(sum(({ rivalries }) => rivalries) > 0, "two took over at the same time");
-  assert.ok(sum(({ answered }) => answered) > 500);
+  assert.ok(sum(({ received }) => received) > 500);
   assert.ok(sum(({ lost }) => lost) > 0, "some site went on after the link was cut");
   assert.ok(sum(({ kept }) => kept) > 0 && sum(({ renewed }) => renewed) > 0, "both ways to follow");
   const incidents = new Set(results.flatMap((result) => result.incidents));

@@ -1,8 +1,8 @@
 // Calls of clouds have real connections in tests, and do not wait between attempts. The addresses are the settings': always
 // those of a fake on this machine.
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 
 export function cloudContext(wallMs: () => number = () => Date.now()): CloudContext {
-  return { outside: new MountOutside(), pause: async () => {}, wallMs };
+  return { egress: new MountEgress(), pause: async () => {}, wallMs };
 }

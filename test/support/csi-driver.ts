@@ -97,8 +97,8 @@ export class CsiDriver implements Disposable {
   #call<T>(name: "version" | "mount", request: object): Promise<T> {
     const call = (this.#client as unknown as Record<string, (...args: unknown[]) => void>)[name];
     return new Promise((resolve, reject) =>
-      call?.call(this.#client, request, (error: ServiceError | null, answer: T) =>
-        error ? reject(error) : resolve(answer),
+      call?.call(this.#client, request, (error: ServiceError | null, response: T) =>
+        error ? reject(error) : resolve(response),
       ),
     );
   }

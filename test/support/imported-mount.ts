@@ -27,7 +27,7 @@ export async function imported(
   const core = await aCore({
     engines: [open],
     mounts: [{ path: folder, type: engine.type }],
-    outside: () => connectOnlyTo([]),
+    egress: () => connectOnlyTo([]),
   });
   const left: string[] = [];
   const mount = {

@@ -11,7 +11,7 @@ export interface CommandOptions {
   /** Standard input; without it, it is closed. */
   readonly input?: string | Uint8Array;
   /** Answers to questions at a terminal, in turn; without them there is no terminal. */
-  readonly answers?: readonly string[];
+  readonly responses?: readonly string[];
   readonly isTty?: boolean;
   /** Ctrl-C. */
   readonly interrupted?: AbortSignal;
@@ -39,14 +39,14 @@ class FakeTerminal implements Terminal {
   stdout = "";
   stderr = "";
   readonly #input: string | Uint8Array | undefined;
-  readonly #answers: string[];
+  readonly #responses: string[];
 
   constructor(options: CommandOptions, homeDirectory: string) {
     this.environment = options.environment ?? {};
     this.homeDirectory = homeDirectory;
     this.#input = options.input;
-    this.#answers = [...(options.answers ?? [])];
-    this.stdinIsTty = options.answers !== undefined;
+    this.#responses = [...(options.responses ?? [])];
+    this.stdinIsTty = options.responses !== undefined;
     this.stdoutIsTty = options.isTty ?? false;
     this.stderrIsTty = options.isTty ?? false;
     this.columns = options.columns;
@@ -76,9 +76,9 @@ class FakeTerminal implements Terminal {
 
   async ask(question: Question): Promise<string> {
     this.questions.push(question);
-    const answer = this.#answers.shift();
-    if (answer === undefined) throw new CliError("Interrupted: nothing was entered");
-    return answer;
+    const response = this.#responses.shift();
+    if (response === undefined) throw new CliError("Interrupted: nothing was entered");
+    return response;
   }
 }
 

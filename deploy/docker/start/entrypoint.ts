@@ -20,7 +20,7 @@ if (startsServer(words)) {
 }
 const [command = ""] = words;
 const program = command.includes("/") ? command : find(command);
-if (program === undefined) refuse(`${command}: not found`, 127);
+if (program === undefined) reject(`${command}: not found`, 127);
 process.execve?.(program, words, environment);
 
 /** @returns the file, where the folder with the other settings could not take it */
@@ -36,7 +36,7 @@ function keep(text: string): string | undefined {
     writeFileSync(file, text, OWNER_ONLY);
     return file;
   } catch {
-    refuse(
+    reject(
       `VAULT_LOCAL_CONFIG can be kept neither in ${CONFIG_FOLDER} nor in /tmp: mount one of them (docker run --tmpfs /tmp)`,
       1,
     );
@@ -65,7 +65,7 @@ function find(name: string): string | undefined {
     });
 }
 
-function refuse(text: string, exitCode: number): never {
+function reject(text: string, exitCode: number): never {
   process.stderr.write(`${text}\n`);
   process.exit(exitCode);
 }

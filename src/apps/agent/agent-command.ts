@@ -21,7 +21,7 @@ export async function run(words: readonly string[], kind: AgentKind = "agent"): 
   try {
     flags = parseAgentFlags(words);
   } catch (error) {
-    return refuse((error as Error).message);
+    return reject((error as Error).message);
   }
   if (flags.help) {
     process.stdout.write(agentHelp(program, kind));
@@ -29,11 +29,11 @@ export async function run(words: readonly string[], kind: AgentKind = "agent"): 
   }
   const loaded = load(flags, kind);
   const { settings } = loaded;
-  if (settings === undefined) return refuse(loaded.errors.map(formatProblem).join("\n"));
+  if (settings === undefined) return reject(loaded.errors.map(formatProblem).join("\n"));
   try {
     return await runAgent({ kind, flags, loaded, settings });
   } catch (error) {
-    return refuse(`Error starting the ${kind}: ${(error as Error).message}`);
+    return reject(`Error starting the ${kind}: ${(error as Error).message}`);
   }
 }
 
@@ -138,7 +138,7 @@ function textsOf(loaded: LoadedSettings): string {
   return JSON.stringify([loaded.sources, files]);
 }
 
-function refuse(reason: string): number {
+function reject(reason: string): number {
   process.stderr.write(`${reason}\n`);
   return 1;
 }

@@ -117,7 +117,7 @@ export class Agent {
 
   #state(): AgentState {
     const { token } = this.#session;
-    return { token, secrets: this.#session.leases(), answers: this.#listeners.answers() };
+    return { token, secrets: this.#session.leases(), responses: this.#listeners.responses() };
   }
 
   async #finish(code: number): Promise<void> {
@@ -136,9 +136,9 @@ export class Agent {
   }
 
   #begin(): void {
-    const { answers } = this.#session;
-    answers.onAnswer = (name) => {
-      for (const template of this.#templates) template.answered(name);
+    const { responses } = this.#session;
+    responses.onResponse = (name) => {
+      for (const template of this.#templates) template.responded(name);
     };
     for (const template of this.#templates) template.render();
     this.#forgetUnused();
@@ -161,7 +161,7 @@ export class Agent {
   #openTemplates(settings: AgentSettings, session: Session): readonly LiveTemplate[] {
     const shared = (text: TemplateText) => ({
       text,
-      answers: session.answers,
+      responses: session.responses,
       heap: this.#heap,
       onFailed: (error: Error): void => {
         if (settings.templateConfig.exitsOnRetryFailure && text.isErrorFatal) this.#fail(error);
@@ -219,7 +219,9 @@ export class Agent {
   }
 
   #forgetUnused(): void {
-    this.#session.answers.keepOnly(new Set(this.#templates.flatMap(({ dependencies }) => [...dependencies])));
+    this.#session.responses.keepOnly(
+      new Set(this.#templates.flatMap(({ dependencies }) => [...dependencies])),
+    );
   }
 
   #endIfDone(): void {

@@ -10,8 +10,8 @@ import { plainAddress } from "#lib/http/address-list.ts";
 import { MAX_HEADER_BYTES } from "#lib/http/limits.ts";
 import { listen } from "#lib/http/listen.ts";
 import { secureContextOf, type TlsOptions } from "#lib/http/tls-options.ts";
-import { refuseChannel } from "#lib/http/upgrade.ts";
-import { BrokerRefusal, refusalAnswer, refusalOf } from "./broker-refusal.ts";
+import { rejectChannel } from "#lib/http/upgrade.ts";
+import { BrokerRejection, rejectionOf, rejectionResponse } from "./broker-rejection.ts";
 import type { BrokerCluster, Program } from "./cluster/broker-cluster.ts";
 import { servicesOf } from "./credentials/choose-services.ts";
 import type { Destination } from "./credentials/request-head.ts";
@@ -133,7 +133,7 @@ export class BrokerProxy {
       pipeline(socket, other, () => {});
       pipeline(other, socket, () => {});
     } catch (error) {
-      refuseChannel(socket, this.#refusal(incoming, error));
+      rejectChannel(socket, this.#rejection(incoming, error));
     }
   }
 
@@ -142,7 +142,7 @@ export class BrokerProxy {
     try {
       const program = await this.#identify(incoming);
       if (!/^http:\/\//i.test(incoming.url ?? ""))
-        throw new BrokerRefusal(
+        throw new BrokerRejection(
           400,
           "this is a proxy: set HTTPS_PROXY to its address, or start the application with 'broker run'",
         );
@@ -151,40 +151,40 @@ export class BrokerProxy {
         { program, destination: destinationOf(incoming.url) },
       );
     } catch (error) {
-      const { status, contentType = "", headers, body } = this.#refusal(incoming, error);
+      const { status, contentType = "", headers, body } = this.#rejection(incoming, error);
       outgoing.writeHead(status, { ...headers, "content-type": contentType, connection: "close" });
       outgoing.end(body);
     }
   }
 
-  /** @throws BrokerRefusal */
+  /** @throws BrokerRejection */
   async #identify({ socket, headers }: IncomingMessage): Promise<Program> {
     const relayed = this.#relayed.get(socket);
     if (relayed !== undefined) return relayed;
     const { token: own, admits } = this.#options;
     if (admits !== undefined && !(await admits(socket)))
-      throw new BrokerRefusal(403, "this proxy belongs to another user's application");
+      throw new BrokerRejection(403, "this proxy belongs to another user's application");
     const token = tokenIn(headers["proxy-authorization"]) ?? own;
     if (token === undefined)
-      throw new BrokerRefusal(407, "the proxy URL must contain a token: http://TOKEN@host:port");
+      throw new BrokerRejection(407, "the proxy URL must contain a token: http://TOKEN@host:port");
     return { token, address: plainAddress(socket.remoteAddress ?? "") };
   }
 
-  #refusal(incoming: IncomingMessage, error: unknown) {
-    const refusal = refusalOf(error);
+  #rejection(incoming: IncomingMessage, error: unknown) {
+    const rejection = rejectionOf(error);
     const [host] = (incoming.url ?? "").replace(/^http:\/\//i, "").split("/");
-    this.#options.logger.info("rejected", { host, reason: refusal?.message ?? String(error) });
-    const answer = refusalAnswer(refusal, incoming.headers);
+    this.#options.logger.info("rejected", { host, reason: rejection?.message ?? String(error) });
+    const response = rejectionResponse(rejection, incoming.headers);
     // Git and others show their token only when they are asked.
-    const asks = answer.status === 407 && { "proxy-authenticate": 'Basic realm="Coffer broker"' };
-    return { ...answer, headers: { ...answer.headers, ...asks } };
+    const asks = response.status === 407 && { "proxy-authenticate": 'Basic realm="Coffer broker"' };
+    return { ...response, headers: { ...response.headers, ...asks } };
   }
 }
 
-/** @throws BrokerRefusal */
+/** @throws BrokerRejection */
 function destinationOf(url = ""): Destination {
   const parsed = URL.parse(url);
-  if (parsed === null || parsed.hostname === "") throw new BrokerRefusal(400, "the request has no host");
+  if (parsed === null || parsed.hostname === "") throw new BrokerRejection(400, "the request has no host");
   const scheme = parsed.protocol === "https:" ? "https" : "http";
   const port = Number(parsed.port) || (scheme === "https" ? 443 : 80);
   // With a dot at its end a name is the same, and would escape the services that name it.

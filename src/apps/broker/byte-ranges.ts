@@ -2,7 +2,7 @@
 // wider range, redacts it, and only then cuts out the bytes that the client asked for.
 import { Readable, Transform } from "node:stream";
 import type { WireResponse } from "#lib/client/transport.ts";
-import { BrokerRefusal } from "./broker-refusal.ts";
+import { BrokerRejection } from "./broker-rejection.ts";
 import { isCompressed, WITHHELD_BYTES } from "./content-encoding.ts";
 import type { RequestHead } from "./credentials/place-credential.ts";
 
@@ -49,7 +49,7 @@ interface Widening {
   readonly isRepeatable: boolean;
 }
 
-/** @throws BrokerRefusal */
+/** @throws BrokerRejection */
 export async function sendWithWiderRange(
   head: RequestHead,
   { margin, decompresses, isRepeatable }: Widening,
@@ -164,9 +164,9 @@ function unsatisfiable(response: WireResponse, size: number): RangedResponse {
   return { response: { ...response, status: 416, headers, body: Readable.from([]) } };
 }
 
-function rejected({ body }: WireResponse, reason: string): BrokerRefusal {
+function rejected({ body }: WireResponse, reason: string): BrokerRejection {
   body.destroy();
-  return new BrokerRefusal(502, `cannot redact a partial response: ${reason}; request the whole body`);
+  return new BrokerRejection(502, `cannot redact a partial response: ${reason}; request the whole body`);
 }
 
 /** Fails if the body is too short. */

@@ -3,8 +3,8 @@
 import { addAbortSignal, pipeline, Readable, Transform } from "node:stream";
 import * as zlib from "node:zlib";
 import type { WireResponse } from "#lib/client/transport.ts";
-import { BrokerRefusal } from "./broker-refusal.ts";
-import type { AnswerCleaner } from "./credentials/answer-cleaner.ts";
+import { BrokerRejection } from "./broker-rejection.ts";
+import type { ResponseCleaner } from "./credentials/response-cleaner.ts";
 
 type Chunks = AsyncIterable<Buffer> | Iterable<Buffer>;
 type Decoder = Transform & zlib.Zlib;
@@ -43,22 +43,22 @@ export interface SearchableBody {
   readonly isDecoded: boolean;
 }
 
-/** @throws BrokerRefusal */
+/** @throws BrokerRejection */
 export function requirePlainMessages({ headers, body, channel }: WireResponse): void {
   const header = MESSAGE_ENCODINGS.find((name) => !/^(identity)?$/i.test(String(headers[name] ?? "")));
   if (header === undefined) return;
   body.destroy();
   channel?.destroy();
-  throw new BrokerRefusal(
+  throw new BrokerRejection(
     502,
     `cannot redact the response: its ${header} is not supported; disable compression`,
   );
 }
 
-/** @returns a body that hides no credential from `cleaner.stream`. @throws BrokerRefusal */
+/** @returns a body that hides no credential from `cleaner.stream`. @throws BrokerRejection */
 export async function searchableBody(
   response: WireResponse,
-  cleaner: AnswerCleaner,
+  cleaner: ResponseCleaner,
   signal: AbortSignal,
 ): Promise<SearchableBody> {
   const { headers, body } = response;
@@ -81,20 +81,20 @@ export async function searchableBody(
     return { body: pipeline(bytesOf(chunks), decoder, limited, () => {}), isDecoded: true };
   } catch (error) {
     body.destroy();
-    if (error instanceof BrokerRefusal) throw error;
-    throw new BrokerRefusal(
+    if (error instanceof BrokerRejection) throw error;
+    throw new BrokerRejection(
       502,
       "cannot redact the response: it is incomplete or does not match its Content-Encoding",
     );
   }
 }
 
-/** @throws BrokerRefusal for an unknown encoding */
+/** @throws BrokerRejection for an unknown encoding */
 export function isCompressed(response: WireResponse): boolean {
   return decoderFor(response) !== undefined;
 }
 
-/** @returns `undefined` for a response that is not compressed. @throws BrokerRefusal */
+/** @returns `undefined` for a response that is not compressed. @throws BrokerRejection */
 function decoderFor({ headers, body }: WireResponse): NewDecoder | undefined {
   const listed = String(headers["content-encoding"] ?? "")
     .toLowerCase()
@@ -107,17 +107,17 @@ function decoderFor({ headers, body }: WireResponse): NewDecoder | undefined {
   body.destroy();
   // The header's value could contain the credential.
   const header = isPlainTransfer ? "Content-Encoding" : "Transfer-Encoding";
-  throw new BrokerRefusal(502, `cannot redact the response: its ${header} is not supported`);
+  throw new BrokerRejection(502, `cannot redact the response: its ${header} is not supported`);
 }
 
 /** @returns a function that counts the decoder's output, and returns an error once it exceeds the limit */
-function expansionMeter(decoder: Decoder): (text: Buffer) => BrokerRefusal | undefined {
+function expansionMeter(decoder: Decoder): (text: Buffer) => BrokerRejection | undefined {
   let bytes = 0;
   return (text) => {
     bytes += text.length;
     if (bytes <= FREE_MIB * 2 ** 20 + MAX_EXPANSION * decoder.bytesWritten) return undefined;
     const limit = `${FREE_MIB} MiB plus ${MAX_EXPANSION} times its compressed size`;
-    return new BrokerRefusal(502, `cannot redact the response: it expands beyond the limit of ${limit}`);
+    return new BrokerRejection(502, `cannot redact the response: it expands beyond the limit of ${limit}`);
   };
 }
 
@@ -145,7 +145,7 @@ async function* joined(start: Buffer, rest: AsyncIterator<Buffer>): AsyncGenerat
   }
 }
 
-async function isClean(start: Buffer, decoder: Decoder, cleaner: AnswerCleaner): Promise<boolean> {
+async function isClean(start: Buffer, decoder: Decoder, cleaner: ResponseCleaner): Promise<boolean> {
   try {
     await Array.fromAsync(whileClean([start], decoder, cleaner));
     return true;
@@ -156,7 +156,11 @@ async function isClean(start: Buffer, decoder: Decoder, cleaner: AnswerCleaner):
 }
 
 /** Yields the compressed chunks. @throws MayHoldCredential before it yields a chunk that encodes one */
-async function* whileClean(chunks: Chunks, decoder: Decoder, cleaner: AnswerCleaner): AsyncGenerator<Buffer> {
+async function* whileClean(
+  chunks: Chunks,
+  decoder: Decoder,
+  cleaner: ResponseCleaner,
+): AsyncGenerator<Buffer> {
   const finds = cleaner.finder();
   let step = Promise.withResolvers<unknown>();
   const excess = expansionMeter(decoder);

@@ -5,22 +5,22 @@ import { constants, type Http2ServerRequest } from "node:http2";
 import { withoutBrackets } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { WireResponse } from "#lib/client/transport.ts";
-import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import { hasBody } from "#lib/http/read-body.ts";
 import { leaveUnread } from "#lib/http/streamed-body.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
-import { BrokerRefusal, refusalAnswer, refusalOf } from "./broker-refusal.ts";
+import { BrokerRejection, rejectionOf, rejectionResponse } from "./broker-rejection.ts";
 import { type RangedResponse, sendWithWiderRange, withoutRange } from "./byte-ranges.ts";
 import type { BrokerCluster, Program, Use } from "./cluster/broker-cluster.ts";
 import { requirePlainMessages } from "./content-encoding.ts";
-import { AnswerCleaner } from "./credentials/answer-cleaner.ts";
 import { chooseServices, overrideIn, servicesOf } from "./credentials/choose-services.ts";
 import { formsOfAll } from "./credentials/credential-forms.ts";
 import { type Filling, fillIn } from "./credentials/fill-in.ts";
 import { webSocketCleaner } from "./credentials/message-cleaner.ts";
 import type { RequestHead } from "./credentials/place-credential.ts";
 import { authorityOf, type Destination, readHead } from "./credentials/request-head.ts";
+import { ResponseCleaner } from "./credentials/response-cleaner.ts";
 import { networksOf, type OtherHosts } from "./listener/other-hosts.ts";
 import type { Origins, Owner } from "./origin/origins.ts";
 import { cleanHeaders, passBack, rejectedUpgrade } from "./pass-back.ts";
@@ -53,8 +53,8 @@ interface Sending {
   readonly onAdmitted: () => void;
 }
 
-interface Answered extends RangedResponse {
-  readonly cleaner: AnswerCleaner;
+interface Received extends RangedResponse {
+  readonly cleaner: ResponseCleaner;
 }
 
 /** Not gRPC-Web, which exists for hosts without HTTP/2. */
@@ -89,12 +89,12 @@ export class Forwarder {
     } catch (error) {
       if (outgoing.headersSent || outgoing.destroyed) {
         // Only the log can state the reason after the headers were sent.
-        if (outgoing.headersSent && error instanceof BrokerRefusal)
-          this.#refusal(incoming, destination, error);
+        if (outgoing.headersSent && error instanceof BrokerRejection)
+          this.#rejection(incoming, destination, error);
         outgoing.destroy();
         return;
       }
-      const { status, contentType = "", headers, body } = this.#refusal(incoming, destination, error);
+      const { status, contentType = "", headers, body } = this.#rejection(incoming, destination, error);
       leaveUnread(incoming, outgoing);
       outgoing.writeHead(status, { ...headers, "content-type": contentType });
       // Node ends the stream with a separate frame, after which gRPC clients read the status only in
@@ -108,7 +108,7 @@ export class Forwarder {
   async upgrade(
     incoming: IncomingMessage,
     { program, destination }: Connection,
-  ): Promise<HttpAnswer | TakeChannel> {
+  ): Promise<HttpResponse | TakeChannel> {
     const leaving = new AbortController();
     incoming.socket.once("close", () => leaving.abort());
     try {
@@ -122,7 +122,7 @@ export class Forwarder {
       const between = cleaner.isIdle ? [] : [webSocketCleaner(cleaner)];
       return tunnel(response.channel, { headers: cleanHeaders(response.headers, cleaner) }, ...between);
     } catch (error) {
-      return this.#refusal(incoming, destination, error);
+      return this.#rejection(incoming, destination, error);
     }
   }
 
@@ -136,7 +136,7 @@ export class Forwarder {
     if (isPlain) {
       const { host } = destination;
       if (servicesOf(services, { host, port: 443 }).length > 0)
-        throw new BrokerRefusal(403, `credentials are never sent in plain text: use https://${host}`);
+        throw new BrokerRejection(403, `credentials are never sent in plain text: use https://${host}`);
       return {
         head,
         uses: [],
@@ -155,11 +155,11 @@ export class Forwarder {
     };
   }
 
-  async #send({ head, uses, owner }: JudgedRequest, sending: Sending): Promise<Answered> {
+  async #send({ head, uses, owner }: JudgedRequest, sending: Sending): Promise<Received> {
     const { origins } = this.#options;
     const { source, destination, signal, onAdmitted } = sending;
     const fillings = await this.#fillings(uses, sending);
-    if (signal.aborted) throw new BrokerRefusal(400, "the client canceled the request");
+    if (signal.aborted) throw new BrokerRejection(400, "the client canceled the request");
     onAdmitted();
     const { scheme, host, port } = destination;
     const origin = `${scheme}://${authorityOf(destination)}`;
@@ -177,7 +177,7 @@ export class Forwarder {
       if (fillings.length > 0) requirePlainMessages(response);
       return response;
     };
-    const cleaner = new AnswerCleaner(formsOfAll(fillings), fillings.some(isSent));
+    const cleaner = new ResponseCleaner(formsOfAll(fillings), fillings.some(isSent));
     if (cleaner.isIdle || isS3Part(head, fillings)) return { response: await send(head), cleaner };
     const options = {
       margin: cleaner.maxMatchBytes,
@@ -189,7 +189,7 @@ export class Forwarder {
 
   async #fillings(uses: readonly Use[], { source, signal }: Sending): Promise<readonly Filling[]> {
     const settled = new AbortController();
-    const onWait = (reason: BrokerRefusal): void => {
+    const onWait = (reason: BrokerRejection): void => {
       if (settled.signal.aborted) throw reason;
       this.#waiting.hold(source, reason);
     };
@@ -207,12 +207,12 @@ export class Forwarder {
     }
   }
 
-  #refusal({ method, headers }: IncomingMessage, { host }: Destination, error: unknown): HttpAnswer {
-    const refusal = refusalOf(error);
+  #rejection({ method, headers }: IncomingMessage, { host }: Destination, error: unknown): HttpResponse {
+    const rejection = rejectionOf(error);
     // The path may hold a credential that the program should not have had.
-    if (refusal) this.#options.logger.info("rejected", { host, method, reason: refusal.message });
+    if (rejection) this.#options.logger.info("rejected", { host, method, reason: rejection.message });
     else this.#options.logger.error("request failed", { host, method, reason: String(error) });
-    return refusalAnswer(refusal, headers);
+    return rejectionResponse(rejection, headers);
   }
 }
 

@@ -3,24 +3,24 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerResponse } from "n
 import { pipeline, type Transform } from "node:stream";
 import type { WireResponse } from "#lib/client/transport.ts";
 import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
-import type { HttpAnswer } from "#lib/http/exchange.ts";
-import { BrokerRefusal, REFUSAL_HEADER } from "./broker-refusal.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
+import { BrokerRejection, REJECTION_HEADER } from "./broker-rejection.ts";
 import { cutStream, type RangedResponse } from "./byte-ranges.ts";
 import { type SearchableBody, searchableBody } from "./content-encoding.ts";
-import type { AnswerCleaner } from "./credentials/answer-cleaner.ts";
 import {
   awsEventCleaner,
   grpcCleaner,
   hasGrpcFraming,
   isAwsEventStream,
 } from "./credentials/message-cleaner.ts";
+import type { ResponseCleaner } from "./credentials/response-cleaner.ts";
 
 type Headers = Readonly<Record<string, string | readonly string[]>>;
 
 /** `alt-svc` would lead programs past the proxy. */
-const LEFT_OUT = new Set([REFUSAL_HEADER, "alt-svc"]);
+const LEFT_OUT = new Set([REJECTION_HEADER, "alt-svc"]);
 
-export function cleanHeaders(headers: WireResponse["headers"], cleaner: AnswerCleaner): Headers {
+export function cleanHeaders(headers: WireResponse["headers"], cleaner: ResponseCleaner): Headers {
   const all: Record<string, string | string[]> = {};
   for (const [name, value] of endToEndHeaders(headers)) {
     if (LEFT_OUT.has(name) || cleaner.isInName(name)) continue;
@@ -31,11 +31,11 @@ export function cleanHeaders(headers: WireResponse["headers"], cleaner: AnswerCl
   return all;
 }
 
-/** @returns when all is sent, or one side has broken off. @throws BrokerRefusal */
+/** @returns when all is sent, or one side has broken off. @throws BrokerRejection */
 export async function passBack(
   ranged: RangedResponse,
   outgoing: ServerResponse,
-  cleaner: AnswerCleaner,
+  cleaner: ResponseCleaner,
   signal: AbortSignal,
 ): Promise<void> {
   const { response, cut } = ranged;
@@ -61,10 +61,10 @@ export async function passBack(
   ];
   const error = await new Promise((resolve) => pipeline([body, ...between, outgoing], resolve));
   clearImmediate(flushing);
-  if (error instanceof BrokerRefusal) throw error;
+  if (error instanceof BrokerRejection) throw error;
 }
 
-function cleanerOf({ headers }: WireResponse, cleaner: AnswerCleaner): Transform {
+function cleanerOf({ headers }: WireResponse, cleaner: ResponseCleaner): Transform {
   // A body of known length is no stream, and may be a stored object whose content type the client chose.
   if (headers["content-length"] !== undefined) return cleaner.stream(false);
   const type = String(headers["content-type"]);
@@ -75,7 +75,7 @@ function cleanerOf({ headers }: WireResponse, cleaner: AnswerCleaner): Transform
 async function bodyOf(
   { response, cut }: RangedResponse,
   method: string | undefined,
-  cleaner: AnswerCleaner,
+  cleaner: ResponseCleaner,
   signal: AbortSignal,
 ): Promise<SearchableBody> {
   const { status, headers } = response;
@@ -86,24 +86,24 @@ async function bodyOf(
   const searchable = await searchableBody(response, cleaner, signal);
   if (!cut || !searchable.isDecoded) return searchable;
   searchable.body.destroy();
-  throw new BrokerRefusal(502, "cannot redact a range of this compressed response; request the whole body");
+  throw new BrokerRejection(502, "cannot redact a range of this compressed response; request the whole body");
 }
 
 const MAX_REJECTED_UPGRADE_MIB = 1;
 
-/** The response of a host that did not upgrade to a WebSocket. It is held in memory. @throws BrokerRefusal */
+/** The response of a host that did not upgrade to a WebSocket. It is held in memory. @throws BrokerRejection */
 export async function rejectedUpgrade(
   response: WireResponse,
-  cleaner: AnswerCleaner,
+  cleaner: ResponseCleaner,
   signal: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   const { body, isDecoded } = await bodyOf({ response }, "GET", cleaner, signal);
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of pipeline(body, cleaner.stream(false), () => {})) {
     bytes += chunk.length;
     if (bytes > MAX_REJECTED_UPGRADE_MIB * 2 ** 20)
-      throw new BrokerRefusal(
+      throw new BrokerRejection(
         502,
         `the host did not upgrade to a WebSocket, and its response exceeds ${MAX_REJECTED_UPGRADE_MIB} MiB`,
       );
@@ -123,7 +123,7 @@ export async function rejectedUpgrade(
 function addTrailers(
   { trailers = {} }: { trailers?: IncomingHttpHeaders },
   outgoing: ServerResponse,
-  cleaner: AnswerCleaner,
+  cleaner: ResponseCleaner,
 ): void {
   const all = cleanHeaders(trailers, cleaner);
   if (Object.keys(all).length > 0) outgoing.addTrailers(all as OutgoingHttpHeaders);

@@ -2,7 +2,7 @@
 // hides a disconnect, so an approval would send requests that their clients have abandoned.
 import type { IncomingMessage } from "node:http";
 import { hasBody } from "#lib/http/read-body.ts";
-import { BrokerRefusal } from "./broker-refusal.ts";
+import { BrokerRejection } from "./broker-rejection.ts";
 
 const MAX_BODY_MIB = 8;
 const MAX_TOTAL_MIB = 128;
@@ -12,12 +12,12 @@ export class WaitingBodies {
   readonly #reserved = new Map<IncomingMessage, number>();
   #totalBytes = 0;
 
-  /** Call repeatedly during the wait. @param reason why the request waits. @throws BrokerRefusal */
-  hold(incoming: IncomingMessage, reason: BrokerRefusal): void {
+  /** Call repeatedly during the wait. @param reason why the request waits. @throws BrokerRejection */
+  hold(incoming: IncomingMessage, reason: BrokerRejection): void {
     // HTTP/2 reports a canceled stream even if its body is unread.
     if (incoming.httpVersionMajor !== 1 || !hasBody(incoming) || incoming.complete) return;
     const reject = (limit: string): never => {
-      throw new BrokerRefusal(reason.status, `${reason.message}; ${limit}, so retry after approval`);
+      throw new BrokerRejection(reason.status, `${reason.message}; ${limit}, so retry after approval`);
     };
     if (incoming.readableLength >= MAX_BODY_MIB * MIB)
       reject(`the body exceeds the limit of ${MAX_BODY_MIB} MiB for a waiting request`);

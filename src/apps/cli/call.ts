@@ -154,10 +154,10 @@ export class Call<F extends FlagSet> {
   }
 
   /** The same for requests that are always answered with a body: an empty answer is an error. */
-  async requestAnswer<T>(what: string, send: (client: VaultClient) => Promise<T | undefined>): Promise<T> {
-    const answer = await this.request(what, send);
-    if (answer === undefined) throw new CliError(`${what}: the server's response is empty`, 2);
-    return answer;
+  async requestResponse<T>(what: string, send: (client: VaultClient) => Promise<T | undefined>): Promise<T> {
+    const response = await this.request(what, send);
+    if (response === undefined) throw new CliError(`${what}: the server's response is empty`, 2);
+    return response;
   }
 
   /** Reads a path that every server has: a 404 then means a wrong address, not an empty list. */

@@ -2,7 +2,7 @@
 
 import { INVALID_TOKEN, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ApiError } from "#lib/client/answer.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 
 export interface FailureContext {
@@ -16,11 +16,11 @@ export function isFailure(error: unknown): error is ApiError | TransportError {
 }
 
 export function describeFailure(error: ApiError | TransportError, context: FailureContext): string {
-  if (error instanceof ApiError) return describeAnswer(error, context);
+  if (error instanceof ApiError) return describeResponse(error, context);
   return `${error.method} "${error.url}": ${error.reason}${adviceFor(error)}`;
 }
 
-function describeAnswer(error: ApiError, context: FailureContext): string {
+function describeResponse(error: ApiError, context: FailureContext): string {
   const raw = error.rawBody !== undefined && error.rawBody.trim() !== "";
   const lines = ["Error making API request.", "", `URL: ${error.method} ${error.url}`];
   lines.push(`Code: ${error.status}. ${raw ? "Raw Message" : "Errors"}:`, "");

@@ -132,13 +132,13 @@ async function askOnTerminal({ text, hidden }: Question): Promise<string> {
   process.stdin.ref?.();
   const ended = inputEnds();
   try {
-    const answer = await Promise.race([
+    const response = await Promise.race([
       read({ prompt: text, silent: hidden, input: process.stdin, output: process.stderr }),
       ended.promise,
     ]);
     // The user's line end was not echoed.
     if (hidden) process.stderr.write("\n");
-    return answer;
+    return response;
   } catch (error) {
     process.stderr.write("\n");
     throw new CliError("Interrupted: nothing was entered", 1, error);

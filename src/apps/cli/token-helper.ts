@@ -94,7 +94,7 @@ class TokenFile implements TokenHelper {
   }
 }
 
-const MAX_ANSWER_BYTES = 1024 * 1024;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
 
 /** A program that is called with `get`, `store` or `erase`; the token goes over its stdin and stdout. */
 class ExternalTokenHelper implements TokenHelper {
@@ -124,7 +124,7 @@ class ExternalTokenHelper implements TokenHelper {
       const child = execFile(
         this.path,
         [operation],
-        { maxBuffer: MAX_ANSWER_BYTES },
+        { maxBuffer: MAX_RESPONSE_BYTES },
         (error, stdout, stderr) => {
           if (error === null) resolve(stdout);
           else

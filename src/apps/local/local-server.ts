@@ -75,8 +75,8 @@ export class LocalServer {
   async waitForLeader(): Promise<string> {
     const deadline = Date.now() + START_MS;
     for (;;) {
-      const answer = await this.client.json({ method: "GET", path: "sys/leader" });
-      if (isJsonObject(answer) && answer.leader_address !== "") return String(answer.leader_address);
+      const response = await this.client.json({ method: "GET", path: "sys/leader" });
+      if (isJsonObject(response) && response.leader_address !== "") return String(response.leader_address);
       if (Date.now() > deadline)
         throw new Error(`${this.node.name} found no leader; see ${this.node.logPath}`);
       await new Promise((resolve) => setTimeout(resolve, CHECK_INTERVAL_MS));
@@ -85,8 +85,8 @@ export class LocalServer {
 
   async #health(): Promise<NodeHealth | undefined> {
     try {
-      const answer = await this.client.json({ method: "GET", path: "sys/seal-status" });
-      return answer as unknown as NodeHealth;
+      const response = await this.client.json({ method: "GET", path: "sys/seal-status" });
+      return response as unknown as NodeHealth;
     } catch {
       return undefined;
     }

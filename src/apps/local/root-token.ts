@@ -1,17 +1,17 @@
 // Stores the root token of a local cluster in a file, and makes a new one by the recovery key if revoked.
 import { Secret } from "#lib/base/secret.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { type LocalSettings, readLine, writeLine } from "./local-settings.ts";
 
 /** Initialises the cluster and stores its root token and recovery key. */
 export async function initialize(settings: LocalSettings, client: VaultClient): Promise<void> {
-  const answer = await ask(client, "sys/init", { recovery_shares: 1, recovery_threshold: 1 });
-  const keys = answer.recovery_keys;
+  const response = await ask(client, "sys/init", { recovery_shares: 1, recovery_threshold: 1 });
+  const keys = response.recovery_keys;
   // The recovery key is written first, since it can create a root token.
   writeLine(settings.recoveryKeyPath, textOf(Array.isArray(keys) ? keys[0] : undefined));
-  writeLine(settings.rootTokenPath, textOf(answer.root_token));
+  writeLine(settings.rootTokenPath, textOf(response.root_token));
 }
 
 /** @returns whether the stored token is valid or a new one was created; `undefined` if neither is possible */

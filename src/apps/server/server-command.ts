@@ -38,7 +38,7 @@ export async function run(words: readonly string[]): Promise<number> {
   try {
     flags = parseServerFlags(words);
   } catch (error) {
-    return refuse((error as Error).message);
+    return reject((error as Error).message);
   }
   if (flags.help) {
     process.stdout.write(serverHelp(program));
@@ -46,9 +46,9 @@ export async function run(words: readonly string[]): Promise<number> {
   }
   const dev = flags.dev ? await DevMode.prepare(flags) : undefined;
   const [devProblem] = dev?.errors ?? [];
-  if (devProblem) return refuse(formatProblem(devProblem));
+  if (devProblem) return reject(formatProblem(devProblem));
   const loaded = load(flags, dev, false);
-  if (!loaded.config) return refuse(loaded.errors[0] ? formatProblem(loaded.errors[0]) : "no configuration");
+  if (!loaded.config) return reject(loaded.errors[0] ? formatProblem(loaded.errors[0]) : "no configuration");
   return serve({ flags, dev, loaded, config: loaded.config });
 }
 
@@ -65,7 +65,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   try {
     directory = prepareDataDirectory(config, loaded.tighten);
   } catch (error) {
-    return refuse(`Error starting the server: ${(error as Error).message}`);
+    return reject(`Error starting the server: ${(error as Error).message}`);
   }
   const settings = nodeSettings(config, thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
@@ -88,7 +88,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
     removePidFile = writePidFile(config.node.pidFile);
   } catch (error) {
     directory.remove();
-    return refuse(`Error starting the server: ${startFailure(error, directory.path)}`);
+    return reject(`Error starting the server: ${startFailure(error, directory.path)}`);
   }
   const { logger } = log;
   const registrations = beginRegistrations(server, config, logger.named("registration"));
@@ -251,7 +251,7 @@ function reloadOf({ server, log, systemd, ...started }: ReloadInput): () => void
   };
 }
 
-function refuse(reason: string): number {
+function reject(reason: string): number {
   process.stderr.write(`${reason}\n`);
   return 1;
 }

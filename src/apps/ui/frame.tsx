@@ -12,7 +12,7 @@ import { Shell } from "./parts/shell.tsx";
 import { UnstoredSecrets } from "./parts/shown-once.tsx";
 import { Access, OF_ACCESS } from "./screens/access/access.tsx";
 import { WaitingCount } from "./screens/access/access-requests.tsx";
-import { RefusalDialog } from "./screens/access/refusal-dialog.tsx";
+import { RejectionDialog } from "./screens/access/rejection-dialog.tsx";
 import { Cluster, OF_CLUSTER } from "./screens/cluster/cluster.tsx";
 import { Home } from "./screens/home/home.tsx";
 import { Login } from "./screens/login/login.tsx";
@@ -99,7 +99,7 @@ export function Frame() {
         <Warnings />
       </main>
       <SessionOver />
-      <RefusalDialog />
+      <RejectionDialog />
       <Confirmation />
     </div>
   );

@@ -6,7 +6,7 @@ import { resume, session } from "./api/session.ts";
 import { Frame } from "./frame.tsx";
 import { Waiting } from "./parts/notice.tsx";
 import { StartFrame } from "./parts/start-frame.tsx";
-import { TakeOver } from "./screens/cluster/take-over.tsx";
+import { Failover } from "./screens/cluster/failover.tsx";
 import { ApplicationLogin, applicationIn } from "./screens/login/application-login.tsx";
 import { forwardResponse } from "./screens/login/at-provider.ts";
 import { Login } from "./screens/login/login.tsx";
@@ -57,7 +57,7 @@ function Page() {
   }
   return (
     <StartFrame title={t.logIn} text={node.clusterName}>
-      <TakeOver />
+      <Failover />
       <Login />
       <SealedOthers />
     </StartFrame>

@@ -1,6 +1,6 @@
 // alicloud: RAM roles of Alibaba Cloud log in with a question that they have signed, which STS answers.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
@@ -8,7 +8,7 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { type AliCloudLogin, isBound, type Role, readRole, rolePaths } from "./role.ts";
 import { askWhoSigned, questionOf, type Session } from "./signed-question.ts";
@@ -47,12 +47,12 @@ export const alicloudLoginEngine = defineEngine<AliCloudLogin>({
   vaultImport,
 });
 
-async function login({ context, asked }: AliCloudLogin, call: WriteCall<LoginFields>): Promise<Reply> {
+async function login({ context, asked }: AliCloudLogin, call: WriteCall<LoginFields>): Promise<Response> {
   const question = questionOf(call.fields.identity_request_url ?? "");
   const session = await asked.run(call.request, () => askWhoSigned(context, question));
   const roleName = (call.fields.role || session.roleName).toLowerCase();
-  const role = readRole(call.storage, roleName) ?? refuse("the role does not exist");
-  if (!isBound(role, session)) refuse("the caller's arn does not match the role's arn");
+  const role = readRole(call.storage, roleName) ?? throwInvalidRequest("the role does not exist");
+  if (!isBound(role, session)) throwInvalidRequest("the caller's arn does not match the role's arn");
   return { auth: grantOf({ role, roleName, session }, call) };
 }
 
@@ -78,7 +78,8 @@ function grantOf({ role, roleName, session }: GrantInput, { request }: ReadCall)
 function renewLogin(_cloud: AliCloudLogin, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role: roleName, session } = internal as unknown as { role: string; session: Session };
   const role =
-    readRole(call.storage, roleName) ?? refuse("the role of the login no longer exists, not renewing");
-  if (!isBound(role, session)) refuse("the caller's arn does not match the role's arn");
+    readRole(call.storage, roleName) ??
+    throwInvalidRequest("the role of the login no longer exists, not renewing");
+  if (!isBound(role, session)) throwInvalidRequest("the caller's arn does not match the role's arn");
   return grantOf({ role, roleName, session }, call);
 }

@@ -1,5 +1,5 @@
 // auth/<mount>/role: which RAM roles get which tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -16,7 +16,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Session } from "./signed-question.ts";
 
 const roleFields = {
@@ -37,7 +37,7 @@ const roleRecord = jsonRecord<Role>("alicloud-login-role", 1, { defaults: NEW_RO
 const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */
-export function readRole(storage: ReadView, name: string): Role | undefined {
+export function readRole(storage: ReadStorageView, name: string): Role | undefined {
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 
@@ -67,9 +67,9 @@ function saveRole(_cloud: AliCloudLogin, { storage, fields, warn }: WriteCall<Ro
   const before = readRole(storage, name) ?? NEW_ROLE;
   const role = roleSettings.after(before, fields);
   const { arn } = role;
-  if (arn === "") refuse("the arn is required to create a role");
+  if (arn === "") throwInvalidRequest("the arn is required to create a role");
   if (!/^acs:ram:[^:\s]*:[^:\s]+:role\/[^/\s]+$/.test(arn))
-    refuse("arn: expected acs:ram::ACCOUNT:role/NAME");
+    throwInvalidRequest("arn: expected acs:ram::ACCOUNT:role/NAME");
   if (!/^acs:ram::\d+:/.test(arn)) warn("This arn matches no RAM role: expected acs:ram::ACCOUNT:role/NAME");
   storage.write(roleRecord, ROLES + name, { ...role, ...tokensAfter(before, fields) });
 }

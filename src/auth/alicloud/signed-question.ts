@@ -1,12 +1,12 @@
 // The proof of a login: a signed call of GetCallerIdentity, which is sent to Alibaba Cloud for the client.
 
-import { aliCloudRefusal } from "#integrations/clouds/alicloud/alicloud-request.ts";
+import { aliCloudRejection } from "#integrations/clouds/alicloud/alicloud-request.ts";
 import { jsonObjectOf } from "#integrations/clouds/metadata-service.ts";
-import { callService, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { callService, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 
 export interface Session {
   readonly arn: string;
@@ -36,19 +36,19 @@ const PARAMETERS = [
 
 /** @param sent the address with its parameters, in base64. */
 export function questionOf(sent: string): string {
-  if (sent === "") refuse("missing identity_request_url");
-  const bytes = decodeBase64(sent.trim()) ?? refuse("identity_request_url: expected base64");
+  if (sent === "") throwInvalidRequest("missing identity_request_url");
+  const bytes = decodeBase64(sent.trim()) ?? throwInvalidRequest("identity_request_url: expected base64");
   const text = new TextDecoder().decode(bytes);
-  const url = URL.canParse(text) ? new URL(text) : refuse("identity_request_url: not a URL");
+  const url = URL.canParse(text) ? new URL(text) : throwInvalidRequest("identity_request_url: not a URL");
   if (url.protocol !== "https:" || url.port !== "" || !STS_HOST.test(url.hostname) || url.pathname !== "/") {
-    refuse("identity_request_url: expected https://sts.aliyuncs.com/, or the STS of a region");
+    throwInvalidRequest("identity_request_url: expected https://sts.aliyuncs.com/, or the STS of a region");
   }
   const names = [...url.searchParams.keys()];
   if (new Set(names).size < names.length || !names.every((name) => PARAMETERS.includes(name)))
-    refuse("identity_request_url: contains parameters that GetCallerIdentity does not accept");
+    throwInvalidRequest("identity_request_url: contains parameters that GetCallerIdentity does not accept");
   const { Action, Format } = Object.fromEntries(url.searchParams);
-  if (Action !== "GetCallerIdentity") refuse("query Action must be GetCallerIdentity");
-  if (Format !== "JSON") refuse("query Format must be JSON");
+  if (Action !== "GetCallerIdentity") throwInvalidRequest("query Action must be GetCallerIdentity");
+  if (Format !== "JSON") throwInvalidRequest("query Format must be JSON");
   return `https://${url.hostname}/${url.search}`;
 }
 
@@ -56,21 +56,21 @@ export async function askWhoSigned(context: MountContext, question: string): Pro
   const place = `STS at ${new URL(question).host}`;
   const call = {
     request: async () => ({ method: "POST" as const, url: question }),
-    refusalOf: (answer: Parameters<typeof aliCloudRefusal>[1]) => aliCloudRefusal(place, answer),
+    rejectionOf: (response: Parameters<typeof aliCloudRejection>[1]) => aliCloudRejection(place, response),
     // The service takes each nonce once.
     isRepeatable: false,
   };
   const { bytes } = await callService(call, context).catch((error: unknown) => {
-    if (!(error instanceof ServiceRefusal || error instanceof OutsideError)) throw error;
-    const isFinal = error instanceof ServiceRefusal && error.isFinal;
+    if (!(error instanceof ServiceRejection || error instanceof EgressError)) throw error;
+    const isFinal = error instanceof ServiceRejection && error.isFinal;
     const reason = `error making upstream request: ${error.message}`;
     throw new VaultError(isFinal ? "invalid_request" : "upstream_failed", reason, { cause: error });
   });
-  const answer = jsonObjectOf(utf8Text(bytes));
-  const read = (name: string) => (typeof answer[name] === "string" ? answer[name] : "");
+  const response = jsonObjectOf(utf8Text(bytes));
+  const read = (name: string) => (typeof response[name] === "string" ? response[name] : "");
   const arn = read("Arn");
   const [, account = "", roleName = ""] = /^acs:ram::(\d+):assumed-role\/([^/]+)\/[^/]+$/.exec(arn) ?? [];
-  if (roleName === "") refuse("the request is not signed by a session of a RAM role");
+  if (roleName === "") throwInvalidRequest("the request is not signed by a session of a RAM role");
   const facts = {
     account_id: read("AccountId"),
     user_id: read("UserId"),

@@ -1,6 +1,6 @@
 // approle: programs log in with the id of a role and a secret id.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
@@ -8,8 +8,8 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { secret, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { MountViews } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
 import { type Approle, findRole, MAX_ID_BYTES, newRole, type Role, readRole } from "./role.ts";
 import { rolePath, rolesPath, settingPaths } from "./role-paths.ts";
 import {
@@ -42,7 +42,8 @@ const loginPath = definePath<Approle>()(loginFields, {
   pattern: "login",
   loginRole: {
     parameter: "role_id",
-    nameOf: (id, { settings }) => (id.length > MAX_ID_BYTES ? undefined : findRole(settings, id)?.name),
+    nameOf: (id, { cachedStorage }) =>
+      id.length > MAX_ID_BYTES ? undefined : findRole(cachedStorage, id)?.name,
   },
   access: "none",
   lockoutName: ({ role_id = "" }) => role_id.trim(),
@@ -53,22 +54,22 @@ const loginPath = definePath<Approle>()(loginFields, {
 /** A role that nobody has: a login with an unknown role id takes the same steps as any other. */
 const NOBODY = { name: "", role: newRole() };
 
-function login(_approle: Approle, call: LoginCall): Reply {
+function login(_approle: Approle, call: LoginCall): Response {
   const roleId = call.fields.role_id?.trim() ?? "";
-  if (roleId === "") refuse("missing role_id");
+  if (roleId === "") throwInvalidRequest("missing role_id");
   if (roleId.length > MAX_ID_BYTES) throw invalid();
-  const { name, role } = findRole(call.settings, roleId) ?? NOBODY;
+  const { name, role } = findRole(call.cachedStorage, roleId) ?? NOBODY;
   const secretId = role.bindSecretId ? takeSecretId(call, role) : undefined;
   const address = call.request.connection.remoteAddress;
-  if (!isWithin(secretId?.cidrs ?? [], address)) refuseAddress("secret ID");
-  if (!isWithin(role.secretIdBoundCidrs, address)) refuseAddress("role");
+  if (!isWithin(secretId?.cidrs ?? [], address)) rejectAddress("secret ID");
+  if (!isWithin(role.secretIdBoundCidrs, address)) rejectAddress("role");
   return { auth: grantOf({ name, role, secretId }, address) };
 }
 
 function takeSecretId(call: LoginCall, role: Role): SecretId {
   const given = call.fields.secret_id;
   const id = trimmed(given?.reveal() ?? new Uint8Array(0));
-  if (id.length === 0) refuse("missing secret_id");
+  if (id.length === 0) throwInvalidRequest("missing secret_id");
   if (id.length > MAX_ID_BYTES) throw invalid();
   const found = findById(call, role, { id, nowMs: call.nowMs });
   given?.wipe();
@@ -89,8 +90,8 @@ function invalid(): VaultError {
   return new VaultError("invalid_credentials", "invalid role or secret ID");
 }
 
-function refuseAddress(holder: "role" | "secret ID"): never {
-  refuse(`source address unauthorized by CIDR restrictions on the ${holder}`);
+function rejectAddress(holder: "role" | "secret ID"): never {
+  throwInvalidRequest(`source address unauthorized by CIDR restrictions on the ${holder}`);
 }
 
 interface LoggedIn {
@@ -102,7 +103,7 @@ interface LoggedIn {
 function grantOf({ name, role, secretId }: LoggedIn, address: string): AuthGrant {
   // Those of the role may have become fewer since the secret id was made.
   const boundCidrs =
-    inBoth(secretId?.tokenBoundCidrs ?? [], role.settings.boundCidrs) ?? refuseAddress("role");
+    inBoth(secretId?.tokenBoundCidrs ?? [], role.settings.boundCidrs) ?? rejectAddress("role");
   const settings = { ...role.settings, boundCidrs };
   const metadata = { ...secretId?.metadata, role_name: name };
   return {
@@ -119,7 +120,8 @@ function grantOf({ name, role, secretId }: LoggedIn, address: string): AuthGrant
 function renewLogin(_approle: Approle, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role_name: name } = internal as { role_name: string };
   const role =
-    readRole(call.settings, name) ?? refuse("the role of the login no longer exists, not renewing");
+    readRole(call.cachedStorage, name) ??
+    throwInvalidRequest("the role of the login no longer exists, not renewing");
   return grantOf({ name, role, secretId: undefined }, call.request.connection.remoteAddress);
 }
 
@@ -152,7 +154,7 @@ async function nextFolder({ storage }: MountViews, after: string | undefined): P
 function removeIfDead(views: MountViews, folder: string, key: string): void {
   const secretId = secretIdAt(views.storage, key);
   if (!secretId) return;
-  const isOrphan = readRole(views.settings, secretId.role)?.folder !== folder;
+  const isOrphan = readRole(views.cachedStorage, secretId.role)?.folder !== folder;
   if (isOrphan || isExpired(secretId, views.nowMs)) removeSecretId(views, { key, secretId });
 }
 

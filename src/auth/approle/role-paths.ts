@@ -1,12 +1,12 @@
 // auth/<mount>/role: roles, and each setting by a path of its own, so that a policy can give one away.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { NEW_ROLE_TOKENS, tokensAfter } from "#sdk/framework/token-settings.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type Approle,
   deleteRole,
@@ -33,7 +33,7 @@ type RoleCall = WriteCall<typeof roleFields>;
 export const rolesPath = namesPath<Approle>({
   pattern: "role",
   summary: "Names of all roles.",
-  list: ({ settings, fields }) => roleNames(settings, fields),
+  list: ({ cachedStorage, fields }) => roleNames(cachedStorage, fields),
 });
 
 export const rolePath = definePath<Approle>()(roleFields, {
@@ -42,27 +42,27 @@ export const rolePath = definePath<Approle>()(roleFields, {
   caseless: ["role_name"],
   summary: "Manage a role that applications log in with.",
   defaults: DEFAULTS,
-  exists: (_approle, { settings, fields }) => readRole(settings, nameOf(fields)) !== undefined,
+  exists: (_approle, { cachedStorage, fields }) => readRole(cachedStorage, nameOf(fields)) !== undefined,
   operations: {
-    read: reads((_approle, { settings, fields }) => {
-      const role = readRole(settings, nameOf(fields));
+    read: reads((_approle, { cachedStorage, fields }) => {
+      const role = readRole(cachedStorage, nameOf(fields));
       return role && { data: describeRole(role) };
     }),
     update: writes(saveRole, { summary: "Create or update a role. Omitted settings are kept." }),
-    delete: writes((_approle, { settings, fields }) => deleteRole(settings, nameOf(fields)), {
+    delete: writes((_approle, { cachedStorage, fields }) => deleteRole(cachedStorage, nameOf(fields)), {
       summary: "Delete a role with its secret IDs. Its tokens stay valid, but cannot be renewed.",
     }),
   },
 });
 
-function saveRole({ maxTtlSeconds }: Approle, call: RoleCall): Reply | undefined {
-  const { settings, fields } = call;
-  const before = readRole(settings, nameOf(fields));
+function saveRole({ maxTtlSeconds }: Approle, call: RoleCall): Response | undefined {
+  const { cachedStorage, fields } = call;
+  const before = readRole(cachedStorage, nameOf(fields));
   if (before && fields.local_secret_ids !== undefined && fields.local_secret_ids !== before.localSecretIds)
-    refuse("local_secret_ids can only be modified during role creation");
+    throwInvalidRequest("local_secret_ids can only be modified during role creation");
   const given = withPlainType(fields, (warning) => call.warn(warning));
   const role = withRoleFields(before ?? newRole(), given);
-  writeRole(settings, nameOf(fields), role);
+  writeRole(cachedStorage, nameOf(fields), role);
   if (role.settings.maxTtlSeconds <= maxTtlSeconds) return undefined;
   const warning =
     "token_max_ttl is greater than the backend mount's maximum TTL value; issued tokens' max TTL value will be truncated";
@@ -118,11 +118,11 @@ function settingPath({ pattern, names, operations }: SettingOptions): AnyPath<Ap
   const declared = {
     read: reads<Approle, typeof fields>((_approle, call) => readSetting(call, names)),
     update: writes<Approle, typeof fields>((approle, call) => {
-      if (names.every((name) => call.fields[name] === undefined)) refuse(`missing ${today}`);
+      if (names.every((name) => call.fields[name] === undefined)) throwInvalidRequest(`missing ${today}`);
       return changeSetting(approle, call, call.fields);
     }),
     delete: writes<Approle, typeof fields>((approle, call) => {
-      if (!readRole(call.settings, nameOf(call.fields))) return undefined;
+      if (!readRole(call.cachedStorage, nameOf(call.fields))) return undefined;
       return changeSetting(approle, call, { [reset]: DEFAULTS[reset] });
     }),
   };
@@ -135,8 +135,8 @@ function settingPath({ pattern, names, operations }: SettingOptions): AnyPath<Ap
   });
 }
 
-function readSetting({ settings, fields }: ReadCall<typeof roleFields>, names: readonly SettingName[]) {
-  const role = readRole(settings, nameOf(fields));
+function readSetting({ cachedStorage, fields }: ReadCall<typeof roleFields>, names: readonly SettingName[]) {
+  const role = readRole(cachedStorage, nameOf(fields));
   if (!role) return undefined;
   const all: JsonObject = {
     ...describeRole(role),
@@ -148,9 +148,9 @@ function readSetting({ settings, fields }: ReadCall<typeof roleFields>, names: r
 
 function changeSetting(_approle: Approle, call: RoleCall, given: RoleFieldValues): undefined {
   const name = nameOf(call.fields);
-  const role = readRole(call.settings, name);
+  const role = readRole(call.cachedStorage, name);
   if (!role) throw new VaultError("unsupported_path", "there is no such role");
-  writeRole(call.settings, name, withRoleFields(role, given));
+  writeRole(call.cachedStorage, name, withRoleFields(role, given));
 }
 
 function nameOf({ role_name = "" }: FieldValues<typeof roleFields>): string {
@@ -160,9 +160,9 @@ function nameOf({ role_name = "" }: FieldValues<typeof roleFields>): string {
 /** The role with the given settings changed. */
 function withRoleFields(role: Role, given: RoleFieldValues): Role {
   const changed: Role = { ...roleSettings.after(role, given), ...tokensAfter(role, given) };
-  if (changed.secretIdNumUses < 0) refuse("secret_id_num_uses cannot be negative");
+  if (changed.secretIdNumUses < 0) throwInvalidRequest("secret_id_num_uses cannot be negative");
   const isBound =
     changed.bindSecretId || changed.secretIdBoundCidrs.length > 0 || changed.settings.boundCidrs.length > 0;
-  if (!isBound) refuse("at least one constraint should be enabled on the role");
+  if (!isBound) throwInvalidRequest("at least one constraint should be enabled on the role");
   return changed;
 }

@@ -1,7 +1,7 @@
 // Roles as they are stored: by name, and by a keyed hash of their role id.
 import { encodeBase64Url, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { type ErrorCode, refuse, VaultError } from "#lib/base/vault-error.ts";
+import { type ErrorCode, throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
@@ -18,7 +18,7 @@ import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { bytesRecord, jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export const ROLE_FIELDS = {
   ...TOKEN_FIELDS,
@@ -84,8 +84,9 @@ export function describeRole(role: SettingsOf<typeof ROLE_FIELDS> & RoleTokens):
 /** Surrounding blanks are dropped, as they are at a login. */
 function goodRoleId(given: string): string {
   const roleId = given.trim();
-  if (roleId === "") refuse("missing role_id");
-  if (roleId.length > MAX_ID_BYTES) refuse(`role_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
+  if (roleId === "") throwInvalidRequest("missing role_id");
+  if (roleId.length > MAX_ID_BYTES)
+    throwInvalidRequest(`role_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
   return roleId;
 }
 
@@ -96,63 +97,71 @@ function goodCidrs(given: readonly string[]): readonly string[] {
 }
 
 /** @param name lower-case */
-export function readRole(settings: ReadView, name: string): Role | undefined {
-  return settings.read(roleRecord, ROLES + name);
+export function readRole(cachedStorage: ReadStorageView, name: string): Role | undefined {
+  return cachedStorage.read(roleRecord, ROLES + name);
 }
 
 /** @param code by default "invalid_request" @throws VaultError with that code */
-export function requireRole(settings: ReadView, name: string, code: ErrorCode = "invalid_request"): Role {
-  const role = readRole(settings, name);
+export function requireRole(
+  cachedStorage: ReadStorageView,
+  name: string,
+  code: ErrorCode = "invalid_request",
+): Role {
+  const role = readRole(cachedStorage, name);
   if (role) return role;
   throw new VaultError(code, `role ${JSON.stringify(name)} does not exist`);
 }
 
-export function roleNames(settings: ReadView, range: ListOptions): Promise<string[]> {
-  return settings.list(ROLES, range);
+export function roleNames(cachedStorage: ReadStorageView, range: ListOptions): Promise<string[]> {
+  return cachedStorage.list(ROLES, range);
 }
 
 /** @throws VaultError invalid_request when another role has the role id */
-export function writeRole(settings: View, name: string, role: Role): void {
-  if (name.length > MAX_ID_BYTES) refuse(`role_name is longer than maximum of ${MAX_ID_BYTES} bytes`);
-  const salt = settings.read(saltRecord, SALT) ?? newSalt(settings);
-  const before = readRole(settings, name);
+export function writeRole(cachedStorage: StorageView, name: string, role: Role): void {
+  if (name.length > MAX_ID_BYTES)
+    throwInvalidRequest(`role_name is longer than maximum of ${MAX_ID_BYTES} bytes`);
+  const salt = cachedStorage.read(saltRecord, SALT) ?? newSalt(cachedStorage);
+  const before = readRole(cachedStorage, name);
   const key = roleIdKey(salt, role.roleId);
-  const owner = settings.read(roleIdRecord, key);
-  if (owner && owner.role !== name) refuse("role_id already in use");
-  if (before && before.roleId !== role.roleId) settings.delete(roleIdKey(salt, before.roleId));
-  if (!owner) settings.write(roleIdRecord, key, { role: name });
-  settings.write(roleRecord, ROLES + name, role);
+  const owner = cachedStorage.read(roleIdRecord, key);
+  if (owner && owner.role !== name) throwInvalidRequest("role_id already in use");
+  if (before && before.roleId !== role.roleId) cachedStorage.delete(roleIdKey(salt, before.roleId));
+  if (!owner) cachedStorage.write(roleIdRecord, key, { role: name });
+  cachedStorage.write(roleRecord, ROLES + name, role);
 }
 
 /** Its secret ids are unusable from now on. The periodic task deletes them. */
-export function deleteRole(settings: View, name: string): undefined {
-  const role = readRole(settings, name);
-  const salt = settings.read(saltRecord, SALT);
+export function deleteRole(cachedStorage: StorageView, name: string): undefined {
+  const role = readRole(cachedStorage, name);
+  const salt = cachedStorage.read(saltRecord, SALT);
   if (!role || !salt) return undefined;
-  settings.delete(roleIdKey(salt, role.roleId));
-  settings.delete(ROLES + name);
+  cachedStorage.delete(roleIdKey(salt, role.roleId));
+  cachedStorage.delete(ROLES + name);
 }
 
-export function findRole(settings: ReadView, roleId: string): { name: string; role: Role } | undefined {
-  const salt = settings.read(saltRecord, SALT);
-  const name = salt && settings.read(roleIdRecord, roleIdKey(salt, roleId))?.role;
-  const role = name === undefined ? undefined : readRole(settings, name);
+export function findRole(
+  cachedStorage: ReadStorageView,
+  roleId: string,
+): { name: string; role: Role } | undefined {
+  const salt = cachedStorage.read(saltRecord, SALT);
+  const name = salt && cachedStorage.read(roleIdRecord, roleIdKey(salt, roleId))?.role;
+  const role = name === undefined ? undefined : readRole(cachedStorage, name);
   return name === undefined || !role ? undefined : { name, role };
 }
 
 /** The name under which a secret id or accessor is stored: it cannot be turned back. */
-export function hashedId(settings: ReadView, id: Uint8Array): string {
+export function hashedId(cachedStorage: ReadStorageView, id: Uint8Array): string {
   // Without a salt there is no role, and any hash finds nothing.
-  return encodeBase64Url(hmacSha256(settings.read(saltRecord, SALT) ?? new Uint8Array(32), id));
+  return encodeBase64Url(hmacSha256(cachedStorage.read(saltRecord, SALT) ?? new Uint8Array(32), id));
 }
 
 function roleIdKey(salt: Uint8Array, roleId: string): string {
   return ROLE_IDS + encodeBase64Url(hmacSha256(salt, utf8(roleId)));
 }
 
-function newSalt(settings: View): Uint8Array {
+function newSalt(cachedStorage: StorageView): Uint8Array {
   const salt = randomBytes(32);
-  settings.write(saltRecord, SALT, salt);
+  cachedStorage.write(saltRecord, SALT, salt);
   return salt;
 }
 

@@ -1,14 +1,14 @@
 // auth/<mount>/role/<name>/secret-id, custom-secret-id, secret-id-accessor: makes, shows and destroys them.
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { areWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { itemsIn, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
 import { integer, jsonOf, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type Approle, MAX_ID_BYTES, type Role, requireRole } from "./role.ts";
 import { roleNameField } from "./role-paths.ts";
 import {
@@ -138,17 +138,17 @@ export const accessorDestroyPath = definePath<Approle>()(byAccessorFields, {
   operations: { update: destroyByAccessor, delete: destroyByAccessor },
 });
 
-async function listOfRole(_approle: Approle, call: ReadCall<typeof listFields>): Promise<Reply> {
-  const { settings, fields, nowMs } = call;
-  const role = requireRole(settings, fields.role_name ?? "");
+async function listOfRole(_approle: Approle, call: ReadCall<typeof listFields>): Promise<Response> {
+  const { cachedStorage, fields, nowMs } = call;
+  const role = requireRole(cachedStorage, fields.role_name ?? "");
   return { data: { keys: await listAccessors(call, role, { ...fields, nowMs }) } };
 }
 
-function makeSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: string): Reply {
+function makeSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: string): Response {
   const { fields, nowMs } = call;
   const name = fields.role_name ?? "";
-  const role = requireRole(call.settings, name);
-  if (!role.bindSecretId) refuse("bind_secret_id is not set on the role");
+  const role = requireRole(call.cachedStorage, name);
+  if (!role.bindSecretId) throwInvalidRequest("bind_secret_id is not set on the role");
   const wantedSeconds = ttlOf(role, fields.ttl);
   const ttlSeconds = Math.min(wantedSeconds, most ?? wantedSeconds);
   if (ttlSeconds < wantedSeconds)
@@ -179,42 +179,44 @@ function makeSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: st
 }
 
 function numUsesOf({ secretIdNumUses: most }: Role, given = most): number {
-  if (given < 0) refuse("num_uses cannot be negative");
+  if (given < 0) throwInvalidRequest("num_uses cannot be negative");
   if (most > 0 && (given === 0 || given > most))
-    refuse("num_uses cannot be higher than the role's secret_id_num_uses");
+    throwInvalidRequest("num_uses cannot be higher than the role's secret_id_num_uses");
   return given;
 }
 
 function ttlOf({ secretIdTtlSeconds: most }: Role, given = most): number {
-  if (most > 0 && (given === 0 || given > most)) refuse("ttl cannot be longer than the role's secret_id_ttl");
+  if (most > 0 && (given === 0 || given > most))
+    throwInvalidRequest("ttl cannot be longer than the role's secret_id_ttl");
   return given;
 }
 
 function cidrsOf(field: string, given: readonly string[] = [], bounds: readonly string[]): readonly string[] {
   const cidrs = parseCidrs(field, given);
-  if (!areWithin(bounds, cidrs)) refuse(`${field}: contains addresses outside the role's CIDRs`);
+  if (!areWithin(bounds, cidrs)) throwInvalidRequest(`${field}: contains addresses outside the role's CIDRs`);
   return given;
 }
 
 /** Surrounding blanks are dropped, as they are at a login. */
 function givenId({ secret_id: given = "" }: { readonly secret_id?: string }): string {
   const id = given.trim();
-  if (id === "") refuse("missing secret_id");
-  if (id.length > MAX_ID_BYTES) refuse(`secret_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
+  if (id === "") throwInvalidRequest("missing secret_id");
+  if (id.length > MAX_ID_BYTES)
+    throwInvalidRequest(`secret_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
   return id;
 }
 
 function findGiven(call: ReadCall<typeof byIdFields>): FoundSecretId | undefined {
   const id = givenId(call.fields);
-  const role = requireRole(call.settings, call.fields.role_name ?? "");
+  const role = requireRole(call.cachedStorage, call.fields.role_name ?? "");
   return findById(call, role, { id: utf8(id), nowMs: call.nowMs });
 }
 
 /** @throws VaultError not_found; internal without the role: so Terraform's provider knows that it is gone */
 function requireByAccessor(call: ReadCall<ByAccessor>): FoundSecretId {
   const { role_name: name = "", secret_id_accessor: accessor = "" } = call.fields;
-  if (accessor === "") refuse("missing secret_id_accessor");
-  const role = requireRole(call.settings, name, "internal");
+  if (accessor === "") throwInvalidRequest("missing secret_id_accessor");
+  const role = requireRole(call.cachedStorage, name, "internal");
   const found = findByAccessor(call, role, { accessor, nowMs: call.nowMs });
   if (!found) throw new VaultError("not_found", "failed to find accessor entry for secret_id_accessor");
   return found;

@@ -2,11 +2,11 @@
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { hashedId, type Role } from "./role.ts";
 
 export interface SecretId {
@@ -29,13 +29,13 @@ export interface SecretId {
 }
 
 export interface Views {
-  storage: View;
-  settings: ReadView;
+  storage: StorageView;
+  cachedStorage: ReadStorageView;
 }
 
 interface ReadViews {
-  storage: ReadView;
-  settings: ReadView;
+  storage: ReadStorageView;
+  cachedStorage: ReadStorageView;
 }
 
 const secretIdRecord = jsonRecord<SecretId>("approle-secret-id", 1);
@@ -56,7 +56,7 @@ export function findById(
 ): FoundSecretId | undefined {
   const indexAt = (hash: string) => views.storage.read(indexRecord, indexKey(folder, hash));
   const index =
-    indexAt(hashedId(views.settings, id)) ??
+    indexAt(hashedId(views.cachedStorage, id)) ??
     (importedKey === undefined ? undefined : indexAt(encodeHex(hmacSha256(utf8(importedKey), id))));
   return index && readSecretId(views.storage, index.key, nowMs);
 }
@@ -70,7 +70,7 @@ export function findByAccessor(
   return readSecretId(views.storage, secretIdKey(views, folder, accessor), nowMs);
 }
 
-function readSecretId(storage: ReadView, key: string, nowMs: number): FoundSecretId | undefined {
+function readSecretId(storage: ReadStorageView, key: string, nowMs: number): FoundSecretId | undefined {
   const secretId = secretIdAt(storage, key);
   return secretId && !isExpired(secretId, nowMs) ? { key, secretId } : undefined;
 }
@@ -82,7 +82,7 @@ export async function listAccessors(
   { after = "", limit, nowMs }: ListOptions & { readonly nowMs: number },
 ): Promise<string[]> {
   const names = await views.storage.list(`${SECRET_IDS}${folder}/`, {
-    after: after && hashedId(views.settings, utf8(after)),
+    after: after && hashedId(views.cachedStorage, utf8(after)),
     limit,
   });
   const found = names.map((name) => readSecretId(views.storage, `${SECRET_IDS}${folder}/${name}`, nowMs));
@@ -90,7 +90,7 @@ export async function listAccessors(
 }
 
 /** Also one that has expired. */
-export function secretIdAt(storage: ReadView, key: string): SecretId | undefined {
+export function secretIdAt(storage: ReadStorageView, key: string): SecretId | undefined {
   return storage.read(secretIdRecord, key);
 }
 
@@ -101,10 +101,10 @@ export function addSecretId(
   { id, secretId }: { id: Uint8Array; secretId: Omit<SecretId, "accessor" | "hash"> },
 ): SecretId {
   const { folder } = role;
-  const hash = hashedId(views.settings, id);
+  const hash = hashedId(views.cachedStorage, id);
   const before = views.storage.read(indexRecord, indexKey(folder, hash));
   const old = before && secretIdAt(views.storage, before.key);
-  if (old && !isExpired(old, secretId.createdAtMs)) refuse("SecretID is already registered");
+  if (old && !isExpired(old, secretId.createdAtMs)) throwInvalidRequest("SecretID is already registered");
   if (before && old) removeSecretId(views, { key: before.key, secretId: old });
   const added = { ...secretId, accessor: randomUuid(), hash };
   putSecretId(views, role, added);
@@ -125,8 +125,12 @@ export function removeSecretId(views: Pick<Views, "storage">, { key, secretId }:
   views.storage.delete(indexKey(folder, secretId.hash));
 }
 
-function secretIdKey({ settings }: Pick<ReadViews, "settings">, folder: string, accessor: string): string {
-  return `${SECRET_IDS}${folder}/${hashedId(settings, utf8(accessor))}`;
+function secretIdKey(
+  { cachedStorage }: Pick<ReadViews, "cachedStorage">,
+  folder: string,
+  accessor: string,
+): string {
+  return `${SECRET_IDS}${folder}/${hashedId(cachedStorage, utf8(accessor))}`;
 }
 
 function indexKey(folder: string, hash: string): string {

@@ -47,9 +47,9 @@ async function removeChangedRoles(mount: ImportedMount): Promise<Map<string, Rol
   const before = new Map<string, Role | undefined>();
   for await (const change of mount.data.changes(ROLES)) {
     const name = nameOf(change.name, recordOf(change));
-    const present = await mount.change(({ settings }) => {
-      const role = readRole(settings, name);
-      deleteRole(settings, name);
+    const present = await mount.change(({ cachedStorage }) => {
+      const role = readRole(cachedStorage, name);
+      deleteRole(cachedStorage, name);
       return role;
     }, ROLES + name);
     if (!change.isGone) before.set(change.name, present);
@@ -76,10 +76,10 @@ async function fillRole(
     secret_id_bound_cidrs:
       [record.secret_id_bound_cidrs, record.bound_cidr_list_list, record.bound_cidr_list].find(isSet) ?? [],
   });
-  const isWritten = await mount.change(({ settings }) => {
-    const role = readRole(settings, name);
+  const isWritten = await mount.change(({ cachedStorage }) => {
+    const role = readRole(cachedStorage, name);
     if (role)
-      writeRole(settings, name, { ...role, folder: folder ?? role.folder, importedKey: keyOf(record) });
+      writeRole(cachedStorage, name, { ...role, folder: folder ?? role.folder, importedKey: keyOf(record) });
     return role !== undefined;
   }, ROLES + name);
   if (isWritten) mount.came("AppRoles");
@@ -90,7 +90,7 @@ async function fillSecretIds(mount: ImportedMount, stored: string, isCreated: bo
   const { data } = mount;
   const record = data.json(ROLES + stored);
   const name = nameOf(stored, record);
-  const role = await mount.change(({ settings }) => readRole(settings, name));
+  const role = await mount.change(({ cachedStorage }) => readRole(cachedStorage, name));
   // Otherwise the role was rejected, or this cluster has deleted or replaced it.
   if (role?.importedKey !== keyOf(record)) return;
   const folder = encodeHex(hmacSha256(utf8(keyOf(record)), utf8(stored)));

@@ -5,12 +5,12 @@ import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-ke
 import { iamApi, queryAws, stsApi } from "#integrations/clouds/aws/aws-query.ts";
 import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
 import { type KeyClients, userKeys } from "#integrations/clouds/aws-user-keys.ts";
-import { explained } from "#integrations/clouds/refused-call.ts";
+import { explained } from "#integrations/clouds/rejected-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type ClientConfig, readClientConfig } from "./client-config.ts";
 import type { AwsLogin } from "./role.ts";
 import { readStsRole, type StsRole } from "./sts-config.ts";
@@ -27,7 +27,7 @@ export interface Access {
 }
 
 interface Views {
-  readonly storage: ReadView;
+  readonly storage: ReadStorageView;
   readonly credentials: ReadCredentials;
 }
 
@@ -43,7 +43,7 @@ export function accessOf({ storage, credentials }: Views): Access {
 /** A key that was given becomes one that can be replaced. */
 export function adoptKey(
   { context }: AwsLogin,
-  { storage, credentials }: { storage: ReadView; credentials: Credentials },
+  { storage, credentials }: { storage: ReadStorageView; credentials: Credentials },
 ): void {
   const { key } = accessOf({ storage, credentials });
   if (!key || credentials.find(ROOT, ROOT)) return;
@@ -54,21 +54,22 @@ export function adoptKey(
 }
 
 export const rootCredential = rootKeyCredential<AwsLogin>(
-  async ({ context }, act) => {
-    const clients = clientsOf(context, act);
+  async ({ context }, externalCall) => {
+    const clients = clientsOf(context, externalCall);
     const user = await explained("GetUser", clients.iam({ action: "GetUser", isRepeatable: true }));
     return userKeys(
       clients,
-      xmlText(user, "UserName") ?? refuse("the key in config/client does not belong to an IAM user"),
+      xmlText(user, "UserName") ??
+        throwInvalidRequest("the key in config/client does not belong to an IAM user"),
     );
   },
   () => undefined,
 );
 
-function clientsOf(context: AwsLogin["context"], act: Act): KeyClients {
-  const { config, key } = accessOf(act);
-  if (!key) refuse("config/client has no access_key");
-  const { signal } = act;
+function clientsOf(context: AwsLogin["context"], externalCall: ExternalCall): KeyClients {
+  const { config, key } = accessOf(externalCall);
+  if (!key) throwInvalidRequest("config/client has no access_key");
+  const { signal } = externalCall;
   const account = staticAwsAccount(key, context);
   const sts = stsApi(config.stsRegion, config.stsEndpoint);
   return {

@@ -1,13 +1,13 @@
 // Questions that AWS answers: who has signed a request, and what the ids and paths of users and roles are.
 
 import { type AwsApi, iamApi, queryAws } from "#integrations/clouds/aws/aws-query.ts";
-import { awsRefusal, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
-import { isCloudFailure } from "#integrations/clouds/refused-call.ts";
-import { callService, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { awsRejection, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
+import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
+import { callService, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { homeOf } from "#lib/base/aws-partitions.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -22,12 +22,12 @@ export async function callerOf(context: MountContext, request: SignedRequest): P
   const { bytes } = await callService(
     {
       request: async () => ({ method: "POST", url, headers, body: bodyOf(request) }),
-      refusalOf: (answer) => awsRefusal(place, answer),
+      rejectionOf: (response) => awsRejection(place, response),
       isRepeatable: true,
     },
     context,
   ).catch((error: unknown) => {
-    if (error instanceof ServiceRefusal && error.isFinal) {
+    if (error instanceof ServiceRejection && error.isFinal) {
       throw new VaultError("invalid_request", `error making upstream request: ${error.message}`, {
         cause: error,
       });
@@ -38,7 +38,7 @@ export async function callerOf(context: MountContext, request: SignedRequest): P
   if (!identity) throw new VaultError("upstream_failed", `the response from ${place} contains no identity`);
   const principal = principalOf(identity.arn);
   if (!principal || principal.account !== identity.account)
-    refuse("the request is not signed by a user or a role");
+    throwInvalidRequest("the request is not signed by a user or a role");
   return { principal, arn: identity.arn, uniqueId: identity.userId.split(":")[0] ?? "" };
 }
 
@@ -85,7 +85,7 @@ export async function roleOfProfile(aws: AwsLogin, access: Access, profile: stri
   const api = iamApi(homeOf(profile), access.config.iamEndpoint);
   const xml = await ask(aws, access, { account, api, action: "GetInstanceProfile", parameters });
   const role = /<Roles>[\s\S]*?<Arn>([^<]*)<\/Arn>/.exec(xml)?.[1];
-  return role ?? refuse("the instance profile has no role");
+  return role ?? throwInvalidRequest("the instance profile has no role");
 }
 
 interface Question {
@@ -104,7 +104,7 @@ async function ask(
   try {
     return await queryAws(accounts.find(access, account), api, { ...question, isRepeatable: true });
   } catch (error) {
-    const isWrong = error instanceof CredentialError || (error instanceof ServiceRefusal && error.isFinal);
+    const isWrong = error instanceof CredentialError || (error instanceof ServiceRejection && error.isFinal);
     if (!isWrong) throw asUpstream(error);
     throw new VaultError("invalid_request", error.message, { cause: error });
   }

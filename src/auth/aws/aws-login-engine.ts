@@ -2,7 +2,7 @@
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
@@ -10,7 +10,7 @@ import { defineEngine, type RenewalCall } from "#sdk/logical/engine.ts";
 import { json, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type Access, AWS, accessOf, adoptKey, rootCredential } from "./access.ts";
 import { Accounts } from "./accounts.ts";
 import { callerOf, describeInstance, lookUp, roleOfProfile } from "./ask-aws.ts";
@@ -84,14 +84,14 @@ export const awsLoginEngine = defineEngine<AwsLogin>({
   vaultImport,
 });
 
-async function login(aws: AwsLogin, call: WriteCall<LoginFields>): Promise<Reply> {
+async function login(aws: AwsLogin, call: WriteCall<LoginFields>): Promise<Response> {
   const { fields: sent } = call;
   if (sent.pkcs7 || (sent.identity && sent.signature)) {
     const { pkcs7 = "", identity = "", signature = "", role = "", nonce } = sent;
     return { auth: await logInInstance(aws, { pkcs7, identity, signature, role, nonce }, call) };
   }
   if (!sent.iam_http_request_method && !sent.iam_request_headers)
-    refuse("didn't supply required authentication values");
+    throwInvalidRequest("didn't supply required authentication values");
   return { auth: await logInPrincipal(aws, call) };
 }
 
@@ -109,19 +109,19 @@ async function logInPrincipal(aws: AwsLogin, call: WriteCall<LoginFields>): Prom
   const signed = signedRequestOf(proof, config);
   const caller = await asked.run(request, () => callerOf(context, signed), JSON.stringify(config));
   const roleName = (sent.role || caller.principal.name).toLowerCase();
-  const role = readRole(storage, roleName) ?? refuse("the role does not exist");
-  if (role.ec2) refuse(`auth method iam not allowed for role ${roleName}`);
+  const role = readRole(storage, roleName) ?? throwInvalidRequest("the role does not exist");
+  if (role.ec2) throwInvalidRequest(`auth method iam not allowed for role ${roleName}`);
   const fullArn = async () => {
     const found = await lookUp(aws, access, caller.principal);
     if (found.uniqueId === caller.uniqueId) return found.arn;
-    return refuse(
+    return throwInvalidRequest(
       "cannot look up the IAM path of this user or role: it belongs to a different account than " +
         "config/client, and config/sts has no role for that account",
     );
   };
   const bound = isForAny(role) ? "" : await boundThatHolds(boundsOf(role), caller, fullArn);
   if (bound === undefined) {
-    refuse(
+    throwInvalidRequest(
       `IAM Principal ${JSON.stringify(caller.arn)} does not belong to the role ${JSON.stringify(roleName)}`,
     );
   }
@@ -143,10 +143,11 @@ async function requireInstanceOf(
   if (!instance) return;
   const { session: id, account } = principal;
   if (!/^i-[0-9a-f]{8,17}$/.test(id))
-    refuse("the role is for instances, but the session name is not the ID of an instance");
+    throwInvalidRequest("the role is for instances, but the session name is not the ID of an instance");
   const found = instanceIn(await describeInstance(aws, access, { id, account, region: instance.region }), id);
   // Whoever has an account of AWS can name a session like the instance of another one.
-  if (found.account !== account) refuse("the instance belongs to a different account than the session");
+  if (found.account !== account)
+    throwInvalidRequest("the instance belongs to a different account than the session");
   await requireBounds(found, instance, () => roleOfProfile(aws, access, found.profile));
 }
 
@@ -199,9 +200,9 @@ async function renewLogin(aws: AwsLogin, internal: JsonObject, call: RenewalCall
   if (internal.ec2) return await renewInstance(aws, internal.ec2 as unknown as StoredEc2Login, call);
   const { role: roleName, roleId, bound, caller } = internal as unknown as StoredLogin;
   const role = readRole(call.storage, roleName);
-  if (role?.id !== roleId) refuse("the role of the login no longer exists, not renewing");
+  if (role?.id !== roleId) throwInvalidRequest("the role of the login no longer exists, not renewing");
   if (!(isForAny(role) || isStillBound(boundsOf(role), bound)))
-    refuse("the role is no longer bound to this AWS user or role, so the token is not renewed");
+    throwInvalidRequest("the role is no longer bound to this AWS user or role, so the token is not renewed");
   await requireInstanceOf(role, caller, { aws, access: accessOf(call) });
   return grantOf({ role, roleName, caller, bound }, call);
 }

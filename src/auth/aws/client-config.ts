@@ -8,7 +8,7 @@ import {
   type RoleIdentity,
   withRoleFields,
 } from "#integrations/clouds/aws/role-identity.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { secretHalf } from "#sdk/framework/stored-secret.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
@@ -17,8 +17,8 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "./role.ts";
 
 const OF_LICENSED = "Vault Enterprise only";
@@ -72,7 +72,7 @@ const NEW: ClientConfig = { ...clientSettings.first, accessKey: "", secretKey: "
 const clientRecord = jsonRecord<ClientConfig>("aws-login-client", 1, { defaults: NEW });
 const CLIENT = "config/client";
 
-export function readClientConfig(storage: ReadView): ClientConfig {
+export function readClientConfig(storage: ReadStorageView): ClientConfig {
   return storage.read(clientRecord, CLIENT) ?? NEW;
 }
 
@@ -93,7 +93,7 @@ export const clientPath = definePath<AwsLogin>()(fields, {
   },
 });
 
-function showClient(_aws: AwsLogin, { storage, credentials }: ReadCall<ConfigFields>): Reply | undefined {
+function showClient(_aws: AwsLogin, { storage, credentials }: ReadCall<ConfigFields>): Response | undefined {
   const config = storage.read(clientRecord, CLIENT);
   if (!config) return undefined;
   const { endpoint, use_sts_region_from_client, max_retries, ...own } = clientSettings.describe(config);
@@ -129,11 +129,13 @@ function saveClient(
 
 function changed(before: ClientConfig, sent: FieldValues<ConfigFields>): ClientConfig {
   for (const name of ["endpoint", "iam_endpoint", "sts_endpoint"] as const) {
-    if (sent[name] && !isWebAddress(addressOf(sent[name]))) refuse(`${name}: expected an http or https URL`);
+    if (sent[name] && !isWebAddress(addressOf(sent[name])))
+      throwInvalidRequest(`${name}: expected an http or https URL`);
   }
   const identity = withRoleFields(before.identity, sent);
-  if (sent.role_arn && !identity) refuse("role_arn is used only with identity_token_audience");
-  if (identity && sent.access_key) refuse("only one of 'access_key' or 'identity_token_audience' can be set");
+  if (sent.role_arn && !identity) throwInvalidRequest("role_arn is used only with identity_token_audience");
+  if (identity && sent.access_key)
+    throwInvalidRequest("only one of 'access_key' or 'identity_token_audience' can be set");
   const { access_key: accessKey = before.accessKey } = sent;
   const secretKey = secretHalf({ shown: sent.access_key, secret: sent.secret_key }, before.secretKey);
   return {

@@ -1,11 +1,11 @@
 // auth/<mount>/config/identity: what names the entity of whoever logs in.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "./role.ts";
 
 const ALIASES = ["role_id", "unique_id", "full_arn", "canonical_arn"] as const;
@@ -50,7 +50,7 @@ const identity = settingsOf(fields);
 const identityRecord = jsonRecord<IdentityConfig>("aws-login-identity", 1, { defaults: identity.first });
 const IDENTITY = "config/identity";
 
-export function readIdentityConfig(storage: ReadView): IdentityConfig {
+export function readIdentityConfig(storage: ReadStorageView): IdentityConfig {
   return storage.read(identityRecord, IDENTITY) ?? identity.first;
 }
 
@@ -72,11 +72,16 @@ export const identityPath = definePath<AwsLogin>()(fields, {
 });
 
 function oneOf<Name extends string>(field: string, names: readonly Name[], given: string): Name {
-  return names.find((name) => name === given) ?? refuse(`${field}: expected one of ${names.join(", ")}`);
+  return (
+    names.find((name) => name === given) ??
+    throwInvalidRequest(`${field}: expected one of ${names.join(", ")}`)
+  );
 }
 
 function someOf(field: string, names: readonly string[], given: readonly string[]): readonly string[] {
   const chosen = given.flatMap((name) => (name === "default" ? DEFAULT_METADATA : [name]));
   if (chosen.every((name) => names.includes(name))) return [...new Set(chosen)].sort();
-  refuse(`${field} contains an unavailable field, please select from: default, ${names.join(", ")}`);
+  throwInvalidRequest(
+    `${field} contains an unavailable field, please select from: default, ${names.join(", ")}`,
+  );
 }

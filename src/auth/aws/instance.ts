@@ -1,7 +1,7 @@
 // An instance as EC2 knows it (API_DescribeInstances), and whether a role is bound to it.
 
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 /** What an instance has to be. Empty lists bound nothing. */
 export interface InstanceBounds {
@@ -31,9 +31,9 @@ export interface Instance {
 /** @param xml the answer of DescribeInstances for one id. @throws VaultError unless the instance runs */
 export function instanceIn(xml: string, id: string): Instance {
   const [item, another] = [...xml.matchAll(/<instanceId>([^<]*)<\/instanceId>/g)].map(([, found]) => found);
-  if (item !== id || another !== undefined) refuse("the instance was not found in EC2");
+  if (item !== id || another !== undefined) throwInvalidRequest("the instance was not found in EC2");
   const state = /<instanceState>[\s\S]*?<name>([^<]*)<\/name>/.exec(xml)?.[1];
-  if (state !== "running") refuse("instance is not in 'running' state");
+  if (state !== "running") throwInvalidRequest("instance is not in 'running' state");
   return {
     id,
     account: xmlText(xml, "ownerId") ?? "",
@@ -73,17 +73,17 @@ export async function requireBounds(
     ["bound_vpc_id", bounds.networks, instance.network],
   ];
   for (const [name, allowed, found] of facts) {
-    if (allowed.length > 0 && !allowed.includes(found)) refuseFor(name);
+    if (allowed.length > 0 && !allowed.includes(found)) rejectFor(name);
   }
   const { profiles, roles } = bounds;
   if (profiles.length > 0 && !isAmong(profiles, instance.profile))
-    refuseFor("bound_iam_instance_profile_arn");
+    rejectFor("bound_iam_instance_profile_arn");
   if (roles.length === 0) return;
-  if (instance.profile === "" || !isAmong(roles, await roleOf())) refuseFor("bound_iam_role_arn");
+  if (instance.profile === "" || !isAmong(roles, await roleOf())) rejectFor("bound_iam_role_arn");
 }
 
-function refuseFor(bound: string): never {
-  refuse(`Error validating instance: it does not satisfy the role's ${bound}`);
+function rejectFor(bound: string): never {
+  throwInvalidRequest(`Error validating instance: it does not satisfy the role's ${bound}`);
 }
 
 /** Paths of ARNs may hold a "*", so only one at the end has a meaning. */

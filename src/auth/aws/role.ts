@@ -4,7 +4,7 @@ import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { NEW_ROLE_TOKENS, type RoleTokens } from "#sdk/framework/token-settings.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Accounts } from "./accounts.ts";
 import type { InstanceBounds } from "./instance.ts";
 
@@ -39,7 +39,7 @@ export const roleRecord = jsonRecord<Role>("aws-login-role", 1, { defaults: NEW_
 export const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */
-export function readRole(storage: ReadView, name: string): Role | undefined {
+export function readRole(storage: ReadStorageView, name: string): Role | undefined {
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 

@@ -1,7 +1,7 @@
 // The proof of a login: a signed request for GetCallerIdentity, which is sent to STS for the client. Only
 // that request, and only to STS: the client chooses neither address nor method nor parameters.
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
 import type { ClientConfig } from "./client-config.ts";
 
@@ -38,11 +38,11 @@ const STS_HOST =
 
 export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRequest {
   if (sent.method.toUpperCase() !== "POST")
-    refuse("invalid iam_http_request_method; currently only 'POST' is supported");
+    throwInvalidRequest("invalid iam_http_request_method; currently only 'POST' is supported");
   const url = decoded("iam_request_url", sent.url);
-  const address = URL.canParse(url) ? new URL(url) : refuse("iam_request_url: not a URL");
+  const address = URL.canParse(url) ? new URL(url) : throwInvalidRequest("iam_request_url: not a URL");
   if (address.pathname !== "/" || address.search !== "")
-    refuse("iam_request_url: expected only the STS endpoint");
+    throwInvalidRequest("iam_request_url: expected only the STS endpoint");
   const body = decoded("iam_request_body", sent.body);
   requireQuestion(body);
   const headers = headersOf(sent.headers, config.allowedHeaders ?? []);
@@ -50,29 +50,32 @@ export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRe
   if (config.serverId !== "") requireServerId(headers[SERVER_ID], signed, config.serverId);
   const missing = signed.find((name) => !(name in headers) && name !== "content-length" && name !== "host");
   if (missing !== undefined)
-    refuse("iam_request_headers: a signed header is missing in allowed_sts_header_values of config/client");
+    throwInvalidRequest(
+      "iam_request_headers: a signed header is missing in allowed_sts_header_values of config/client",
+    );
   const host = headers.host ?? address.host;
   const endpoint = config.usesClientRegion ? "" : config.stsEndpoint && addressOf(config.stsEndpoint);
   const isOwn = endpoint !== "" && host === new URL(endpoint).host;
-  if (!isOwn && !STS_HOST.test(host)) refuse("iam_request_headers: the request is not signed for STS");
+  if (!isOwn && !STS_HOST.test(host))
+    throwInvalidRequest("iam_request_headers: the request is not signed for STS");
   return { url: endpoint || `https://${host}/`, headers: { ...headers, host }, body };
 }
 
 function decoded(name: string, base64: string): string {
-  if (base64 === "") refuse(`missing ${name}`);
+  if (base64 === "") throwInvalidRequest(`missing ${name}`);
   const bytes = decodeBase64(base64.trim());
-  if (!bytes) refuse(`${name}: expected base64`);
+  if (!bytes) throwInvalidRequest(`${name}: expected base64`);
   try {
     return utf8Text(bytes);
   } catch {
-    return refuse(`${name}: no text`);
+    return throwInvalidRequest(`${name}: no text`);
   }
 }
 
 function requireQuestion(body: string): void {
   const parameters = [...new URLSearchParams(body)].sort().map((pair) => pair.join("="));
   if (parameters.join("&") === "Action=GetCallerIdentity&Version=2011-06-15") return;
-  refuse("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");
+  throwInvalidRequest("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");
 }
 
 /** By names in lower case. Unknown ones are left out: what STS answers depends on some of them. */
@@ -83,11 +86,11 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
     try {
       given = JSON.parse(text);
     } catch {
-      refuse("iam_request_headers: expected JSON");
+      throwInvalidRequest("iam_request_headers: expected JSON");
     }
   }
   if (typeof given !== "object" || given === null || Array.isArray(given))
-    refuse("missing iam_request_headers");
+    throwInvalidRequest("missing iam_request_headers");
   const more = allowed.map((name) => name.toLowerCase());
   const headers: Record<string, string> = Object.create(null);
   for (const [name, value] of Object.entries(given)) {
@@ -96,7 +99,7 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
     const [text, ...others] = [value].flat();
     const isPlain = typeof text === "string" && /^[\x20-\x7e]*$/.test(text);
     if (!isPlain || others.length > 0 || known in headers)
-      refuse("iam_request_headers: expected one string for each header");
+      throwInvalidRequest("iam_request_headers: expected one string for each header");
     headers[known] = text;
   }
   return headers;
@@ -105,23 +108,29 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
 /** @returns the names in lower case */
 function signedNames(authorization = ""): string[] {
   const names = /^AWS4-HMAC-SHA256 .*SignedHeaders=([\w;-]+)/.exec(authorization)?.[1];
-  return names?.toLowerCase().split(";") ?? refuse("iam_request_headers: there is no version 4 signature");
+  return (
+    names?.toLowerCase().split(";") ??
+    throwInvalidRequest("iam_request_headers: there is no version 4 signature")
+  );
 }
 
 function requireServerId(sent: string | undefined, signed: readonly string[], expected: string): void {
-  if (sent === undefined) refuse("error validating X-Vault-AWS-IAM-Server-ID header: missing header");
+  if (sent === undefined)
+    throwInvalidRequest("error validating X-Vault-AWS-IAM-Server-ID header: missing header");
   if (sent !== expected)
-    refuse(`error validating X-Vault-AWS-IAM-Server-ID header: expected "${expected}" but got "${sent}"`);
+    throwInvalidRequest(
+      `error validating X-Vault-AWS-IAM-Server-ID header: expected "${expected}" but got "${sent}"`,
+    );
   if (!signed.includes(SERVER_ID))
-    refuse("error validating X-Vault-AWS-IAM-Server-ID header: it is not signed");
+    throwInvalidRequest("error validating X-Vault-AWS-IAM-Server-ID header: it is not signed");
 }
 
-const ANSWER =
+const RESPONSE =
   /^\s*(?:<\?xml[^>]*\?>\s*)?<GetCallerIdentityResponse xmlns="https:\/\/sts\.amazonaws\.com\/doc\/2011-06-15\/">\s*<GetCallerIdentityResult>([\s\S]*?)<\/GetCallerIdentityResult>/;
 
 /** Anything but STS' own form is refused: others might repeat what a client has sent. */
-export function identityIn(answer: string): { arn: string; userId: string; account: string } | undefined {
-  const result = ANSWER.exec(answer)?.[1];
+export function identityIn(response: string): { arn: string; userId: string; account: string } | undefined {
+  const result = RESPONSE.exec(response)?.[1];
   if (result === undefined) return undefined;
   const read = (name: string) => [...result.matchAll(new RegExp(`<${name}>([^<]*)</${name}>`, "g"))];
   const [arns, ids, accounts] = [read("Arn"), read("UserId"), read("Account")];

@@ -1,10 +1,10 @@
 // auth/<mount>/config/sts/:account_id: the role as which IAM and EC2 of another account are asked.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "./role.ts";
 
 export interface StsRole {
@@ -15,7 +15,7 @@ export interface StsRole {
 const stsRecord = jsonRecord<StsRole>("aws-login-sts", 1);
 const STS = "config/sts/";
 
-export function readStsRole(storage: ReadView, account: string): StsRole | undefined {
+export function readStsRole(storage: ReadStorageView, account: string): StsRole | undefined {
   return storage.read(stsRecord, STS + account);
 }
 
@@ -51,7 +51,7 @@ function saveRole(_aws: AwsLogin, { storage, fields: sent, warn }: WriteCall<Sts
   const { account_id: id = "" } = sent;
   const before = readStsRole(storage, id);
   const arn = sent.sts_role ?? before?.arn ?? "";
-  if (arn === "") refuse("sts role cannot be empty");
+  if (arn === "") throwInvalidRequest("sts role cannot be empty");
   if (!/^arn:[\w-]+:iam::\d{12}:role\/[\x21-\x7e]+$/.test(arn)) {
     warn(
       "AWS will reject sts_role: it expects the ARN of a role, such as arn:aws:iam::123456789012:role/coffer",

@@ -3,7 +3,7 @@
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { identityOfVault } from "#sdk/framework/identity-token-fields.ts";
 import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
@@ -14,7 +14,7 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import {
@@ -103,7 +103,7 @@ export const azureLoginEngine = defineEngine<AzureLogin>({
   credentials: [rootCredential],
   open: (context) => ({
     context,
-    issuer: new PublishedIssuer(context.outside, context.logger),
+    issuer: new PublishedIssuer(context.egress, context.logger),
     manager: new CachedByKey(),
     asked: new OncePerRequest(),
   }),
@@ -111,12 +111,13 @@ export const azureLoginEngine = defineEngine<AzureLogin>({
   vaultImport,
 });
 
-async function login(azure: AzureLogin, call: WriteCall<LoginFields>): Promise<Reply> {
+async function login(azure: AzureLogin, call: WriteCall<LoginFields>): Promise<Response> {
   const { fields: sent, storage, request } = call;
   const { jwt = "", role: roleName = "" } = sent;
-  if (jwt === "") refuse("jwt is required");
-  if (roleName === "") refuse("role is required");
-  const role = readRole(storage, roleName) ?? refuse(`invalid role name ${JSON.stringify(roleName)}`);
+  if (jwt === "") throwInvalidRequest("jwt is required");
+  if (roleName === "") throwInvalidRequest("role is required");
+  const role =
+    readRole(storage, roleName) ?? throwInvalidRequest(`invalid role name ${JSON.stringify(roleName)}`);
   const config = currentConfig(call);
   const claims = await verifiedClaims(azure, config, jwt);
   const identity = identityOf(claims, call);
@@ -155,7 +156,7 @@ async function verifiedClaims(
 
 function identityOf(claims: JsonObject, { fields: sent }: WriteCall<LoginFields>): Identity {
   const { oid, appid, groups = [] } = claims;
-  if (typeof oid !== "string" || oid === "") refuse("the token has no object id (oid)");
+  if (typeof oid !== "string" || oid === "") throwInvalidRequest("the token has no object id (oid)");
   const named = {
     role: sent.role?.toLowerCase(),
     subscription_id: sent.subscription_id ?? "",
@@ -180,9 +181,9 @@ function requireBound(
   { objectId, groups: own }: Identity,
 ): void {
   if (principals.length > 0 && !isForAll(principals) && !principals.includes(objectId))
-    refuse(`service principal not authorized: ${objectId}`);
+    throwInvalidRequest(`service principal not authorized: ${objectId}`);
   if (groups.length > 0 && !isForAll(groups) && !groups.some((id) => own.includes(id)))
-    refuse("groups not authorized");
+    throwInvalidRequest("groups not authorized");
 }
 
 interface GrantInput {
@@ -209,7 +210,8 @@ function grantOf({ role, roleName, identity }: GrantInput, { request }: ReadCall
 function renewLogin(_azure: AzureLogin, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role: roleName, identity } = internal as unknown as { role: string; identity: Identity };
   const role =
-    readRole(call.storage, roleName) ?? refuse("the role of the login no longer exists, not renewing");
+    readRole(call.storage, roleName) ??
+    throwInvalidRequest("the role of the login no longer exists, not renewing");
   requireBound(role.bounds, identity);
   return grantOf({ role, roleName, identity }, call);
 }

@@ -10,7 +10,7 @@ import { applicationAccount, azureClient } from "#integrations/clouds/azure/azur
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import { givenSecret, ownSecrets } from "#integrations/clouds/azure-own-secret.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   describeIdentity,
   IDENTITY_TOKEN_FIELDS,
@@ -25,7 +25,7 @@ import { ignored, integer, seconds, secretText, text } from "#sdk/logical/fields
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 interface Retries {
   most: number;
@@ -92,11 +92,11 @@ export const configPath = definePath<AzureLogin>()(fields, {
   pattern: "config",
   takesBounds: true,
   summary: "Tenant and audience of the tokens, and access to Azure.",
-  exists: (_azure, { settings }) => settings.has(KEY),
+  exists: (_azure, { cachedStorage }) => cachedStorage.has(KEY),
   operations: {
     read: reads(
-      (_azure, { settings }) => {
-        const config = settings.read(configRecord, KEY);
+      (_azure, { cachedStorage }) => {
+        const config = cachedStorage.read(configRecord, KEY);
         if (!config) return undefined;
         const { tenantId, resource, environment, clientId, secretLifeSeconds, identity, retries } = config;
         const own = { tenant_id: tenantId, resource, environment, client_id: clientId };
@@ -114,27 +114,30 @@ export const configPath = definePath<AzureLogin>()(fields, {
       { summary: "Read the configuration, without the secret." },
     ),
     update: writes(
-      (_azure, { settings, credentials, fields: sent }) => {
-        const given = settings.read(configRecord, KEY);
+      (_azure, { cachedStorage, credentials, fields: sent }) => {
+        const given = cachedStorage.read(configRecord, KEY);
         const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
         const before = given && current ? { ...given, clientSecret: current.secret } : given;
         const config = changed(before, sent);
-        settings.write(configRecord, KEY, config);
+        cachedStorage.write(configRecord, KEY, config);
         // A secret that rotate-root has made is in force until there is another application or secret.
         const isSame = config.clientId === before?.clientId && config.clientSecret === before.clientSecret;
         if (!isSame) credentials.delete(ROOT, ROOT);
       },
       { summary: "Update the configuration. Omitted settings are kept." },
     ),
-    delete: writes((_azure, { settings, credentials }) => {
-      settings.delete(KEY);
+    delete: writes((_azure, { cachedStorage, credentials }) => {
+      cachedStorage.delete(KEY);
       credentials.delete(ROOT, ROOT);
     }),
   },
 });
 
-export function requireConfig(settings: ReadView): Config {
-  return settings.read(configRecord, KEY) ?? refuse("config is missing: set tenant_id and resource first");
+export function requireConfig(cachedStorage: ReadStorageView): Config {
+  return (
+    cachedStorage.read(configRecord, KEY) ??
+    throwInvalidRequest("config is missing: set tenant_id and resource first")
+  );
 }
 
 function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): Config {
@@ -158,11 +161,12 @@ function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): C
     },
   };
   if (identity && config.clientSecret !== "")
-    refuse("only one of 'client_secret' or 'identity_token_audience' can be set");
-  if (identity && config.clientId === "") refuse("client_id is required with identity_token_audience");
-  if (config.tenantId === "") refuse("tenant_id is required");
-  if (!/^[\w.-]+$/.test(config.tenantId)) refuse("tenant_id: expected an ID or a domain");
-  if (config.resource === "") refuse("resource is required");
+    throwInvalidRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
+  if (identity && config.clientId === "")
+    throwInvalidRequest("client_id is required with identity_token_audience");
+  if (config.tenantId === "") throwInvalidRequest("tenant_id is required");
+  if (!/^[\w.-]+$/.test(config.tenantId)) throwInvalidRequest("tenant_id: expected an ID or a domain");
+  if (config.resource === "") throwInvalidRequest("resource is required");
   azureCloud(config.environment);
   return config;
 }
@@ -171,7 +175,7 @@ function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): C
 export const AZURE = "azure";
 
 interface Views {
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   readonly credentials: ReadCredentials;
 }
 
@@ -179,8 +183,8 @@ interface Views {
  * The application of `config`: its secret lies there as given, or in a credential after rotate-root. With the
  * secret that is in force. @throws VaultError invalid_request when there is none
  */
-export function currentConfig({ settings, credentials }: Views): Config {
-  const config = requireConfig(settings);
+export function currentConfig({ cachedStorage, credentials }: Views): Config {
+  const config = requireConfig(cachedStorage);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   return current ? { ...config, clientSecret: current.secret } : config;
 }
@@ -188,20 +192,21 @@ export function currentConfig({ settings, credentials }: Views): Config {
 /** A secret that was given becomes one that can be replaced. */
 export function adoptSecret(
   { context }: AzureLogin,
-  { settings, credentials }: { settings: ReadView; credentials: Credentials },
+  { cachedStorage, credentials }: { cachedStorage: ReadStorageView; credentials: Credentials },
 ): void {
-  const { clientId, clientSecret } = requireConfig(settings);
-  if (clientId === "" || clientSecret === "") refuse("config has no client_id and client_secret yet");
+  const { clientId, clientSecret } = requireConfig(cachedStorage);
+  if (clientId === "" || clientSecret === "")
+    throwInvalidRequest("config has no client_id and client_secret yet");
   if (credentials.find(ROOT, ROOT)) return;
   const value = secretOf({ current: givenSecret(clientSecret, context.wallMs()) });
   credentials.put(ROOT, ROOT, { connection: AZURE, value });
 }
 
 export const rootCredential = rootKeyCredential<AzureLogin>(
-  ({ context }, act) => {
-    const config = currentConfig(act);
+  ({ context }, externalCall) => {
+    const config = currentConfig(externalCall);
     const account = applicationAccount(config, config.clientSecret, "graph", context);
-    const graph = azureClient(account, config, "graph", act.signal);
+    const graph = azureClient(account, config, "graph", externalCall.signal);
     return ownSecrets({ application: config, graph, lifeSeconds: config.secretLifeSeconds }, context);
   },
   () => undefined,

@@ -1,6 +1,6 @@
 // auth/<mount>/role: which identities get which tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, withSent } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -17,7 +17,7 @@ import { narrowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AzureLogin } from "./config.ts";
 
 /** By the names of their parameters. Each list that has something must have what logs in. */
@@ -46,7 +46,7 @@ const roleRecord = jsonRecord<Role>("azure-login-role", 1, { defaults: NEW_ROLE 
 const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */
-export function readRole(storage: ReadView, name: string): Role | undefined {
+export function readRole(storage: ReadStorageView, name: string): Role | undefined {
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 
@@ -80,9 +80,11 @@ function saveRole(_azure: AzureLogin, { storage, fields }: WriteCall<RoleFields>
   const before = readRole(storage, name) ?? NEW_ROLE;
   const bounds = withSent(before.bounds, fields);
   if (Object.values(bounds).every((ids) => ids.length === 0))
-    refuse("must have at least one bound constraint when creating/updating a role");
+    throwInvalidRequest("must have at least one bound constraint when creating/updating a role");
   if (isForAll(bounds.bound_service_principal_ids) && isForAll(bounds.bound_group_ids))
-    refuse("expected specific bound_group_ids or bound_service_principal_ids; both cannot be '*'");
+    throwInvalidRequest(
+      "expected specific bound_group_ids or bound_service_principal_ids; both cannot be '*'",
+    );
   storage.write(roleRecord, ROLES + name, { bounds, ...tokensAfter(before, fields) });
 }
 

@@ -1,7 +1,7 @@
 // cert: programs and people with TLS client certificates.
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, extensionText, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { isValidAt } from "#lib/crypto/x509/trusted-chain.ts";
@@ -11,7 +11,7 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";
 import type { Cert } from "./cert.ts";
@@ -65,23 +65,23 @@ export const certEngine = defineEngine<Cert>({
   grantedLogins: [grantedRoles({ folder: "certs", storedBelow: "role/", read: readRole })],
   paths: [rolesPath, rolePath, revocationListsPath, revocationListPath, configPath, loginPath],
   vaultImport,
-  open: ({ outside, logger, commitPart, wallMs }) => ({
-    outside,
+  open: ({ egress, logger, commitPart, wallMs }) => ({
+    egress,
     logger,
     commitPart,
     wallMs,
-    statuses: new OcspStatuses(outside, logger),
+    statuses: new OcspStatuses(egress, logger),
   }),
   renew: renewLogin,
   periodicTask: { step: refreshLists },
 });
 
-async function login(cert: Cert, call: WriteCall<typeof loginFields>): Promise<Reply> {
-  const { settings, fields, request } = call;
+async function login(cert: Cert, call: WriteCall<typeof loginFields>): Promise<Response> {
+  const { cachedStorage, fields, request } = call;
   const presented = presentedBy(request.connection, cert.wallMs());
   const named = await requireRole(cert, call, { presented, name: (fields.name ?? "").toLowerCase() });
   const grant = grantOf(named, presented.client, request.connection.remoteAddress);
-  const { enable_identity_alias_metadata: keepsMetadata } = readConfig(settings);
+  const { enable_identity_alias_metadata: keepsMetadata } = readConfig(cachedStorage);
   const alias = { ...grant.alias, metadata: keepsMetadata ? grant.metadata : {} };
   return { auth: { ...grant, alias } };
 }
@@ -93,9 +93,11 @@ function presentedBy({ clientCertificate, clientIntermediates = [] }: Connection
     });
   }
   const client = readCertificate(clientCertificate);
-  if (!client) refuse("the client certificate cannot be read");
+  if (!client) throwInvalidRequest("the client certificate cannot be read");
   if (!isValidAt(client, nowMs))
-    refuse("failed to verify client's certificate: x509: certificate has expired or is not yet valid");
+    throwInvalidRequest(
+      "failed to verify client's certificate: x509: certificate has expired or is not yet valid",
+    );
   return {
     client,
     intermediates: clientIntermediates.map(readCertificate).filter((one) => one !== undefined),
@@ -104,7 +106,7 @@ function presentedBy({ clientCertificate, clientIntermediates = [] }: Connection
 
 async function requireRole(
   cert: Cert,
-  call: Pick<ReadCall, "storage" | "settings">,
+  call: Pick<ReadCall, "storage" | "cachedStorage">,
   wanted: { presented: Presented; name: string },
 ): Promise<NamedRole> {
   const found = await matchingRole(cert, call, wanted);
@@ -112,7 +114,7 @@ async function requireRole(
   const message = found.isTrusted
     ? "no chain matching all constraints could be found for this login certificate"
     : "invalid certificate or no client certificate supplied";
-  const { enable_metadata_on_failures: tells } = readConfig(call.settings);
+  const { enable_metadata_on_failures: tells } = readConfig(call.cachedStorage);
   const cause = tells ? `${found.reasons} (${describe(wanted.presented.client)})` : found.reasons;
   throw new VaultError("invalid_credentials", message, { cause });
 }
@@ -171,11 +173,11 @@ function holderOf({ subject, publicKey }: Certificate): string {
  * @throws VaultError permission_denied for another holder; invalid_request when the policies have changed
  */
 async function renewLogin(cert: Cert, internal: JsonObject, call: ReadCall): Promise<AuthGrant | undefined> {
-  const { settings, request } = call;
+  const { cachedStorage, request } = call;
   const { role: name, policies, holder } = internal as { role: string; policies: string[]; holder: string };
-  const role = readRole(settings, name);
+  const role = readRole(cachedStorage, name);
   if (!role) return undefined;
-  if (!readConfig(settings).disable_binding) {
+  if (!readConfig(cachedStorage).disable_binding) {
     const presented = presentedBy(request.connection, cert.wallMs());
     await requireRole(cert, call, { presented, name });
     if (holderOf(presented.client) !== holder) {

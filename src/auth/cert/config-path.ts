@@ -1,10 +1,10 @@
 // auth/<mount>/config: settings of the whole mount.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Cert } from "./cert.ts";
 
 const MAX_CACHE_SIZE = 100_000;
@@ -36,20 +36,24 @@ export const configPath = definePath<Cert>()(configFields, {
   pattern: "config",
   summary: "Settings of the mount.",
   operations: {
-    read: reads((_cert, { settings }) => ({ data: readConfig(settings) }), { summary: "Read the settings." }),
+    read: reads((_cert, { cachedStorage }) => ({ data: readConfig(cachedStorage) }), {
+      summary: "Read the settings.",
+    }),
     update: writes(saveConfig, { summary: "Update the settings. Omitted ones are kept." }),
   },
 });
 
-export function readConfig(settings: ReadView): Config {
-  return { ...DEFAULTS, ...settings.read(configRecord, CONFIG) };
+export function readConfig(cachedStorage: ReadStorageView): Config {
+  return { ...DEFAULTS, ...cachedStorage.read(configRecord, CONFIG) };
 }
 
-function saveConfig(_cert: Cert, { settings, fields }: WriteCall<typeof configFields>): undefined {
-  const config: Config = { ...readConfig(settings), ...fields };
+function saveConfig(_cert: Cert, { cachedStorage, fields }: WriteCall<typeof configFields>): undefined {
+  const config: Config = { ...readConfig(cachedStorage), ...fields };
   if (config.ocsp_cache_size < 2 || config.ocsp_cache_size > MAX_CACHE_SIZE)
-    refuse(`invalid cache size, must be >= 2 and <= ${MAX_CACHE_SIZE}`);
+    throwInvalidRequest(`invalid cache size, must be >= 2 and <= ${MAX_CACHE_SIZE}`);
   if (config.role_cache_size < -1 || config.role_cache_size > MAX_CACHE_SIZE)
-    refuse(`invalid role cache size, must be <= ${MAX_CACHE_SIZE} or -1 to disable role caching`);
-  settings.write(configRecord, CONFIG, config);
+    throwInvalidRequest(
+      `invalid role cache size, must be <= ${MAX_CACHE_SIZE} or -1 to disable role caching`,
+    );
+  cachedStorage.write(configRecord, CONFIG, config);
 }

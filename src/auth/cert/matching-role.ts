@@ -36,18 +36,18 @@ interface Wanted {
   readonly name: string;
 }
 
-type Call = Pick<ReadCall, "storage" | "settings">;
+type Call = Pick<ReadCall, "storage" | "cachedStorage">;
 
 export async function matchingRole(
   cert: Cert,
   call: Call,
   { presented, name }: Wanted,
 ): Promise<NamedRole | NoRole> {
-  const { settings } = call;
+  const { cachedStorage } = call;
   const nowMs = cert.wallMs();
-  const names = name === "" ? await settings.list(ROLES) : [name];
+  const names = name === "" ? await cachedStorage.list(ROLES) : [name];
   const roles = names.flatMap((one) => {
-    const role = readRole(settings, one);
+    const role = readRole(cachedStorage, one);
     return role ? [{ name: one, role }] : [];
   });
   const isRevoked = await revocationsIn(call);
@@ -58,8 +58,8 @@ export async function matchingRole(
     const chains = chainsTo(named.role, presented, nowMs);
     isTrusted ||= chains.length > 0;
     const reason =
-      refusalOf(named.role, presented.client, chains, isRevoked) ??
-      (await refusalByServers(cert, call, { role: named.role, presented, chains }));
+      rejectionOf(named.role, presented.client, chains, isRevoked) ??
+      (await rejectionByServers(cert, call, { role: named.role, presented, chains }));
     if (reason === undefined) return named;
     reasons.push(`${named.name}: ${reason}`);
   }
@@ -67,7 +67,7 @@ export async function matchingRole(
   return { isTrusted, reasons: reasons.slice(0, MAX_REASONS).join("; ") };
 }
 
-function refusalOf(
+function rejectionOf(
   { constraints }: Role,
   client: Certificate,
   chains: readonly Chain[],
@@ -80,9 +80,9 @@ function refusalOf(
 }
 
 /** The refusal of OCSP servers, where the role has them asked about the client's certificate. */
-async function refusalByServers(
+async function rejectionByServers(
   { statuses, wallMs }: Cert,
-  { settings }: Call,
+  { cachedStorage }: Call,
   { role, presented, chains }: { role: Role; presented: Presented; chains: readonly Chain[] },
 ): Promise<string | undefined> {
   if (!role.ocsp.ocsp_enabled) return undefined;
@@ -94,7 +94,7 @@ async function refusalByServers(
   const issuer = known.find(({ native }) => {
     return certificate.native.checkIssued(native) && certificate.native.verify(native.publicKey);
   });
-  const { ocsp_cache_size: cacheSize } = readConfig(settings);
+  const { ocsp_cache_size: cacheSize } = readConfig(cachedStorage);
   const verdict = issuer
     ? await statuses.of({ certificate, issuer, settings: role.ocsp, cacheSize, nowMs: wallMs() })
     : "unknown";

@@ -7,7 +7,7 @@ import {
   provenStatus,
   questionAbout,
 } from "#lib/crypto/x509/ocsp-proof.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import type { OcspSettings } from "./role.ts";
 
 const HEADERS = { "Content-Type": "application/ocsp-request", Accept: "application/ocsp-response" };
@@ -32,13 +32,13 @@ interface Kept {
 }
 
 export class OcspStatuses {
-  readonly #outside: Outside;
+  readonly #egress: Egress;
   readonly #logger: Logger;
   /** The one that was used last is the last one. */
   readonly #kept = new Map<string, Kept>();
 
-  constructor(outside: Outside, logger: Logger) {
-    this.#outside = outside;
+  constructor(egress: Egress, logger: Logger) {
+    this.#egress = egress;
     this.#logger = logger;
   }
 
@@ -102,13 +102,13 @@ export class OcspStatuses {
     return undefined;
   }
 
-  /** @returns the status, or why there is none. @throws OutsideError */
+  /** @returns the status, or why there is none. @throws EgressError */
   async #askOnce(
     question: OcspQuestion,
     { url, isConfigured }: { url: string; isConfigured: boolean },
   ): Promise<ProvenStatus | string> {
     const { settings, nowMs } = question;
-    const answer = await this.#outside.exchange({
+    const response = await this.#egress.exchange({
       method: "POST",
       url,
       headers: HEADERS,
@@ -116,9 +116,9 @@ export class OcspStatuses {
       caPem: settings.ocsp_ca_certificates,
       ...(!isConfigured && { namedBy: "" }),
     });
-    if (answer.status !== 200) return `the server responded with ${answer.status}`;
+    if (response.status !== 200) return `the server responded with ${response.status}`;
     const responders = readCertificates(settings.ocsp_ca_certificates).filter((one) => one !== undefined);
-    const status = provenStatus(answer.bytes, { ...question, responders });
+    const status = provenStatus(response.bytes, { ...question, responders });
     const maxAgeMs = settings.ocsp_this_update_max_age * 1000;
     if (typeof status === "string" || maxAgeMs === 0 || nowMs - status.thisUpdateMs <= maxAgeMs)
       return status;

@@ -1,14 +1,14 @@
 // Lists of revoked certificates: uploaded ones, and those that are fetched regularly from their issuers.
 import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { type RevocationList, readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isSignedBy } from "#lib/crypto/x509/signer.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
+import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
-import type { MountViews, ReadView } from "#sdk/logical/view.ts";
 import type { Cert } from "./cert.ts";
 import {
   hasSerial,
@@ -60,7 +60,7 @@ export const LISTS = "revoked/";
 const partsOf = (name: string): string => `${LISTS}${name}/`;
 
 /** The longest lists of public CAs have some ten megabytes. */
-const LARGE = { maxAnswerBytes: 128 * 1024 * 1024, timeoutMs: 50_000 };
+const LARGE = { maxResponseBytes: 128 * 1024 * 1024, timeoutMs: 50_000 };
 
 /** Lists are fetched again this often, also when their issuer needs to publish the next one much later. */
 const REFRESH_MS = 3_600_000;
@@ -68,15 +68,15 @@ const REFRESH_MS = 3_600_000;
 /** Tells whether a certificate is in one of the lists. */
 export async function revocationsIn({
   storage,
-  settings,
+  cachedStorage,
 }: Views): Promise<(certificate: Certificate) => boolean> {
-  const names = await settings.list(LISTS);
+  const names = await cachedStorage.list(LISTS);
   return ({ serialNumber }) => {
     const serial = Uint8Array.fromHex(
       serialNumber.padStart(serialNumber.length + (serialNumber.length % 2), "0"),
     );
     return names.some((name) => {
-      const { serials } = settings.read(listRecord, LISTS + name) ?? {};
+      const { serials } = cachedStorage.read(listRecord, LISTS + name) ?? {};
       if (!serials) return false;
       if (!("parts" in serials)) return serials.has(serialNumber);
       return hasSerial(storage, partsOf(name), { serial, table: serials });
@@ -85,8 +85,8 @@ export async function revocationsIn({
 }
 
 interface Views {
-  readonly storage: ReadView;
-  readonly settings: ReadView;
+  readonly storage: ReadStorageView;
+  readonly cachedStorage: ReadStorageView;
 }
 
 export async function saveList(
@@ -97,7 +97,10 @@ export async function saveList(
 ): Promise<void> {
   await storeParts(commitPart, views, partsOf(name), split);
   const { width, parts } = split;
-  views.settings.write(listRecord, LISTS + name, { serials: { width, parts }, ...(source && { source }) });
+  views.cachedStorage.write(listRecord, LISTS + name, {
+    serials: { width, parts },
+    ...(source && { source }),
+  });
 }
 
 /** Vault stores the serial numbers of a CRL in decimal. One with a URL is due for a refresh afterward. */
@@ -117,13 +120,17 @@ export async function importList(mount: ImportedMount, name: string, record: Vau
   mount.came("CRLs");
 }
 
-export async function deleteList({ storage, settings }: MountViews, name: string): Promise<void> {
+export async function deleteList({ storage, cachedStorage }: MountViews, name: string): Promise<void> {
   for (const part of await storage.list(partsOf(name))) storage.delete(partsOf(name) + part);
-  settings.delete(LISTS + name);
+  cachedStorage.delete(LISTS + name);
 }
 
 /** In hexadecimal. */
-export function serialNumbersOf(storage: ReadView, name: string, { serials }: StoredList): Iterable<string> {
+export function serialNumbersOf(
+  storage: ReadStorageView,
+  name: string,
+  { serials }: StoredList,
+): Iterable<string> {
   return "parts" in serials
     ? serialsIn(storage, partsOf(name), serials).map((serial) => serial.toHex())
     : serials;
@@ -136,22 +143,22 @@ export interface FetchedList {
 
 /** @throws VaultError invalid_request when there is no list, or a CA of a role has not signed it */
 export async function fetchList(
-  { outside, logger }: Cert,
-  { settings, nowMs }: { settings: ReadView; nowMs: number },
+  { egress, logger }: Cert,
+  { cachedStorage, nowMs }: { cachedStorage: ReadStorageView; nowMs: number },
   url: string,
 ): Promise<FetchedList> {
   const failed = (reason: string): never => {
     logger.warn("a CRL cannot be fetched", { url, reason });
-    refuse("the CRL at url cannot be fetched; see the server's log for the reason");
+    throwInvalidRequest("the CRL at url cannot be fetched; see the server's log for the reason");
   };
-  const answer = await outside
+  const response = await egress
     .exchange({ method: "GET", url, ...LARGE })
     .catch((error: unknown) => failed((error as Error).message));
-  if (answer.status !== 200) failed(`the server responded with ${answer.status}`);
-  const lists = readRevocationLists(answer.bytes);
+  if (response.status !== 200) failed(`the server responded with ${response.status}`);
+  const lists = readRevocationLists(response.bytes);
   const split = await splitLists(lists);
   if (!split) return failed("this is not a CRL");
-  const authorities = await authoritiesIn(settings);
+  const authorities = await authoritiesIn(cachedStorage);
   if (!lists.every((list) => isAcceptable(list, authorities)))
     failed("it is not signed by its issuer, a CA of a role");
   const ends = lists.flatMap(({ nextUpdateMs }) => nextUpdateMs ?? []);
@@ -173,10 +180,10 @@ export async function splitLists(lists: readonly RevocationList[]): Promise<Spli
   return lists.length === 0 ? undefined : await splitSerials(lists).catch(() => undefined);
 }
 
-async function authoritiesIn(settings: ReadView): Promise<Certificate[]> {
-  const names = await settings.list(ROLES);
+async function authoritiesIn(cachedStorage: ReadStorageView): Promise<Certificate[]> {
+  const names = await cachedStorage.list(ROLES);
   return names.flatMap((name) => {
-    const role = readRole(settings, name);
+    const role = readRole(cachedStorage, name);
     return role ? certificatesOf(role) : [];
   });
 }
@@ -187,10 +194,10 @@ export async function refreshLists(
   views: MountViews,
   after: string | undefined,
 ): Promise<string | undefined> {
-  const { settings, nowMs } = views;
-  const [name] = await settings.list(LISTS, { limit: 1, after });
+  const { cachedStorage, nowMs } = views;
+  const [name] = await cachedStorage.list(LISTS, { limit: 1, after });
   if (name === undefined) return undefined;
-  const { source } = settings.read(listRecord, LISTS + name) ?? {};
+  const { source } = cachedStorage.read(listRecord, LISTS + name) ?? {};
   if (source && isDue(source, nowMs, cert.wallMs())) {
     try {
       await saveList(cert, views, name, await fetchList(cert, views, source.url));

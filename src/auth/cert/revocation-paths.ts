@@ -1,12 +1,12 @@
 // auth/<mount>/crls: lists of revoked certificates, which every login is checked against.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { Cert } from "./cert.ts";
 import {
   deleteList,
@@ -33,7 +33,7 @@ export const revocationListsPath = definePath<Cert>()({
   pattern: "crls",
   summary: "Names of all CRLs.",
   operations: {
-    list: reads(async (_cert, { settings }) => ({ data: { keys: await settings.list(LISTS) } }), {
+    list: reads(async (_cert, { cachedStorage }) => ({ data: { keys: await cachedStorage.list(LISTS) } }), {
       summary: "List the CRLs.",
     }),
   },
@@ -52,10 +52,10 @@ export const revocationListPath = definePath<Cert>()(listFields, {
   },
 });
 
-function showList(_cert: Cert, call: ReadCall<typeof nameFields>): Reply {
-  const { storage, settings, fields, warn } = call;
+function showList(_cert: Cert, call: ReadCall<typeof nameFields>): Response {
+  const { storage, cachedStorage, fields, warn } = call;
   const { name = "" } = fields;
-  const list = settings.read(listRecord, LISTS + name) ?? refuseUnknown();
+  const list = cachedStorage.read(listRecord, LISTS + name) ?? rejectUnknown();
   const serials: Record<string, JsonObject> = {};
   let count = 0;
   for (const serial of serialNumbersOf(storage, name, list)) {
@@ -74,25 +74,25 @@ function describeSource({ url, validUntilMs }: ListSource) {
 
 async function changeList(cert: Cert, call: WriteCall<typeof listFields>): Promise<undefined> {
   const { name = "", crl, url } = call.fields;
-  if (crl === undefined && url === undefined) refuse("one of 'crl' or 'url' must be provided");
-  if (crl !== undefined && url) refuse("only one of 'crl' and 'url' may be provided");
+  if (crl === undefined && url === undefined) throwInvalidRequest("one of 'crl' or 'url' must be provided");
+  if (crl !== undefined && url) throwInvalidRequest("only one of 'crl' and 'url' may be provided");
   if (crl === undefined) {
-    if (!url) refuse("empty CRL url");
-    if (!isWebAddress(url)) refuse("invalid CRL url: expected http or https");
+    if (!url) throwInvalidRequest("empty CRL url");
+    if (!isWebAddress(url)) throwInvalidRequest("invalid CRL url: expected http or https");
     await saveList(cert, call, name, await fetchList(cert, call, url));
     return;
   }
   const split = await splitLists(readRevocationLists(crl));
-  if (!split) refuse("failed to parse CRL: expected complete lists in PEM, or one in base64");
+  if (!split) throwInvalidRequest("failed to parse CRL: expected complete lists in PEM, or one in base64");
   await saveList(cert, call, name, { split });
 }
 
 async function removeList(_cert: Cert, call: WriteCall<typeof nameFields>): Promise<undefined> {
   const { name = "" } = call.fields;
-  if (!call.settings.has(LISTS + name)) refuseUnknown();
+  if (!call.cachedStorage.has(LISTS + name)) rejectUnknown();
   await deleteList(call, name);
 }
 
-function refuseUnknown(): never {
-  refuse("no such CRL");
+function rejectUnknown(): never {
+  throwInvalidRequest("no such CRL");
 }

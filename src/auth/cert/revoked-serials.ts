@@ -6,7 +6,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
-import type { MountViews, ReadView } from "#sdk/logical/view.ts";
+import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** Numbers of one length one after another, those that are shorter with zeros in front. */
 const partRecord = bytesRecord("cert-revoked-serials", 1);
@@ -97,7 +97,7 @@ export async function storeParts(
 
 /** @param serial without leading zeros. @returns whether the number is among those below `folder` */
 export function hasSerial(
-  storage: ReadView,
+  storage: ReadStorageView,
   folder: string,
   { serial, table: { width, parts } }: { serial: Uint8Array; table: SerialParts },
 ): boolean {
@@ -111,7 +111,7 @@ export function hasSerial(
 }
 
 export function* serialsIn(
-  storage: ReadView,
+  storage: ReadStorageView,
   folder: string,
   { width, parts }: SerialParts,
 ): Generator<Uint8Array> {
@@ -122,7 +122,7 @@ export function* serialsIn(
 }
 
 /** A list that has lost a part must not let anybody in. */
-function readPart(storage: ReadView, key: string): Buffer {
+function readPart(storage: ReadStorageView, key: string): Buffer {
   const content = storage.read(partRecord, key);
   if (!content) throw new VaultError("internal", "part of a CRL is missing: write the CRL again");
   return Buffer.from(content.buffer, content.byteOffset, content.length);

@@ -1,5 +1,5 @@
 // auth/<mount>/certs: manages the roles.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -7,7 +7,7 @@ import { withSent } from "#sdk/framework/setting.ts";
 import { describeTokens, NEW_ROLE_TOKENS, tokensAfter } from "#sdk/framework/token-settings.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { Cert } from "./cert.ts";
 import { ocspAddress } from "./ocsp-statuses.ts";
 import {
@@ -31,7 +31,7 @@ const MAX_CERTIFICATES = 1000;
 export const rolesPath = namesPath<Cert>({
   pattern: "certs",
   summary: "Names of all roles.",
-  list: ({ settings, fields }) => settings.list(ROLES, fields),
+  list: ({ cachedStorage, fields }) => cachedStorage.list(ROLES, fields),
 });
 
 export const rolePath = definePath<Cert>()(roleFields, {
@@ -49,17 +49,17 @@ export const rolePath = definePath<Cert>()(roleFields, {
 
 function showRole(
   _cert: Cert,
-  { settings, fields }: ReadCall<{ name: typeof roleNameField }>,
-): Reply | undefined {
-  const role = readRole(settings, fields.name ?? "");
+  { cachedStorage, fields }: ReadCall<{ name: typeof roleNameField }>,
+): Response | undefined {
+  const role = readRole(cachedStorage, fields.name ?? "");
   return role && { data: describeRole(role) };
 }
 
 function saveRole(_cert: Cert, call: WriteCall<typeof roleFields>): undefined {
-  const { settings, fields } = call;
+  const { cachedStorage, fields } = call;
   const { name = "", lease, ttl = lease, ...others } = fields;
   const given = { ...others, ...(ttl !== undefined && { ttl }) };
-  const before = readRole(settings, name);
+  const before = readRole(cachedStorage, name);
   const certificate = fields.certificate ?? before?.certificate ?? "";
   if (certificate !== before?.certificate) requireTrustworthy(certificate);
   const role: Role = {
@@ -70,7 +70,7 @@ function saveRole(_cert: Cert, call: WriteCall<typeof roleFields>): undefined {
     ocsp: ocspAfter(before?.ocsp ?? OCSP_DEFAULTS, fields),
     ...tokensAfter(before ?? NEW_ROLE_TOKENS, given),
   };
-  settings.write(roleRecord, ROLES + name, role);
+  cachedStorage.write(roleRecord, ROLES + name, role);
 }
 
 const MAX_RETRIES = 20;
@@ -78,31 +78,39 @@ const MAX_RETRIES = 20;
 function ocspAfter(before: OcspSettings, given: ReadCall<typeof OCSP_FIELDS>["fields"]): OcspSettings {
   const ocsp = withSent(before, given);
   const { ocsp_max_retries: retries, ocsp_servers_override: servers } = ocsp;
-  if (retries < 0 || retries > MAX_RETRIES) refuse(`ocsp_max_retries must be from 0 to ${MAX_RETRIES}`);
+  if (retries < 0 || retries > MAX_RETRIES)
+    throwInvalidRequest(`ocsp_max_retries must be from 0 to ${MAX_RETRIES}`);
   if (!servers.every((server) => isWebAddress(ocspAddress(server))))
-    refuse("ocsp_servers_override: expected http or https addresses");
+    throwInvalidRequest("ocsp_servers_override: expected http or https addresses");
   if (ocsp.ocsp_ca_certificates !== "" && !holdsCertificates(ocsp.ocsp_ca_certificates))
-    refuse("ocsp_ca_certificates: expected certificates in PEM form");
+    throwInvalidRequest("ocsp_ca_certificates: expected certificates in PEM form");
   return ocsp;
 }
 
-function deleteRole(_cert: Cert, { settings, fields }: WriteCall<{ name: typeof roleNameField }>): undefined {
-  settings.delete(ROLES + (fields.name ?? ""));
+function deleteRole(
+  _cert: Cert,
+  { cachedStorage, fields }: WriteCall<{ name: typeof roleNameField }>,
+): undefined {
+  cachedStorage.delete(ROLES + (fields.name ?? ""));
 }
 
 function requireTrustworthy(pem: string): void {
   const certificates = readCertificates(pem);
   if (certificates.length === 0)
-    refuse("failed to parse certificate: expected PEM that begins with -----BEGIN CERTIFICATE-----");
+    throwInvalidRequest(
+      "failed to parse certificate: expected PEM that begins with -----BEGIN CERTIFICATE-----",
+    );
   if (certificates.length > MAX_CERTIFICATES)
-    refuse(`certificate: contains more than ${MAX_CERTIFICATES} certificates`);
+    throwInvalidRequest(`certificate: contains more than ${MAX_CERTIFICATES} certificates`);
   for (const [at, certificate] of certificates.entries()) {
     const which = certificates.length > 1 ? `certificate ${at + 1} of ${certificates.length}` : "certificate";
-    if (!certificate) refuse(`failed to parse certificate: ${which} cannot be read`);
+    if (!certificate) throwInvalidRequest(`failed to parse certificate: ${which} cannot be read`);
   }
   const [first] = certificates;
   if (first?.isForClients === false && !first.isCa)
-    refuse("nonCA certificates should have TLS client authentication set as an extended key usage");
+    throwInvalidRequest(
+      "nonCA certificates should have TLS client authentication set as an extended key usage",
+    );
 }
 
 const EXTENSION = /^(?:hex:)?\d+(?:\.\d+)+:/;
@@ -117,6 +125,8 @@ function constraintsAfter(
 ): Constraints {
   const constraints = withSent({ ...NO_CONSTRAINTS, ...before?.constraints }, fields);
   if (!constraints.required_extensions.every((one) => EXTENSION.test(one)))
-    refuse("required_extensions: expected extensions like 1.2.3.4:text or hex:1.2.3.4:0c0474657874");
+    throwInvalidRequest(
+      "required_extensions: expected extensions like 1.2.3.4:text or hex:1.2.3.4:0c0474657874",
+    );
   return constraints;
 }

@@ -12,7 +12,7 @@ import { textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** A client's certificate must meet every list that is not empty. */
 export const CONSTRAINT_FIELDS = {
@@ -93,8 +93,8 @@ export const roleRecord = jsonRecord<Role>("cert-role", 3, {
 export const ROLES = "role/";
 
 /** @param name lower-case */
-export function readRole(settings: ReadView, name: string): Role | undefined {
-  return settings.read(roleRecord, ROLES + name);
+export function readRole(cachedStorage: ReadStorageView, name: string): Role | undefined {
+  return cachedStorage.read(roleRecord, ROLES + name);
 }
 
 export function describeRole(role: Role): JsonObject {

@@ -1,9 +1,9 @@
 // Whether Google Cloud still knows who logs in and the role admits him. Asked at each login and renewal.
 
 import { GoogleApi, type GoogleCredentials } from "#integrations/clouds/gcp/google-api.ts";
-import { isCloudFailure } from "#integrations/clouds/refused-call.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { GcpLogin } from "./config.ts";
 import type { Role } from "./role.ts";
@@ -40,7 +40,8 @@ export async function admit(
     requireAccount(role, account);
     let { projectId } = account;
     if (role.type === "gce") {
-      if (!machine) refuse("expected JWT to have claims with GCE metadata: request it with format=full");
+      if (!machine)
+        throwInvalidRequest("expected JWT to have claims with GCE metadata: request it with format=full");
       await requireMachine(google, role, machine);
       projectId = machine.projectId || projectId;
     }
@@ -48,7 +49,7 @@ export async function admit(
     return { account, groups: role.hasProjectGroups ? await groupsOf(google, projectId) : [] };
   } catch (error) {
     if (!isCloudFailure(error)) throw error;
-    const isWrong = error instanceof CredentialError || (error instanceof ServiceRefusal && error.isFinal);
+    const isWrong = error instanceof CredentialError || (error instanceof ServiceRejection && error.isFinal);
     throw new VaultError(isWrong ? "invalid_request" : "upstream_failed", error.message, { cause: error });
   }
 }
@@ -56,15 +57,15 @@ export async function admit(
 async function findAccount(google: GoogleApi, subject: string): Promise<Account> {
   const url = `https://iam.googleapis.com/v1/projects/-/serviceAccounts/${encodeURIComponent(subject)}`;
   const { uniqueId, email, projectId, disabled } = await google.call({ method: "GET", url });
-  if (!uniqueId || !email) refuse("service account is empty");
-  if (disabled === true) refuse(`service account ${email} is disabled`);
+  if (!uniqueId || !email) throwInvalidRequest("service account is empty");
+  if (disabled === true) throwInvalidRequest(`service account ${email} is disabled`);
   return { id: String(uniqueId), email: String(email), projectId: String(projectId ?? "") };
 }
 
 function requireAccount({ accounts }: Role, { id, email }: Account): void {
   if (accounts.length === 0 || accounts[0] === "*" || accounts.includes(id) || accounts.includes(email))
     return;
-  refuse(`service account ${email} (id: ${id}) is not authorized for role`);
+  throwInvalidRequest(`service account ${email} (id: ${id}) is not authorized for role`);
 }
 
 /** A machine that was deleted and made anew has another id and another time. */
@@ -76,11 +77,11 @@ async function requireMachine(google: GoogleApi, role: Role, machine: Machine): 
   const isSame =
     String(id) === instanceId &&
     Math.floor(Date.parse(String(creationTimestamp)) / 1000) === Number(createdAt);
-  if (!isSame) refuse("the instance of the token no longer exists");
+  if (!isSame) throwInvalidRequest("the instance of the token no longer exists");
   const region = zone.replace(/-[^-]*$/, "");
   for (const [key, value] of Object.entries(role.labels)) {
     if ((labels as Record<string, unknown> | undefined)?.[key] !== value)
-      refuse(`instance missing bound label "${key}:${value}"`);
+      throwInvalidRequest(`instance missing bound label "${key}:${value}"`);
   }
   if (role.zones.length > 0) requireOneOf("bound zones", role.zones, zone);
   else requireOneOf("bound regions", role.regions, region);
@@ -92,7 +93,7 @@ async function requireMachine(google: GoogleApi, role: Role, machine: Machine): 
       if (await hasInstance(google, folder, String(selfLink))) return;
     }
   }
-  refuse("instance is not part of the bound instance groups");
+  throwInvalidRequest("instance is not part of the bound instance groups");
 }
 
 async function hasInstance(google: GoogleApi, group: string, selfLink: string): Promise<boolean> {
@@ -105,7 +106,7 @@ async function hasInstance(google: GoogleApi, group: string, selfLink: string): 
       isRepeatable: true,
     } as const;
     const { items, nextPageToken } = await google.call(call).catch((error: unknown) => {
-      if (error instanceof ServiceRefusal && error.status === 404) return {} as Record<string, unknown>;
+      if (error instanceof ServiceRejection && error.status === 404) return {} as Record<string, unknown>;
       throw error;
     });
     const instances = (Array.isArray(items) ? items : []) as { instance?: unknown }[];
@@ -116,7 +117,8 @@ async function hasInstance(google: GoogleApi, group: string, selfLink: string): 
 }
 
 function requireOneOf(what: string, names: readonly string[], name: string): void {
-  if (names.length > 0 && !names.includes(name)) refuse(`${JSON.stringify(name)} is not in the ${what}`);
+  if (names.length > 0 && !names.includes(name))
+    throwInvalidRequest(`${JSON.stringify(name)} is not in the ${what}`);
 }
 
 /** Such as `project-web`, `folder-123`, `organization-456`. */

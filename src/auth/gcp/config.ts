@@ -23,7 +23,7 @@ import {
   withEndpoints,
 } from "#integrations/clouds/gcp/google-endpoints.ts";
 import { givenKey, ownKeys } from "#integrations/clouds/gcp-own-key.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import type { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
@@ -34,8 +34,8 @@ import { ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const OF_ACCOUNT = ["project_id", "role", "service_account_id", "service_account_email"];
 const OF_MACHINE = [
@@ -59,7 +59,7 @@ export interface GcpLogin {
 export const GCP = "gcp";
 
 interface Views {
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   readonly credentials: ReadCredentials;
 }
 
@@ -67,22 +67,24 @@ interface Views {
  * The service account of `config`: its key lies there as given, or in a credential after rotate-root. Its
  * JSON; "": there is none yet.
  */
-export function keyFileOf({ settings, credentials }: Views): string {
-  return ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? readConfig(settings).credentials;
+export function keyFileOf({ cachedStorage, credentials }: Views): string {
+  return (
+    ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? readConfig(cachedStorage).credentials
+  );
 }
 
 /** With what accounts and machines are looked up. */
 export function credentialsOf(views: Views): GoogleCredentials {
-  const { federated, endpoints } = readConfig(views.settings);
+  const { federated, endpoints } = readConfig(views.cachedStorage);
   return { keyFile: keyFileOf(views), federated, endpoints };
 }
 
 /** A key that was given becomes one that can be replaced. */
 export function adoptKey(
   { context }: GcpLogin,
-  { settings, credentials }: { settings: ReadView; credentials: Credentials },
+  { cachedStorage, credentials }: { cachedStorage: ReadStorageView; credentials: Credentials },
 ): void {
-  const keyFile = keyFileOf({ settings, credentials });
+  const keyFile = keyFileOf({ cachedStorage, credentials });
   if (keyFile === "" || credentials.find(ROOT, ROOT)) return;
   credentials.put(ROOT, ROOT, {
     connection: GCP,
@@ -91,11 +93,11 @@ export function adoptKey(
 }
 
 export const rootCredential = rootKeyCredential<GcpLogin>(
-  async ({ context }, act) => {
-    const keyFile = keyFileOf(act);
-    const { endpoints } = readConfig(act.settings);
+  async ({ context }, externalCall) => {
+    const keyFile = keyFileOf(externalCall);
+    const { endpoints } = readConfig(externalCall.cachedStorage);
     const google = GoogleApi.byKey(keyFile, context, endpoints);
-    return ownKeys(google, keyFile, { context, signal: act.signal });
+    return ownKeys(google, keyFile, { context, signal: externalCall.signal });
   },
   () => undefined,
 );
@@ -153,8 +155,8 @@ const NEW: Config = { ...configSettings.first, endpoints: {} };
 export const configRecord = jsonRecord<Config>("gcp-login-config", 1, { defaults: NEW });
 export const KEY = "config";
 
-export function readConfig(settings: ReadView): Config {
-  return settings.read(configRecord, KEY) ?? NEW;
+export function readConfig(cachedStorage: ReadStorageView): Config {
+  return cachedStorage.read(configRecord, KEY) ?? NEW;
 }
 
 export const configPath = definePath<GcpLogin>()(fields, {
@@ -164,9 +166,9 @@ export const configPath = definePath<GcpLogin>()(fields, {
   operations: {
     read: reads(showConfig, { summary: "Read the configuration, without the key." }),
     update: writes(
-      (_gcp, { settings, credentials, fields: sent, warn }) => {
+      (_gcp, { cachedStorage, credentials, fields: sent, warn }) => {
         if (sent.credentials) accountKeyFacts("credentials", sent.credentials, warn);
-        settings.write(configRecord, KEY, changed(readConfig(settings), sent));
+        cachedStorage.write(configRecord, KEY, changed(readConfig(cachedStorage), sent));
         // A key that is given takes the place of one that rotate-root has made.
         if (sent.credentials !== undefined || sent.identity_token_audience) credentials.delete(ROOT, ROOT);
       },
@@ -175,8 +177,8 @@ export const configPath = definePath<GcpLogin>()(fields, {
   },
 });
 
-function showConfig(_gcp: GcpLogin, call: ReadCall<ConfigFields>): Reply {
-  const config = readConfig(call.settings);
+function showConfig(_gcp: GcpLogin, call: ReadCall<ConfigFields>): Response {
+  const config = readConfig(call.cachedStorage);
   const keyFile = keyFileOf(call);
   return {
     data: {
@@ -190,26 +192,28 @@ function showConfig(_gcp: GcpLogin, call: ReadCall<ConfigFields>): Reply {
 }
 
 function changed(before: Config, sent: FieldValues<ConfigFields>): Config {
-  if (sent.endpoint) refuse("endpoint is not supported: use custom_endpoint");
+  if (sent.endpoint) throwInvalidRequest("endpoint is not supported: use custom_endpoint");
   const federated = withFederationFields(before.federated, sent);
   const { credentials = federated ? "" : before.credentials } = sent;
   if (federated && credentials !== "")
-    refuse("only one of 'credentials' or 'identity_token_audience' can be set");
+    throwInvalidRequest("only one of 'credentials' or 'identity_token_audience' can be set");
   const endpoints = withEndpoints(before.endpoints, sent.custom_endpoint ?? {});
   if (credentials !== "" && !sent.credentials && addsForeignEndpoint(before.endpoints, endpoints))
-    refuse("credentials is required to set a custom_endpoint outside googleapis.com");
+    throwInvalidRequest("credentials is required to set a custom_endpoint outside googleapis.com");
   return { ...configSettings.after(before, sent), credentials, federated, endpoints };
 }
 
 /** @param given "": the usual one */
 function aliasOf(name: string, given: string, known: readonly string[]): string {
   if (given === "" || known.includes(given)) return given;
-  refuse(`invalid ${name}: must be one of: ${known.join(", ")}`);
+  throwInvalidRequest(`invalid ${name}: must be one of: ${known.join(", ")}`);
 }
 
 function factsOf(name: keyof typeof FACTS, given: readonly string[]): readonly string[] {
   const names = given.flatMap((one) => (one === "default" ? FACTS[name] : [one]));
   if (!names.every((one) => FACTS[name].includes(one)))
-    refuse(`${name} contains an unavailable field, please select from: ${FACTS[name].join(", ")}`);
+    throwInvalidRequest(
+      `${name} contains an unavailable field, please select from: ${FACTS[name].join(", ")}`,
+    );
   return [...new Set(names)];
 }

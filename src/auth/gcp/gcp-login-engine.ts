@@ -3,7 +3,7 @@
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -12,7 +12,7 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { type Admitted, admit, type Candidate } from "./admission.ts";
@@ -83,7 +83,7 @@ export const gcpLoginEngine = defineEngine<GcpLogin>({
   credentials: [rootCredential],
   open: (context) => ({
     context,
-    googleKeys: new KeySet(context.outside, context.logger),
+    googleKeys: new KeySet(context.egress, context.logger),
     google: new CachedByKey(),
     asked: new OncePerRequest(),
   }),
@@ -91,14 +91,15 @@ export const gcpLoginEngine = defineEngine<GcpLogin>({
   vaultImport,
 });
 
-async function login(gcp: GcpLogin, call: WriteCall<LoginFields>): Promise<Reply> {
-  const { storage, settings, request } = call;
+async function login(gcp: GcpLogin, call: WriteCall<LoginFields>): Promise<Response> {
+  const { storage, cachedStorage, request } = call;
   const roleName = (call.fields.role ?? "").toLowerCase();
   const { jwt = "" } = call.fields;
-  if (roleName === "") refuse("role is required");
-  const role = readRole(storage, roleName) ?? refuse(`role ${JSON.stringify(roleName)} not found`);
-  if (jwt === "") refuse("jwt argument is required");
-  const config = readConfig(settings);
+  if (roleName === "") throwInvalidRequest("role is required");
+  const role =
+    readRole(storage, roleName) ?? throwInvalidRequest(`role ${JSON.stringify(roleName)} not found`);
+  if (jwt === "") throwInvalidRequest("jwt argument is required");
+  const config = readConfig(cachedStorage);
   const credentials = credentialsOf(call);
   const { candidate, admitted } = await gcp.asked.run(
     request,
@@ -109,9 +110,13 @@ async function login(gcp: GcpLogin, call: WriteCall<LoginFields>): Promise<Reply
         jwt,
       );
       if (role.type === "iam" && machine && !role.allowsMachines)
-        refuse(`Got GCE token but IAM role ${JSON.stringify(roleName)} does not allow GCE inference`);
+        throwInvalidRequest(
+          `Got GCE token but IAM role ${JSON.stringify(roleName)} does not allow GCE inference`,
+        );
       if (role.type === "iam" && !machine && secondsLeft > role.maxTokenSeconds)
-        refuse(`role requires that service account JWTs expire within ${role.maxTokenSeconds} seconds`);
+        throwInvalidRequest(
+          `role requires that service account JWTs expire within ${role.maxTokenSeconds} seconds`,
+        );
       const known: Candidate = { subject, machine };
       return {
         candidate: known,
@@ -170,8 +175,9 @@ function grantOf(input: GrantInput, { request }: ReadCall): AuthGrant {
 async function renewLogin(gcp: GcpLogin, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const { role: roleName, candidate } = internal as unknown as { role: string; candidate: Candidate };
   const role =
-    readRole(call.storage, roleName) ?? refuse(`role ${JSON.stringify(roleName)} no longer exists`);
-  const config = readConfig(call.settings);
+    readRole(call.storage, roleName) ??
+    throwInvalidRequest(`role ${JSON.stringify(roleName)} no longer exists`);
+  const config = readConfig(call.cachedStorage);
   const credentials = credentialsOf(call);
   const ask = () => admit(gcp, { credentials, role }, candidate);
   const admitted = await gcp.asked.run(call.request, ask, JSON.stringify([config, role, credentials]));

@@ -1,6 +1,6 @@
 // auth/<mount>/role/:name: which accounts or machines get which tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -18,7 +18,7 @@ import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/fiel
 import { boolean, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { GcpLogin } from "./config.ts";
 
 /** `iam`: accounts log in. `gce`: machines do. */
@@ -29,14 +29,15 @@ export const MAX_TOKEN_SECONDS = 3600;
 export function requireConsistent(role: Role): void {
   const { type, accounts, maxTokenSeconds, zones, regions, instanceGroups } = role;
   if (accounts.length > 1 && accounts.includes("*")) {
-    refuse(
+    throwInvalidRequest(
       "cannot provide IAM service account wildcard '*' (for all service accounts) with other service accounts",
     );
   }
-  if (type === "iam" && accounts.length === 0) refuse("IAM role type must have at least one service account");
-  if (maxTokenSeconds > MAX_TOKEN_SECONDS) refuse("max_jwt_exp cannot be more than 60 minutes");
+  if (type === "iam" && accounts.length === 0)
+    throwInvalidRequest("IAM role type must have at least one service account");
+  if (maxTokenSeconds > MAX_TOKEN_SECONDS) throwInvalidRequest("max_jwt_exp cannot be more than 60 minutes");
   if (type === "gce" && instanceGroups.length > 0 && zones.length + regions.length === 0)
-    refuse("region or zone information must be specified if an instance group is given");
+    throwInvalidRequest("region or zone information must be specified if an instance group is given");
 }
 
 /** Tokens of accounts may be valid for so long. */
@@ -107,7 +108,7 @@ export const roleRecord = jsonRecord<Role>("gcp-login-role", 1, { defaults: NEW_
 export const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */
-export function readRole(storage: ReadView, name: string): Role | undefined {
+export function readRole(storage: ReadStorageView, name: string): Role | undefined {
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 
@@ -151,10 +152,10 @@ function saveRole(_gcp: GcpLogin, { storage, fields }: WriteCall<RoleFields>): u
   const { name = "" } = fields;
   const known = readRole(storage, name);
   const type = fields.type || known?.type;
-  if (type === undefined) refuse("role type cannot be empty");
-  if (type !== "iam" && type !== "gce") refuse('role type is invalid: expected "iam" or "gce"');
-  if (known && known.type !== type) refuse("role type cannot be changed for an existing role");
-  if (fields.add_group_label_aliases) refuse("add_group_label_aliases is not supported");
+  if (type === undefined) throwInvalidRequest("role type cannot be empty");
+  if (type !== "iam" && type !== "gce") throwInvalidRequest('role type is invalid: expected "iam" or "gce"');
+  if (known && known.type !== type) throwInvalidRequest("role type cannot be changed for an existing role");
+  if (fields.add_group_label_aliases) throwInvalidRequest("add_group_label_aliases is not supported");
   requireFieldsOf(type, fields);
   const before = known ?? { ...NEW_ROLE, id: randomUuid(), type };
   const role = { ...roleSettings.after(before, fields), ...tokensAfter(before, fields) };
@@ -165,14 +166,15 @@ function saveRole(_gcp: GcpLogin, { storage, fields }: WriteCall<RoleFields>): u
 function requireFieldsOf(type: RoleType, sent: FieldValues<RoleFields>): void {
   const others = Object.keys(type === "iam" ? MACHINE_FIELDS : ACCOUNT_FIELDS) as (keyof RoleFields)[];
   const wrong = others.filter((name) => sent[name] !== undefined);
-  if (wrong.length > 0) refuse(`invalid args found for role of type ${type}: ${wrong.join(", ")}`);
+  if (wrong.length > 0)
+    throwInvalidRequest(`invalid args found for role of type ${type}: ${wrong.join(", ")}`);
 }
 
 function labelsIn(texts: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     texts.map((label) => {
       const [, key, value] =
-        /^([^:\s]+):([^:\s]*)$/.exec(label) ?? refuse("bound_labels: expected key:value");
+        /^([^:\s]+):([^:\s]*)$/.exec(label) ?? throwInvalidRequest("bound_labels: expected key:value");
       return [key, value];
     }),
   );
@@ -197,9 +199,11 @@ export const listEditPaths = [
       update: writes(
         (_gcp, { storage, fields }) => {
           const { name = "", add = [], remove = [] } = fields;
-          const role = readRole(storage, name) ?? refuse(`role '${name}' not found`);
-          if (add.length + remove.length === 0) refuse("must provide at least one value to add or remove");
-          if (role.type !== type) refuse(`role is type '${role.type}', cannot edit attribute '${list}'`);
+          const role = readRole(storage, name) ?? throwInvalidRequest(`role '${name}' not found`);
+          if (add.length + remove.length === 0)
+            throwInvalidRequest("must provide at least one value to add or remove");
+          if (role.type !== type)
+            throwInvalidRequest(`role is type '${role.type}', cannot edit attribute '${list}'`);
           const after = edit(role, add, remove);
           requireConsistent(after);
           storage.write(roleRecord, ROLES + name, after);

@@ -1,5 +1,5 @@
 // auth/<mount>/config: the organization whose members log in, and the settings of their tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import {
@@ -11,13 +11,13 @@ import {
   tokensAfter,
 } from "#sdk/framework/token-settings.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { GithubApi } from "./github-api.ts";
 
 const fields = {
@@ -46,44 +46,52 @@ export const configPath = definePath<Github>()(fields, {
   takesBounds: true,
   summary: "The organization whose members may log in.",
   operations: {
-    read: reads((_github, { settings }): Reply | undefined => {
-      const config = readConfig(settings);
+    read: reads((_github, { cachedStorage }): Response | undefined => {
+      const config = readConfig(cachedStorage);
       return config && { data: { ...configSettings.describe(config), ...describeTokens(config.tokens) } };
     }),
     update: writes(save, { summary: "Change settings. Omitted ones are kept." }),
   },
 });
 
-export function readConfig(settings: ReadView): Config | undefined {
-  return settings.read(configRecord, KEY);
+export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
+  return cachedStorage.read(configRecord, KEY);
 }
 
 async function save(github: Github, call: WriteCall<typeof fields>): Promise<undefined> {
-  const { settings, fields: sent } = call;
-  const before = readConfig(settings) ?? NEW_CONFIG;
+  const { cachedStorage, fields: sent } = call;
+  const before = readConfig(cachedStorage) ?? NEW_CONFIG;
   const config = configSettings.after(before, sent);
   const { organization, baseUrl } = config;
-  if (organization === "") refuse("organization is a required parameter");
-  if (baseUrl !== "" && !isWebAddress(baseUrl)) refuse("base_url must begin with https:// or http://");
+  if (organization === "") throwInvalidRequest("organization is a required parameter");
+  if (baseUrl !== "" && !isWebAddress(baseUrl))
+    throwInvalidRequest("base_url must begin with https:// or http://");
   const isSame = organization === before.organization && baseUrl === before.baseUrl;
   const known = sent.organization_id || (isSame ? before.organizationId : 0);
   const organizationId = known || (await idOf(github, call, config));
-  settings.write(configRecord, KEY, { ...config, organizationId, tokens: tokensAfter(before.tokens, sent) });
+  cachedStorage.write(configRecord, KEY, {
+    ...config,
+    organizationId,
+    tokens: tokensAfter(before.tokens, sent),
+  });
 }
 
 async function idOf(
-  { outside, calls }: Github,
+  { egress, calls }: Github,
   { request }: WriteCall<typeof fields>,
   { organization, baseUrl }: Pick<Config, "organization" | "baseUrl">,
 ): Promise<number> {
-  const findOrganization = () => new GithubApi(outside, baseUrl).organization(organization);
+  const findOrganization = () => new GithubApi(egress, baseUrl).organization(organization);
   const found = await calls.run(request, findOrganization, `${baseUrl} ${organization}`);
-  return found?.id ?? refuse("GitHub has no organization with this name: check it, or set organization_id");
+  return (
+    found?.id ??
+    throwInvalidRequest("GitHub has no organization with this name: check it, or set organization_id")
+  );
 }
 
 /** A mount of github on one thread. */
 export interface Github {
-  readonly outside: Outside;
+  readonly egress: Egress;
   /** Requests to GitHub. Each is sent once, even if the handler runs again. */
   readonly calls: OncePerRequest;
 }

@@ -4,7 +4,7 @@ import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { allPages, nextPageOf, type Page } from "#sdk/framework/next-page.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
-import { OutsideError, type OutsideExchange, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import { EgressError, type EgressExchange, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
 
 const PUBLIC = "https://api.github.com";
 const PER_PAGE = 100;
@@ -30,7 +30,7 @@ export interface Member {
 }
 
 /** GitHub refuses the request. */
-class GithubRefusal extends Error {
+class GithubRejection extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -40,13 +40,13 @@ class GithubRefusal extends Error {
 }
 
 export class GithubApi {
-  readonly #outside: OutsideExchange;
+  readonly #egress: EgressExchange;
   readonly #url: URL;
   readonly #token: string | undefined;
 
   /** @param baseUrl "": GitHub's own. @param token of somebody who logs in */
-  constructor(outside: OutsideExchange, baseUrl: string, token?: string) {
-    this.#outside = outside;
+  constructor(egress: EgressExchange, baseUrl: string, token?: string) {
+    this.#egress = egress;
     this.#url = new URL(baseUrl || PUBLIC);
     this.#token = token;
   }
@@ -57,7 +57,7 @@ export class GithubApi {
       const { items } = await this.#read<Organization>(this.#target(`/orgs/${encodeURIComponent(name)}`));
       return items[0];
     } catch (error) {
-      if (error instanceof GithubRefusal && error.status === 404) return undefined;
+      if (error instanceof GithubRejection && error.status === 404) return undefined;
       throw unanswered(error);
     }
   }
@@ -74,7 +74,7 @@ export class GithubApi {
         .flatMap(({ name, slug }) => [name, slug]);
       return { login: user.login, organization, teams: [...new Set(teams)] };
     } catch (error) {
-      if (error instanceof GithubRefusal && (error.status === 401 || error.status === 403))
+      if (error instanceof GithubRejection && (error.status === 401 || error.status === 403))
         throw new VaultError("invalid_credentials", error.message);
       throw unanswered(error);
     }
@@ -90,7 +90,7 @@ export class GithubApi {
 
   /** One object counts as a list of one. */
   async #read<T>(target: string): Promise<Page<T>> {
-    const answer = await this.#outside.exchange({
+    const response = await this.#egress.exchange({
       method: "GET",
       url: this.#url.origin + target,
       headers: {
@@ -98,13 +98,13 @@ export class GithubApi {
         ...(this.#token !== undefined && { Authorization: `Bearer ${this.#token}` }),
       },
     });
-    const json = jsonIn(answer.bytes);
-    if (answer.status === 200 && typeof json === "object" && json !== null)
-      return { items: [json].flat() as T[], next: nextPageOf(answer, target) };
+    const json = jsonIn(response.bytes);
+    if (response.status === 200 && typeof json === "object" && json !== null)
+      return { items: [json].flat() as T[], next: nextPageOf(response, target) };
     const reason = (json as { message?: unknown } | undefined)?.message ?? "no JSON";
-    const message = plainReason(`GitHub responded with status ${answer.status}: ${reason}`);
-    const waitSeconds = rateLimitSeconds(answer, message);
-    if (waitSeconds === undefined) throw new GithubRefusal(answer.status, message);
+    const message = plainReason(`GitHub responded with status ${response.status}: ${reason}`);
+    const waitSeconds = rateLimitSeconds(response, message);
+    if (waitSeconds === undefined) throw new GithubRejection(response.status, message);
     throw new VaultError("upstream_failed", `${message} (try again in ${waitSeconds} s)`, {
       headers: { "Retry-After": String(waitSeconds) },
     });
@@ -115,7 +115,7 @@ export class GithubApi {
  * How long GitHub refuses because of too many requests; `undefined`: it has another reason
  * (docs.github.com/rest/using-the-rest-api).
  */
-function rateLimitSeconds({ status, headers }: OutsideExchangeAnswer, message: string): number | undefined {
+function rateLimitSeconds({ status, headers }: EgressExchangeResponse, message: string): number | undefined {
   const wanted = Number(headers["retry-after"]);
   const isSpent = headers["x-ratelimit-remaining"] === "0";
   const isLimit =
@@ -136,6 +136,6 @@ function jsonIn(bytes: Uint8Array): unknown {
 }
 
 function unanswered(error: unknown): unknown {
-  if (!(error instanceof OutsideError || error instanceof GithubRefusal)) return error;
+  if (!(error instanceof EgressError || error instanceof GithubRejection)) return error;
   return new VaultError("upstream_failed", error.message, { cause: error });
 }

@@ -1,7 +1,7 @@
 // github: members of an organization at GitHub, with their teams.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -13,9 +13,9 @@ import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies, normalizePolicyName } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
 import { configPath, type Github, readConfig } from "./config.ts";
 import { GithubApi } from "./github-api.ts";
 
@@ -27,7 +27,7 @@ const loginPath = definePath<Github>()(fields, {
   summary: "Log in with a GitHub token.",
   operations: {
     update: writes(
-      async (github, call): Promise<Reply> => ({
+      async (github, call): Promise<Response> => ({
         auth: await grantFor(github, call, call.fields.token?.trim() ?? ""),
       }),
       { summary: "Log in." },
@@ -113,8 +113,8 @@ const policyMapPaths: readonly AnyPath<Github>[] = MAPS.flatMap((map) => [
 const grantedLogins = mappedLogins(
   MAPS,
   mappingRecord,
-  ({ storage, settings }) => [
-    ...(readConfig(settings)?.tokens.settings.policies ?? []),
+  ({ storage, cachedStorage }) => [
+    ...(readConfig(cachedStorage)?.tokens.settings.policies ?? []),
     ...policiesOf(storage, EVERYBODY, []),
   ],
   ({ storage }, name, teams) => policiesOf(storage, name, teams),
@@ -129,27 +129,27 @@ export const githubEngine = defineEngine<Github>({
   grantedLogins,
   paths: [configPath, ...policyMapPaths, loginPath],
   vaultImport,
-  open: ({ outside }) => ({ outside, calls: new OncePerRequest() }),
+  open: ({ egress }) => ({ egress, calls: new OncePerRequest() }),
   renew: renewLogin,
 });
 
 async function grantFor(
-  { outside, calls }: Github,
-  { request, settings, storage, warn }: ReadCall,
+  { egress, calls }: Github,
+  { request, cachedStorage, storage, warn }: ReadCall,
   token: string,
 ): Promise<AuthGrant> {
-  const config = readConfig(settings) ?? refuse("configuration has not been set");
-  if (token === "") refuse("token is missing: a GitHub personal access token is required");
-  if (/[^\x21-\x7e]/.test(token)) refuse("token contains invalid characters");
+  const config = readConfig(cachedStorage) ?? throwInvalidRequest("configuration has not been set");
+  if (token === "") throwInvalidRequest("token is missing: a GitHub personal access token is required");
+  if (/[^\x21-\x7e]/.test(token)) throwInvalidRequest("token contains invalid characters");
   const { organizationId, baseUrl } = config;
   const granted = config.tokens.settings;
   const { remoteAddress } = request.connection;
   // GitHub is not contacted for clients with other addresses.
   if (!isWithin(granted.boundCidrs, remoteAddress))
     throw permissionDenied("the client's address is not in token_bound_cidrs");
-  const findMember = () => new GithubApi(outside, baseUrl, token).memberOf(organizationId);
+  const findMember = () => new GithubApi(egress, baseUrl, token).memberOf(organizationId);
   const member = await calls.run(request, findMember, `${baseUrl} ${organizationId}`);
-  if (!member) refuse("user is not part of required org");
+  if (!member) throwInvalidRequest("user is not part of required org");
   const { login, organization, teams } = member;
   if (organization.login.toLowerCase() !== config.organization.toLowerCase()) {
     warn(
@@ -178,7 +178,7 @@ async function renewLogin(github: Github, internal: JsonObject, call: ReadCall):
   return grant;
 }
 
-function policiesOf(storage: ReadView, login: string, teams: readonly string[]): string[] {
+function policiesOf(storage: ReadStorageView, login: string, teams: readonly string[]): string[] {
   const [ofTeams, ofUsers] = MAPS;
   const keys = [
     ...[...teams, EVERYBODY].map((name) => `${ofTeams}/${name}`),

@@ -1,6 +1,6 @@
 // Finds the user of a login in the claims of the provider, and judges whether the role admits that user.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { untimely } from "#sdk/framework/jwt/token-time.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
@@ -47,14 +47,14 @@ export interface Identity {
 export function identityOf(claims: JsonObject, roleName: string, role: Role): Identity {
   const { userClaim, userClaimIsPointer, claimMappings } = role;
   const user = userClaimIsPointer ? claimAt(claims, userClaim) : claims[userClaim];
-  if (user === undefined || user === null) refuse(`claim "${userClaim}" not found in token`);
+  if (user === undefined || user === null) throwInvalidRequest(`claim "${userClaim}" not found in token`);
   if (typeof user !== "string" || user === "")
-    refuse(`claim "${userClaim}" could not be converted to string`);
+    throwInvalidRequest(`claim "${userClaim}" could not be converted to string`);
   const metadata: Record<string, string> = { role: roleName };
   for (const [claim, name] of Object.entries(claimMappings)) {
     const value = claimAt(claims, claim);
     if (value === undefined || value === null) continue;
-    if (typeof value !== "string") refuse(`error converting claim '${claim}' to string`);
+    if (typeof value !== "string") throwInvalidRequest(`error converting claim '${claim}' to string`);
     metadata[name] = value;
   }
   return { role: roleName, user, metadata, groups: groupsOf(claims, role) };
@@ -65,13 +65,14 @@ function groupsOf(claims: JsonObject, { groupsClaim }: Role): string[] {
   const value = claimAt(claims, groupsClaim);
   if (value === undefined || value === null) {
     const isElsewhere = claimAt(claims, `/_claim_names/${groupsClaim.replace(/^\//, "")}`) !== undefined;
-    if (isElsewhere) refuse(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
+    if (isElsewhere)
+      throwInvalidRequest(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
     // Many providers leave the claim out for users who have no groups.
     return [];
   }
   const groups = scalarsOf(value);
   if (!groups?.every((group) => typeof group === "string"))
-    refuse(`"${groupsClaim}" claim could not be converted to string list`);
+    throwInvalidRequest(`"${groupsClaim}" claim could not be converted to string list`);
   return groups.filter((group) => group !== "");
 }
 

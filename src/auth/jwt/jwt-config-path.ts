@@ -1,5 +1,5 @@
 // auth/<mount>/config: whose tokens are taken. A write replaces all of it, as in Vault.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, parsePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
@@ -7,7 +7,7 @@ import { object, objects, pemList, textList } from "#sdk/logical/fields/collecti
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   CONFIG_KEY,
   configRecord,
@@ -55,7 +55,7 @@ export const configPath = definePath<Jwt>()(configFields, {
   },
 });
 
-async function showConfig(jwt: Jwt, { storage }: ReadCall): Promise<Reply | undefined> {
+async function showConfig(jwt: Jwt, { storage }: ReadCall): Promise<Response | undefined> {
   const config = readConfig(storage);
   return (
     config && {
@@ -104,28 +104,30 @@ async function saveConfig(
     ...(fields.provider_config?.provider === "azure" && { providerName: "azure" }),
     stateKey: before?.stateKey || newStateKey(),
   };
-  refuseWhatIsMissing(fields);
+  rejectWhatIsMissing(fields);
   requireOneSource(config);
   requireAuthorities("jwks_ca_pem", config.jwksCaPem);
   requireAuthorities("oidc_discovery_ca_pem", config.discoveryCaPem);
   parsePublicKeys("jwt_validation_pubkeys", config.publicKeys);
   if (!config.algorithms.every((name) => SIGNATURE_ALGORITHMS.includes(name)))
-    refuse(`jwt_supported_algs may contain only ${SIGNATURE_ALGORITHMS.join(", ")}`);
+    throwInvalidRequest(`jwt_supported_algs may contain only ${SIGNATURE_ALGORITHMS.join(", ")}`);
   const fault = await faultOfProvider(jwt, config);
   if (fault !== undefined && !fields.skip_jwks_validation)
-    refuse(`${fault}: see the server's log for the reason`);
+    throwInvalidRequest(`${fault}: see the server's log for the reason`);
   if (fault !== undefined) warn(fault);
   storage.write(configRecord, CONFIG_KEY, config);
 }
 
-function refuseWhatIsMissing({
+function rejectWhatIsMissing({
   provider_config: additions = {},
   override_allowed_server_names: names = [],
 }: Given): void {
   if (Object.keys(additions).length > 0 && additions.provider !== "azure")
-    refuse("provider_config: only provider=azure is implemented; others are not supported by Coffer");
+    throwInvalidRequest(
+      "provider_config: only provider=azure is implemented; others are not supported by Coffer",
+    );
   if (names.length > 0) {
-    refuse(
+    throwInvalidRequest(
       "override_allowed_server_names is not supported by Coffer: certificates must match the URL's host name",
     );
   }
@@ -134,20 +136,21 @@ function refuseWhatIsMissing({
 function responseOf(fields: Given): Pick<JwtConfig, "responseMode" | "responseTypes"> {
   const { oidc_response_mode: mode = "", oidc_response_types: types = [] } = fields;
   const isType = (type: string): type is ResponseType => type === "code" || type === "id_token";
-  if (!types.every(isType)) refuse("invalid oidc_response_types: 'code' and 'id_token' are allowed");
+  if (!types.every(isType))
+    throwInvalidRequest("invalid oidc_response_types: 'code' and 'id_token' are allowed");
   if (mode !== "" && mode !== "query" && mode !== "form_post")
-    refuse("invalid oidc_response_mode: 'query' and 'form_post' are allowed");
+    throwInvalidRequest("invalid oidc_response_mode: 'query' and 'form_post' are allowed");
   if (mode !== "form_post" && types.includes("id_token"))
-    refuse("query response_mode may not be used with an id_token response_type");
+    throwInvalidRequest("query response_mode may not be used with an id_token response_type");
   return { responseMode: mode, responseTypes: types };
 }
 
 function pairsIn({ jwks_pairs: pairs = [] }: Given): KeySetPlace[] {
-  if (pairs.length > MAX_PAIRS) refuse(`jwks_pairs: at most ${MAX_PAIRS}`);
+  if (pairs.length > MAX_PAIRS) throwInvalidRequest(`jwks_pairs: at most ${MAX_PAIRS}`);
   return pairs.map(({ jwks_url: url = "", jwks_ca_pem: caPem = "", ...others }) => {
     const isPair = typeof url === "string" && typeof caPem === "string" && Object.keys(others).length === 0;
     if (!isPair || url === "")
-      refuse(
+      throwInvalidRequest(
         "invalid jwks_pairs: jwks_pairs must be provided as a list of json objects with the fields jwks_url and jwks_ca_pem",
       );
     requireAddress("jwks_pairs: jwks_url", url);
@@ -160,26 +163,27 @@ function requireOneSource(config: JwtConfig): void {
   const { publicKeys, jwksUrl, jwksPairs, discoveryUrl, clientId, clientSecret } = config;
   const sources = [publicKeys.length > 0, jwksUrl !== "", jwksPairs !== undefined, discoveryUrl !== ""];
   if (sources.filter(Boolean).length !== 1) {
-    refuse(
+    throwInvalidRequest(
       "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs' or 'oidc_discovery_url' must be set",
     );
   }
   if ((clientId === "") !== (clientSecret === ""))
-    refuse("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
-  if (clientId !== "" && discoveryUrl === "") refuse("'oidc_discovery_url' must be set for OIDC");
+    throwInvalidRequest("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
+  if (clientId !== "" && discoveryUrl === "")
+    throwInvalidRequest("'oidc_discovery_url' must be set for OIDC");
   if (discoveryUrl.includes(".well-known/openid-configuration"))
-    refuse("'oidc_discovery_url' contains '.well-known' component");
+    throwInvalidRequest("'oidc_discovery_url' contains '.well-known' component");
   requireAddress("jwks_url", jwksUrl);
   requireAddress("oidc_discovery_url", discoveryUrl);
 }
 
 function requireAddress(field: string, url: string): void {
-  if (url !== "" && !isWebAddress(url)) refuse(`${field} is not an http or https URL`);
+  if (url !== "" && !isWebAddress(url)) throwInvalidRequest(`${field} is not an http or https URL`);
 }
 
 function requireAuthorities(field: string, pem: string): void {
   if (pem !== "" && !holdsCertificates(pem))
-    refuse(`error checking ${field}: expected certificates in PEM form`);
+    throwInvalidRequest(`error checking ${field}: expected certificates in PEM form`);
 }
 
 /** Whether the provider can be asked now. The log gets the reason why it cannot. */

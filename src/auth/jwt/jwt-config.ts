@@ -3,7 +3,7 @@
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { type KeySetPlace, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface JwtConfig {
   publicKeys: readonly string[];
@@ -52,7 +52,7 @@ export const configRecord = jsonRecord<JwtConfig>("jwt-config", 2, {
 });
 export const CONFIG_KEY = "config";
 
-export function readConfig(storage: ReadView): JwtConfig | undefined {
+export function readConfig(storage: ReadStorageView): JwtConfig | undefined {
   return storage.read(configRecord, CONFIG_KEY);
 }
 

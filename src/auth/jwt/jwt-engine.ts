@@ -73,10 +73,10 @@ export const jwtEngine = defineEngine<Jwt>({
     ...celRolePaths,
   ],
   vaultImport,
-  open: ({ outside, logger, wallMs }) => ({
-    keys: new KeySet(outside, logger),
-    keysOfSeveral: new KeySets(() => new KeySet(outside, logger)),
-    provider: new Provider(outside, logger),
+  open: ({ egress, logger, wallMs }) => ({
+    keys: new KeySet(egress, logger),
+    keysOfSeveral: new KeySets(() => new KeySet(egress, logger)),
+    provider: new Provider(egress, logger),
     asked: new OncePerRequest(),
     logger,
     wallMs,

@@ -1,12 +1,12 @@
 // auth/<mount>/login: somebody logs in with a token that a provider has signed.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { claimsOf, type KeySetPlace, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { isProgramLogin, renewProgramLogin } from "./cel/program-grant.ts";
 import { faultOf, grantOf, type Identity, identityOf } from "./identity.ts";
 import { algorithmsOf, type JwtConfig, readConfig } from "./jwt-config.ts";
@@ -31,18 +31,22 @@ export const loginPath = definePath<Jwt>()(loginFields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-async function login(jwt: Jwt, { storage, fields, request }: WriteCall<typeof loginFields>): Promise<Reply> {
+async function login(
+  jwt: Jwt,
+  { storage, fields, request }: WriteCall<typeof loginFields>,
+): Promise<Response> {
   const config =
-    readConfig(storage) ?? refuse("could not load configuration: write the mount's config first");
+    readConfig(storage) ??
+    throwInvalidRequest("could not load configuration: write the mount's config first");
   const roleName = (fields.role || config.defaultRole).toLowerCase();
-  if (roleName === "") refuse("missing role");
-  const role = readRole(storage, roleName) ?? refuse("role could not be found");
-  if (role.type === "oidc") refuse("role with oidc role_type is not allowed");
+  if (roleName === "") throwInvalidRequest("missing role");
+  const role = readRole(storage, roleName) ?? throwInvalidRequest("role could not be found");
+  if (role.type === "oidc") throwInvalidRequest("role with oidc role_type is not allowed");
   const token = (fields.jwt ?? "").trim();
-  if (token === "") refuse("missing token");
+  if (token === "") throwInvalidRequest("missing token");
   const claims = await verifiedClaims(jwt, config, token);
   const fault = faultOf(claims, { config, role, nowSeconds: jwt.wallMs() / 1000 });
-  if (fault !== undefined) refuse(fault);
+  if (fault !== undefined) throwInvalidRequest(fault);
   return { auth: grantOf(identityOf(claims, roleName, role), role, request.connection.remoteAddress) };
 }
 
@@ -51,16 +55,18 @@ export function renewLogin(_jwt: Jwt, internal: JsonObject, call: ReadCall): Aut
   const identity = internal as unknown as Identity;
   if (isProgramLogin(internal)) return renewProgramLogin(internal, call);
   const role =
-    readRole(call.storage, identity.role) ?? refuse("the role of the login no longer exists, not renewing");
+    readRole(call.storage, identity.role) ??
+    throwInvalidRequest("the role of the login no longer exists, not renewing");
   return grantOf(identity, role, call.request.connection.remoteAddress);
 }
 
 /** @throws VaultError invalid_request when no key of the provider has signed the token */
 export async function verifiedClaims(jwt: Jwt, config: JwtConfig, token: string): Promise<JsonObject> {
-  if (claimsOf(token) === undefined) refuse("error validating token: this is not a signed JSON Web Token");
+  if (claimsOf(token) === undefined)
+    throwInvalidRequest("error validating token: this is not a signed JSON Web Token");
   return (
     (await signedBy(jwt, config, token)) ??
-    refuse(
+    throwInvalidRequest(
       "error validating token: error verifying token signature: no known key successfully validated the token signature",
     )
   );

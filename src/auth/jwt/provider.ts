@@ -6,7 +6,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { KeySetPlace } from "#sdk/framework/jwt/key-set.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { secretMethods, speaksOfClient } from "./client-secret.ts";
 import type { JwtConfig } from "./jwt-config.ts";
 
@@ -22,13 +22,13 @@ const ID_TOKEN = "unread_id_token";
 const DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code";
 
 /** The provider has refused: a wrong or used code, or a login by device that is not finished. */
-export class ProviderRefusal extends Error {
+export class ProviderRejection extends Error {
   /** One of RFC 6749 §5.2 or RFC 8628 §3.5, such as `invalid_grant`. */
   readonly code: string;
 
   constructor(code: string) {
     super(`the provider returned an error: ${code}`);
-    this.name = "ProviderRefusal";
+    this.name = "ProviderRejection";
     this.code = code;
   }
 }
@@ -61,14 +61,14 @@ interface Way {
 }
 
 export class Provider {
-  readonly #outside: Outside;
+  readonly #egress: Egress;
   readonly #logger: Logger;
   #known: Known | undefined;
   /** All who need the provider's document now wait for the same answer. */
   #asking: { readonly place: string; readonly known: Promise<Known> } | undefined;
 
-  constructor(outside: Outside, logger: Logger) {
-    this.#outside = outside;
+  constructor(egress: Egress, logger: Logger) {
+    this.#egress = egress;
     this.#logger = logger;
   }
 
@@ -94,19 +94,19 @@ export class Provider {
     );
   }
 
-  /** @throws ProviderRefusal; VaultError upstream_failed */
+  /** @throws ProviderRejection; VaultError upstream_failed */
   tokensForCode(config: JwtConfig, code: { code: string; redirectUri: string; verifier: string }) {
     const { redirectUri, verifier } = code;
     const parameters = { code: code.code, redirect_uri: redirectUri, code_verifier: verifier };
     return this.#tokens(config, "authorization_code", parameters);
   }
 
-  /** @throws ProviderRefusal, also while the user has not finished; VaultError upstream_failed */
+  /** @throws ProviderRejection, also while the user has not finished; VaultError upstream_failed */
   tokensForDevice(config: JwtConfig, deviceCode: string): Promise<ProviderTokens> {
     return this.#tokens(config, DEVICE_GRANT, { device_code: deviceCode });
   }
 
-  /** @throws ProviderRefusal; VaultError upstream_failed */
+  /** @throws ProviderRejection; VaultError upstream_failed */
   async beginDeviceLogin(config: JwtConfig, scope: string): Promise<DeviceLogin> {
     const { initiateDeviceAuthorization } = await library();
     const begun = await this.#ask(config, "device authorization", (configuration) =>
@@ -139,7 +139,7 @@ export class Provider {
   /** Groups of a user, from an address that his token names. @throws VaultError upstream_failed */
   async groupsAt(config: JwtConfig, url: string, accessToken: string): Promise<string[]> {
     try {
-      const { status, text } = await this.#outside.request({
+      const { status, text } = await this.#egress.request({
         method: "POST",
         url,
         headers: { authorization: `Bearer ${accessToken}`, "content-type": "application/json" },
@@ -177,23 +177,23 @@ export class Provider {
   async #ask<T>(config: JwtConfig, what: string, ask: (by: Configuration) => Promise<T>): Promise<T> {
     const { ResponseBodyError } = await library();
     const known = await this.#currentFor(config);
-    let refusal: ProviderRefusal | undefined;
+    let rejection: ProviderRejection | undefined;
     for (const way of known.ways) {
       try {
-        const answer = await ask(way.configuration);
+        const response = await ask(way.configuration);
         this.#prefer(way, known);
-        return answer;
+        return response;
       } catch (error) {
         if (!(error instanceof ResponseBodyError)) throw this.#failure(what, error);
         if (!speaksOfClient(error.error)) {
           this.#prefer(way, known);
-          throw new ProviderRefusal(error.error);
+          throw new ProviderRejection(error.error);
         }
-        refusal ??= new ProviderRefusal(error.error);
+        rejection ??= new ProviderRejection(error.error);
       }
     }
-    assert(refusal, "a provider is asked in one way at least");
-    throw refusal;
+    assert(rejection, "a provider is asked in one way at least");
+    throw rejection;
   }
 
   #prefer(way: Way, { ways }: Known): void {
@@ -248,7 +248,7 @@ export class Provider {
     const isPlain = address.protocol === "http:";
     // Mounts that only check tokens have none, and the library wants one.
     const id = clientId || "none";
-    const fetch = fetchThrough(this.#outside, { url: discoveryUrl, caPem: discoveryCaPem });
+    const fetch = fetchThrough(this.#egress, { url: discoveryUrl, caPem: discoveryCaPem });
     const execute = isPlain ? [oidc.allowInsecureRequests] : [];
     const found = await oidc.discovery(address, id, undefined, oidc.None(), {
       [oidc.customFetch]: fetch,
@@ -268,9 +268,9 @@ export class Provider {
   }
 }
 
-function fetchThrough(outside: Outside, configured: { url: string; caPem: string }): CustomFetch {
+function fetchThrough(egress: Egress, configured: { url: string; caPem: string }): CustomFetch {
   return async (url, { method, headers, body }) => {
-    const { status, text, contentType } = await outside.request({
+    const { status, text, contentType } = await egress.request({
       method: method === "POST" ? "POST" : "GET",
       url,
       headers,

@@ -1,9 +1,9 @@
 // Calls of the cluster's API: TokenReview, labels of a namespace, annotations of a service account.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
-import { type Outside, type OutsideAnswer, OutsideError, type OutsideRequest } from "#sdk/logical/outside.ts";
+import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
 import type { ClusterConfig } from "./config.ts";
-import type { Refusal, RefusalLog } from "./refusal-log.ts";
+import type { Rejection, RejectionLog } from "./rejection-log.ts";
 import type { ReviewedAccount } from "./service-account.ts";
 
 /** The token with which the API is called. */
@@ -28,8 +28,8 @@ const REMEDY_FOR_403 =
 const SHOWN_CHARACTERS = 200;
 
 export interface ClusterApiOptions {
-  readonly outside: Outside;
-  readonly refusals: RefusalLog;
+  readonly egress: Egress;
+  readonly rejections: RejectionLog;
   readonly config: ClusterConfig;
   /** For the log. */
   readonly role: string;
@@ -47,13 +47,13 @@ export class ClusterApi {
   /**
    * @returns the parsed answer. @throws VaultError permission_denied, upstream_failed; the log has the reason
    */
-  async call(method: OutsideRequest["method"], path: string, body?: object): Promise<unknown> {
-    const { outside, refusals, config, role } = this.#options;
+  async call(method: EgressRequest["method"], path: string, body?: object): Promise<unknown> {
+    const { egress, rejections, config, role } = this.#options;
     const { token, source } = await this.#bearer();
-    const answer = await this.#ask({
+    const response = await this.#ask({
       method,
       url: `${apiAddress(config.host)}${path}`,
-      caPem: config.caCert || (config.disableLocalCaJwt ? undefined : await outside.readPodFile("ca.crt")),
+      caPem: config.caCert || (config.disableLocalCaJwt ? undefined : await egress.readPodFile("ca.crt")),
       headers: {
         Authorization: `Bearer ${token}`,
         Accept: "application/json",
@@ -61,42 +61,42 @@ export class ClusterApi {
       },
       ...(body && { body: JSON.stringify(body) }),
     });
-    const json = jsonOf(answer);
-    const refusal = refusalIn(answer.status, json, source);
-    if (refusal) {
+    const json = jsonOf(response);
+    const rejection = rejectionIn(response.status, json, source);
+    if (rejection) {
       // Who logs in has done nothing wrong, unless his own token is the one that reviews.
-      if (source === "login") throw refusals.errorFor({ role, ...refusal });
-      throw this.#failed(refusal.reason, refusal.remedy);
+      if (source === "login") throw rejections.errorFor({ role, ...rejection });
+      throw this.#failed(rejection.reason, rejection.remedy);
     }
-    if (answer.status >= 200 && answer.status < 300 && json !== undefined) return json;
+    if (response.status >= 200 && response.status < 300 && json !== undefined) return json;
     throw this.#failed(
-      `the API responded with ${answer.status}: ${messageIn(json)}`,
+      `the API responded with ${response.status}: ${messageIn(json)}`,
       "see the log of the API server",
     );
   }
 
   async #bearer(): Promise<{ token: string; source: BearerSource }> {
-    const { outside, config, jwt } = this.#options;
+    const { egress, config, jwt } = this.#options;
     if (config.reviewerJwt !== "") return { token: config.reviewerJwt, source: "config" };
-    const own = config.disableLocalCaJwt ? undefined : await outside.readPodFile("token");
+    const own = config.disableLocalCaJwt ? undefined : await egress.readPodFile("token");
     return own === undefined ? { token: jwt, source: "login" } : { token: own, source: "pod" };
   }
 
-  async #ask(request: OutsideRequest): Promise<OutsideAnswer> {
-    const { outside, refusals, role } = this.#options;
+  async #ask(request: EgressRequest): Promise<EgressResponse> {
+    const { egress, rejections, role } = this.#options;
     try {
-      return await outside.request(request);
+      return await egress.request(request);
     } catch (error) {
-      if (!(error instanceof OutsideError)) throw error;
+      if (!(error instanceof EgressError)) throw error;
       if (error.failure !== "untrusted")
         throw this.#failed(error.message, "check kubernetes_host, and the network between this node and it");
       const remedy = "write the config with kubernetes_ca_cert=@ca.crt of this cluster";
-      throw refusals.errorFor({ role, reason: error.message, remedy });
+      throw rejections.errorFor({ role, reason: error.message, remedy });
     }
   }
 
   #failed(reason: string, remedy: string): VaultError {
-    this.#options.refusals.say(this.#options.role, reason, remedy);
+    this.#options.rejections.say(this.#options.role, reason, remedy);
     return new VaultError(
       "upstream_failed",
       "the Kubernetes API returned no usable response; see the server's log for the reason",
@@ -104,11 +104,11 @@ export class ClusterApi {
   }
 }
 
-function refusalIn(
+function rejectionIn(
   status: number,
   json: unknown,
   source: BearerSource,
-): Pick<Refusal, "reason" | "remedy"> | undefined {
+): Pick<Rejection, "reason" | "remedy"> | undefined {
   if (status === 401) {
     const reason =
       "lookup failed: service account unauthorized; this could mean it has been deleted or recreated with a new token";
@@ -119,7 +119,7 @@ function refusalIn(
     : undefined;
 }
 
-function jsonOf({ text }: OutsideAnswer): unknown {
+function jsonOf({ text }: EgressResponse): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -151,7 +151,7 @@ export async function reviewToken(
   api: ClusterApi,
   token: string,
   audiences: readonly string[],
-): Promise<ReviewedAccount | Omit<Refusal, "role">> {
+): Promise<ReviewedAccount | Omit<Rejection, "role">> {
   const review = await api.call("POST", REVIEWS, {
     kind: "TokenReview",
     apiVersion: "authentication.k8s.io/v1",
@@ -161,7 +161,10 @@ export async function reviewToken(
   return evaluate(status ?? {}, audiences);
 }
 
-function evaluate(status: ReviewStatus, wanted: readonly string[]): ReviewedAccount | Omit<Refusal, "role"> {
+function evaluate(
+  status: ReviewStatus,
+  wanted: readonly string[],
+): ReviewedAccount | Omit<Rejection, "role"> {
   if (typeof status.error === "string" && status.error !== "")
     return { reason: `lookup failed: ${status.error.slice(0, 200)}`, remedy: NOT_VALID };
   if (status.authenticated !== true)
@@ -220,7 +223,7 @@ export function aliasMetadataOf(
   );
   const reserved = named.flatMap(([key]) => (RESERVED.has(key) ? [key] : []));
   if (reserved.length === 0) return Object.fromEntries(named);
-  refuse(
+  throwInvalidRequest(
     "the service account's annotations set metadata keys that are reserved for the login: " +
       `${PREFIX}${reserved.join(`, ${PREFIX}`)}`,
   );

@@ -1,19 +1,19 @@
 // auth/<mount>/config: how the cluster's API is reached. A write replaces all of it, as in Vault.
 import { pemFault } from "#lib/base/pem.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { parsePublicKeys } from "#sdk/framework/jwt/key-set.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
-import type { RefusalLog } from "./refusal-log.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import type { RejectionLog } from "./rejection-log.ts";
 
 const END_LINE = "-----END CERTIFICATE-----";
 
@@ -58,7 +58,7 @@ const configRecord = jsonRecord<ClusterConfig>("kubernetes-config", 1, {
 });
 const CONFIG_KEY = "config";
 
-export function readConfig(storage: ReadView): ClusterConfig | undefined {
+export function readConfig(storage: ReadStorageView): ClusterConfig | undefined {
   return storage.read(configRecord, CONFIG_KEY);
 }
 
@@ -72,7 +72,7 @@ export const configPath = definePath<Kubernetes>()(configFields, {
   },
 });
 
-function showConfig(_kubernetes: Kubernetes, { storage }: ReadCall): Reply | undefined {
+function showConfig(_kubernetes: Kubernetes, { storage }: ReadCall): Response | undefined {
   const config = readConfig(storage);
   if (!config) return undefined;
   const { use_annotations_as_alias_metadata, ...others } = configSettings.describe(config);
@@ -86,23 +86,25 @@ function saveConfig(
 ): undefined {
   const config = configSettings.after(configSettings.first, fields);
   const { host, caCert, pemKeys, reviewerJwt } = config;
-  if (host === "") refuse("no host provided: kubernetes_host is the address of the cluster's API");
-  if (apiAddress(host) === undefined) refuse("kubernetes_host is not a URL: write it as https://host:port");
+  if (host === "")
+    throwInvalidRequest("no host provided: kubernetes_host is the address of the cluster's API");
+  if (apiAddress(host) === undefined)
+    throwInvalidRequest("kubernetes_host is not a URL: write it as https://host:port");
   const fault = caCert === "" ? undefined : pemFault(caCert);
   if (fault && !caCert.includes(END_LINE))
-    refuse(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
+    throwInvalidRequest(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
   // Vault takes any block, and programs that set it up for a test, as hvac's, send made-up ones.
   if (caCert !== "" && !holdsCertificates(caCert))
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
   parsePublicKeys("pem_keys", pemKeys);
-  if (/[^\x21-\x7e]/.test(reviewerJwt)) refuse("token_reviewer_jwt contains invalid characters");
+  if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalidRequest("token_reviewer_jwt contains invalid characters");
   storage.write(configRecord, CONFIG_KEY, config);
 }
 
 /** A mount of kubernetes on one thread. */
 export interface Kubernetes {
-  readonly outside: Outside;
-  readonly refusals: RefusalLog;
+  readonly egress: Egress;
+  readonly rejections: RejectionLog;
   /** Reviews of tokens that the cluster was asked for. */
   readonly asked: OncePerRequest;
 }

@@ -1,7 +1,7 @@
 // kubernetes: pods log in with the tokens of their service accounts.
 import { matchesGlob } from "#lib/base/glob.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { claimsOf, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
 import { parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
@@ -11,13 +11,13 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { aliasMetadataOf, ClusterApi, readAnnotations, reviewToken } from "./cluster-api.ts";
 import { type ClusterConfig, configPath, type Kubernetes, readConfig } from "./config.ts";
-import { type Refusal, RefusalLog } from "./refusal-log.ts";
+import { type Rejection, RejectionLog } from "./rejection-log.ts";
 import { type Role, readRole, rolePaths } from "./role.ts";
 import { type ReviewedAccount, type ServiceAccount, serviceAccountOf } from "./service-account.ts";
 
@@ -80,7 +80,11 @@ export const kubernetesEngine = defineEngine<Kubernetes>({
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [loginPath, configPath, ...rolePaths],
   vaultImport,
-  open: ({ outside, logger }) => ({ outside, refusals: new RefusalLog(logger), asked: new OncePerRequest() }),
+  open: ({ egress, logger }) => ({
+    egress,
+    rejections: new RejectionLog(logger),
+    asked: new OncePerRequest(),
+  }),
   renew: renewLogin,
 });
 
@@ -88,23 +92,24 @@ export const kubernetesEngine = defineEngine<Kubernetes>({
  * auth/<mount>/login: a pod logs in with its service account's token. The cluster reviews the token before
  * the role's bindings are looked at, so nobody learns them by a token that he made himself.
  */
-async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>): Promise<Reply> {
+async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>): Promise<Response> {
   const { storage, request } = call;
   const roleName = (call.fields.role ?? "").toLowerCase();
   const jwt = (call.fields.jwt ?? "").trim();
-  if (roleName === "") refuse("missing role");
-  if (jwt === "") refuse("missing jwt");
-  const role = readRole(storage, roleName) ?? refuse("invalid role name: there is no such role");
+  if (roleName === "") throwInvalidRequest("missing role");
+  if (jwt === "") throwInvalidRequest("missing jwt");
+  const role = readRole(storage, roleName) ?? throwInvalidRequest("invalid role name: there is no such role");
   const config =
-    readConfig(storage) ?? refuse("could not load backend configuration: write the mount's config first");
-  const { outside, refusals } = kubernetes;
-  const api = new ClusterApi({ outside, refusals, config, role: roleName, jwt });
+    readConfig(storage) ??
+    throwInvalidRequest("could not load backend configuration: write the mount's config first");
+  const { egress, rejections } = kubernetes;
+  const api = new ClusterApi({ egress, rejections, config, role: roleName, jwt });
   const attempt = { config, role, roleName, jwt, api };
   const account = await claimedAccount(kubernetes, attempt);
   const review = await reviewOf(kubernetes, request, { ...attempt, account });
   if (!isSame(account, review)) {
     const reason = "the token's claims differ from the cluster's TokenReview response";
-    throw refusals.errorFor({ role: roleName, reason, remedy: "log in with a fresh token" });
+    throw rejections.errorFor({ role: roleName, reason, remedy: "log in with a fresh token" });
   }
   await requireBound(kubernetes, attempt, account);
   const annotations = aliasMetadataOf(review.annotations);
@@ -112,47 +117,49 @@ async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>
 }
 
 /** The claims of the token, as far as they can be judged here. */
-async function claimedAccount({ refusals }: Kubernetes, login: Login): Promise<ServiceAccount> {
+async function claimedAccount({ rejections }: Kubernetes, login: Login): Promise<ServiceAccount> {
   const { config, role, roleName, jwt } = login;
   const keys = parsePublicKeys("pem_keys", config.pemKeys);
   const unsigned =
-    claimsOf(jwt) ?? refuse("jwt is not a JSON Web Token: pass the contents of the token file");
+    claimsOf(jwt) ?? throwInvalidRequest("jwt is not a JSON Web Token: pass the contents of the token file");
   const claims = keys.length === 0 ? unsigned : await signedClaims(jwt, keys);
-  const refused = (refusal: Omit<Refusal, "role">) => refusals.errorFor({ role: roleName, ...refusal });
+  const rejected = (rejection: Omit<Rejection, "role">) =>
+    rejections.errorFor({ role: roleName, ...rejection });
   if (claims === undefined) {
     const remedy =
       "the token is from another cluster, or the cluster has a new key: write the config with its pem_keys";
-    throw refused({ reason: "the token is not signed by any of pem_keys", remedy });
+    throw rejected({ reason: "the token is not signed by any of pem_keys", remedy });
   }
   const issuer = config.issuer || "kubernetes/serviceaccount";
   if (!config.disableIssValidation && claims.iss !== issuer) {
     const remedy = "write the config with the cluster's issuer, or with disable_iss_validation=true";
     const message = "invalid issuer (iss) claim";
-    throw refused({ reason: "the token's issuer differs from the configured one", remedy, message });
+    throw rejected({ reason: "the token's issuer differs from the configured one", remedy, message });
   }
-  const account = serviceAccountOf(claims) ?? refuse("jwt is not the token of a service account");
+  const account =
+    serviceAccountOf(claims) ?? throwInvalidRequest("jwt is not the token of a service account");
   if (typeof claims.exp === "number" && claims.exp * 1000 + CLOCK_SKEW_MS < Date.now()) {
     const message = "invalid expiration time (exp) claim: token is expired";
     const remedy = "log in with the current contents of the token file: Kubernetes rotates it";
-    throw refused({ reason: "the token has expired", remedy, message });
+    throw rejected({ reason: "the token has expired", remedy, message });
   }
   if (role.audience !== "" && !account.audiences.includes(role.audience)) {
     const message = "invalid audience (aud) claim: audience claim does not match any expected audience";
     const remedy = "give the pod a projected token for the role's audience, or change the role's audience";
-    throw refused({ reason: "the token's audience does not match the role's", remedy, message });
+    throw rejected({ reason: "the token's audience does not match the role's", remedy, message });
   }
   return account;
 }
 
 function reviewOf(
-  { asked, refusals }: Kubernetes,
+  { asked, rejections }: Kubernetes,
   request: Request,
   { config, role, roleName, jwt, api, account }: Login & { account: ServiceAccount },
 ): Promise<ReviewedAccount & { annotations: Readonly<Record<string, unknown>> }> {
   const audiences = role.audience === "" ? account.audiences : [role.audience];
   const ask = async () => {
     const found = await reviewToken(api, jwt, audiences);
-    if ("reason" in found) throw refusals.errorFor({ role: roleName, ...found });
+    if ("reason" in found) throw rejections.errorFor({ role: roleName, ...found });
     return { ...found, annotations: config.usesAnnotations ? await readAnnotations(api, found) : {} };
   };
   return asked.run(request, ask, JSON.stringify([config, audiences]));
@@ -162,11 +169,15 @@ function isSame(account: ServiceAccount, reviewed: ReviewedAccount): boolean {
   return (["name", "namespace", "uid"] as const).every((member) => account[member] === reviewed[member]);
 }
 
-async function requireBound({ refusals }: Kubernetes, login: Login, account: ServiceAccount): Promise<void> {
+async function requireBound(
+  { rejections }: Kubernetes,
+  login: Login,
+  account: ServiceAccount,
+): Promise<void> {
   const { role, roleName } = login;
   const { name, namespace } = account;
   if (!role.accountNames.some((pattern) => matchesGlob(pattern, name))) {
-    throw refusals.errorFor({
+    throw rejections.errorFor({
       role: roleName,
       reason: `the role is not bound to the service account ${name}`,
       remedy: `add ${name} to the role's bound_service_account_names, or run the pod with another service account`,
@@ -175,7 +186,7 @@ async function requireBound({ refusals }: Kubernetes, login: Login, account: Ser
   }
   if (role.namespaces.some((pattern) => matchesGlob(pattern, namespace))) return;
   if (await isSelected(login, namespace)) return;
-  throw refusals.errorFor({
+  throw rejections.errorFor({
     role: roleName,
     reason: `the role is not bound to the namespace ${namespace}`,
     remedy: `add ${namespace} to the role's bound_service_account_namespaces, or a label to the namespace`,
@@ -229,7 +240,8 @@ function renewLogin(_kubernetes: Kubernetes, internal: JsonObject, call: ReadCal
     annotations = {},
   } = internal as unknown as Omit<GrantInput, "role" | "roleName"> & { role: string };
   const role =
-    readRole(call.storage, roleName) ?? refuse("the role of the login no longer exists, not renewing");
+    readRole(call.storage, roleName) ??
+    throwInvalidRequest("the role of the login no longer exists, not renewing");
   return grantOf({ roleName, role, account, annotations }, call.request.connection.remoteAddress);
 }
 

@@ -1,5 +1,5 @@
 // auth/<mount>/role: which service accounts get which tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
 import { requireYamlSize } from "#sdk/framework/parse-yaml.ts";
@@ -18,8 +18,8 @@ import { narrowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Kubernetes } from "./config.ts";
 
 const roleFields = {
@@ -56,7 +56,7 @@ const ROLES = "role/";
 const describeRole = (role: Role) => ({ ...roleSettings.describe(role), ...describeTokens(role) });
 
 /** Case does not matter, as in Vault. */
-export function readRole(storage: ReadView, name: string): Role | undefined {
+export function readRole(storage: ReadStorageView, name: string): Role | undefined {
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 
@@ -76,7 +76,7 @@ export const rolePaths = defineRoles<Kubernetes>()({
 async function saveRole(
   _kubernetes: Kubernetes,
   { storage, fields }: WriteCall<typeof roleFields>,
-): Promise<Reply | undefined> {
+): Promise<Response | undefined> {
   const { name = "" } = fields;
   const before = readRole(storage, name) ?? NEW_ROLE;
   const role: Role = { ...roleSettings.after(before, fields), ...tokensAfter(before, fields) };
@@ -93,21 +93,21 @@ async function saveRole(
 function aliasSource(given: string): "serviceaccount_uid" | "serviceaccount_name" | undefined {
   if (given === "") return undefined;
   if (given === "serviceaccount_uid" || given === "serviceaccount_name") return given;
-  refuse("invalid alias_name_source, must be one of: serviceaccount_uid, serviceaccount_name");
+  throwInvalidRequest("invalid alias_name_source, must be one of: serviceaccount_uid, serviceaccount_name");
 }
 
 async function requireBindings({ accountNames, namespaces, namespaceSelector }: Role): Promise<void> {
   // Vault's words.
-  if (accountNames.length === 0) refuse('"bound_service_account_names" can not be empty');
+  if (accountNames.length === 0) throwInvalidRequest('"bound_service_account_names" can not be empty');
   if (namespaces.length === 0 && namespaceSelector === "") {
-    refuse(
+    throwInvalidRequest(
       '"bound_service_account_namespaces" can not be empty if "bound_service_account_namespace_selector" is not set',
     );
   }
   for (const names of [accountNames, namespaces]) {
-    if (names.length > 1 && names.includes("*")) refuse('can not mix "*" with values');
+    if (names.length > 1 && names.includes("*")) throwInvalidRequest('can not mix "*" with values');
   }
   await requireYamlSize("bound_service_account_namespace_selector", namespaceSelector);
   if (namespaceSelector !== "" && (await parseSelector(namespaceSelector)) === undefined)
-    refuse('invalid "bound_service_account_namespace_selector" configured');
+    throwInvalidRequest('invalid "bound_service_account_namespace_selector" configured');
 }

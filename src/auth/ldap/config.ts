@@ -23,13 +23,13 @@ import {
   TOKEN_FIELDS,
   withTokenFields,
 } from "#sdk/framework/token-settings.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { ignored } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export interface Config {
   directory: DirectorySettings;
@@ -44,13 +44,13 @@ const configRecord = jsonRecord<Config>("ldap-config", 1, {
 const CONFIG = "config";
 
 /** `undefined`: no directory was named yet. */
-export function readConfig(settings: ReadView): Config | undefined {
-  return settings.read(configRecord, CONFIG);
+export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
+  return cachedStorage.read(configRecord, CONFIG);
 }
 
 /** @param lower the name at the end of the path, in lower case. @returns the name that counts here */
-export function nameIn(settings: ReadView, request: { path: string }, lower: string): string {
-  const isAsWritten = readConfig(settings)?.directory.case_sensitive_names === true;
+export function nameIn(cachedStorage: ReadStorageView, request: { path: string }, lower: string): string {
+  const isAsWritten = readConfig(cachedStorage)?.directory.case_sensitive_names === true;
   return isAsWritten ? nameAsWritten(request, lower) : lower;
 }
 
@@ -59,8 +59,8 @@ export function nameAsWritten({ path }: { path: string }, lower: string): string
   return path.split("/").slice(-lower.split("/").length).join("/").normalize();
 }
 
-export function writeConfig(settings: View, config: Config): void {
-  settings.write(configRecord, CONFIG, config);
+export function writeConfig(cachedStorage: StorageView, config: Config): void {
+  cachedStorage.write(configRecord, CONFIG, config);
 }
 
 const configFields = {
@@ -80,8 +80,8 @@ export const configPath = definePath<Ldap>()(configFields, {
   },
 });
 
-function showConfig(_ldap: Ldap, { settings }: ReadCall): Reply {
-  const { directory, token, rotation } = readConfig(settings) ?? {
+function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
+  const { directory, token, rotation } = readConfig(cachedStorage) ?? {
     directory: DIRECTORY_DEFAULTS,
     token: DEFAULT_ROLE_TOKEN_SETTINGS,
     rotation: NO_ROTATION,
@@ -100,14 +100,14 @@ function showConfig(_ldap: Ldap, { settings }: ReadCall): Reply {
 }
 
 function saveConfig(_ldap: Ldap, call: WriteCall<typeof configFields>): undefined {
-  const { settings, fields, warn } = call;
-  const before = readConfig(settings);
+  const { cachedStorage, fields, warn } = call;
+  const before = readConfig(cachedStorage);
   const directory = withDirectoryFields(before?.directory ?? DIRECTORY_DEFAULTS, fields, ["openldap", "ad"]);
   if (directory.dereference_aliases !== "never")
     warn("dereference_aliases: alias entries are not followed yet");
   const token = withTokenFields(before?.token ?? DEFAULT_ROLE_TOKEN_SETTINGS, fields);
   const config = { directory, token, rotation: withRotationFields(before?.rotation ?? NO_ROTATION, fields) };
-  writeConfig(settings, config);
+  writeConfig(cachedStorage, config);
   keepBindPassword(call, config, fields.bindpass);
 }
 
@@ -119,7 +119,7 @@ export interface FoundUser {
 
 /** A mount of ldap on one thread. */
 export interface Ldap {
-  readonly outside: Outside;
+  readonly egress: Egress;
   readonly makePassword: MountContext["makePassword"];
   readonly logger: Logger;
   /** Users that the directory was asked for. */

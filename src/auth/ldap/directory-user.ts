@@ -14,7 +14,7 @@ import {
   withSomeServer,
 } from "#sdk/framework/directory/server.ts";
 import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
-import { type Directory, type DirectoryEntry, type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type Directory, type DirectoryEntry, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import type { FoundUser } from "./config.ts";
 
 export interface Credentials {
@@ -25,13 +25,13 @@ export interface Credentials {
   readonly password: string;
 }
 
-/** `undefined`: name or password is wrong. @throws OutsideError when no server answers */
+/** `undefined`: name or password is wrong. @throws EgressError when no server answers */
 export function findUser(
-  outside: Outside,
+  egress: Egress,
   config: SearchedDirectory,
   credentials: Credentials,
 ): Promise<FoundUser | undefined> {
-  return withSomeServer(outside, config, (directory) => authenticate(directory, config, credentials));
+  return withSomeServer(egress, config, (directory) => authenticate(directory, config, credentials));
 }
 
 async function authenticate(
@@ -112,7 +112,7 @@ async function tokenGroupsOf(directory: Directory, dn: string): Promise<string[]
       return group?.dn;
     } catch (error) {
       // Groups of other domains cannot be looked up here.
-      if (error instanceof OutsideError && error.failure === "unusable answer") return undefined;
+      if (error instanceof EgressError && error.failure === "unusable answer") return undefined;
       throw error;
     }
   });

@@ -2,18 +2,18 @@
 import { withoutAccents } from "#lib/base/accents.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { bindCredential, bindPasswords, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
 import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { secret, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { configPath, type Ldap, nameAsWritten, nameIn, readConfig } from "./config.ts";
@@ -49,9 +49,9 @@ interface KeptLogin extends Omit<Credentials, "written"> {
   readonly policies: readonly string[];
 }
 
-async function login(ldap: Ldap, call: WriteCall<typeof loginFields>): Promise<Reply> {
+async function login(ldap: Ldap, call: WriteCall<typeof loginFields>): Promise<Response> {
   const { username: lower = "", password } = call.fields;
-  const username = nameIn(call.settings, call.request, lower);
+  const username = nameIn(call.cachedStorage, call.request, lower);
   const given = password ? utf8Text(password.reveal()) : "";
   password?.wipe();
   const written = nameAsWritten(call.request, lower);
@@ -60,22 +60,22 @@ async function login(ldap: Ldap, call: WriteCall<typeof loginFields>): Promise<R
 
 /** @throws VaultError invalid_credentials, or upstream_failed when the directory does not answer */
 async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): Promise<AuthGrant> {
-  const { settings, request } = call;
+  const { cachedStorage, request } = call;
   const { username, written, password } = credentials;
-  const config = readConfig(settings);
-  if (!config) refuse("ldap backend not configured");
+  const config = readConfig(cachedStorage);
+  if (!config) throwInvalidRequest("ldap backend not configured");
   // Servers accept a bind without a password as anonymous (CVE-2025-13357). Some end it at a NUL.
-  if (password === "") refuse("password cannot be of zero length");
+  if (password === "") throwInvalidRequest("password cannot be of zero length");
   if (password.includes("\0") || Math.max(username.length, password.length) > MAX_BYTES) throw wrong();
   const { token } = config;
   const directory = {
     ...config.directory,
     bindPasswords: bindPasswords(call.credentials, config.directory),
   };
-  const ask = () => findUser(ldap.outside, directory, credentials);
+  const ask = () => findUser(ldap.egress, directory, credentials);
   const user = await ldap.asked
     .run(request, ask, JSON.stringify(directory))
-    .catch((error: unknown) => refuseUnanswered(ldap, error));
+    .catch((error: unknown) => rejectUnanswered(ldap, error));
   if (!user) throw wrong();
   const { policies, groups } = policiesOf(call, username, user.groups);
   const all = [...new Set([...token.policies, ...policies])];
@@ -99,11 +99,11 @@ function wrong(): VaultError {
 }
 
 /** The reason names servers and settings, which are nothing for somebody who is not logged in. */
-function refuseUnanswered({ logger }: Ldap, error: unknown): never {
-  if (!(error instanceof OutsideError)) throw error;
+function rejectUnanswered({ logger }: Ldap, error: unknown): never {
+  if (!(error instanceof EgressError)) throw error;
   logger.warn("the directory cannot be used", { reason: error.message });
   // The answer to a wrong password, since it may be about this account alone. It is no guess: not counted.
-  if (error.failure === "refused") refuse(WRONG);
+  if (error.failure === "refused") throwInvalidRequest(WRONG);
   throw new VaultError(
     "upstream_failed",
     "the LDAP server returned an unexpected response; see the server's log for the reason",
@@ -152,8 +152,8 @@ export const ldapEngine = defineEngine<Ldap>({
   paths: [configPath, rotateRootPath, ...policyPaths, loginPath],
   credentials: [bind],
   vaultImport,
-  open: ({ outside, logger, makePassword }) => ({
-    outside,
+  open: ({ egress, logger, makePassword }) => ({
+    egress,
     logger,
     makePassword,
     asked: new OncePerRequest(),

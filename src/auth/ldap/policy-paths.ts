@@ -69,7 +69,7 @@ export const policyPaths: readonly AnyPath<Ldap>[] = [
       }),
       update: writes((_ldap, call) => {
         const { policies = [], groups = [] } = call.fields;
-        const isCaseSensitive = readConfig(call.settings)?.directory.case_sensitive_names === true;
+        const isCaseSensitive = readConfig(call.cachedStorage)?.directory.case_sensitive_names === true;
         const kept = groups.map((group) => comparable(group, isCaseSensitive)).sort();
         const user = { policies: grantablePolicies(policies), groups: kept };
         call.storage.write(mappingRecord, `users/${nameOf(call)}`, user);
@@ -82,26 +82,26 @@ export const policyPaths: readonly AnyPath<Ldap>[] = [
 export const grantedLogins = mappedLogins(
   ["users", "groups"],
   mappingRecord,
-  ({ settings }) => readConfig(settings)?.token.policies ?? [],
+  ({ cachedStorage }) => readConfig(cachedStorage)?.token.policies ?? [],
   (views, name, groups) => {
-    const isCaseSensitive = readConfig(views.settings)?.directory.case_sensitive_names === true;
+    const isCaseSensitive = readConfig(views.cachedStorage)?.directory.case_sensitive_names === true;
     return policiesOf(views, isCaseSensitive ? name : name.toLowerCase(), groups).policies;
   },
 );
 
-function nameOf({ settings, request, fields }: ReadCall<{ name: typeof groupFields.name }>): string {
-  return nameIn(settings, request, fields.name ?? "");
+function nameOf({ cachedStorage, request, fields }: ReadCall<{ name: typeof groupFields.name }>): string {
+  return nameIn(cachedStorage, request, fields.name ?? "");
 }
 
 /** All groups of a user, and the policies of them and of the user. */
 export function policiesOf(
-  { storage, settings }: Pick<ReadCall, "storage" | "settings">,
+  { storage, cachedStorage }: Pick<ReadCall, "storage" | "cachedStorage">,
   username: string,
   directoryGroups: readonly string[],
 ): { policies: readonly string[]; groups: readonly string[] } {
   const user = storage.read(mappingRecord, `users/${username}`) ?? NOTHING;
   const groups = [...new Set([...user.groups, ...directoryGroups])];
-  const isCaseSensitive = readConfig(settings)?.directory.case_sensitive_names === true;
+  const isCaseSensitive = readConfig(cachedStorage)?.directory.case_sensitive_names === true;
   const ofGroups = groups.flatMap(
     (group) => storage.read(mappingRecord, `groups/${comparable(group, isCaseSensitive)}`)?.policies ?? [],
   );

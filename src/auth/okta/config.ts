@@ -1,5 +1,5 @@
 // auth/<mount>/config: the Okta organization, and the settings of tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { oktaAddress, oktaHost } from "#sdk/framework/okta-address.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
@@ -18,8 +18,8 @@ import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const fields = {
   org_name: setting("orgName", text("Name of the organization, the first part of its host.")),
@@ -60,11 +60,11 @@ export const configPath = definePath<Okta>()(fields, {
   pattern: "config",
   takesBounds: true,
   summary: "The Okta organization.",
-  exists: (_okta, { settings }) => settings.has(KEY),
+  exists: (_okta, { cachedStorage }) => cachedStorage.has(KEY),
   operations: {
     read: reads(
-      (_okta, { settings, warn }): Reply | undefined => {
-        const config = readConfig(settings);
+      (_okta, { cachedStorage, warn }): Response | undefined => {
+        const config = readConfig(cachedStorage);
         if (!config) return undefined;
         if (config.bypassesMfa) warn(BYPASSED);
         return { data: { ...configSettings.describe(config), ...describeTokens(config.tokens) } };
@@ -72,26 +72,26 @@ export const configPath = definePath<Okta>()(fields, {
       { summary: "Read the settings, without the token." },
     ),
     update: writes(
-      (_okta, { settings, fields: sent, warn }) => {
-        const config = changed(readConfig(settings), sent);
+      (_okta, { cachedStorage, fields: sent, warn }) => {
+        const config = changed(readConfig(cachedStorage), sent);
         if (config.bypassesMfa) warn(BYPASSED);
-        settings.write(configRecord, KEY, config);
+        cachedStorage.write(configRecord, KEY, config);
       },
       { summary: "Change settings. Omitted ones are kept." },
     ),
   },
 });
 
-export function readConfig(settings: ReadView): Config | undefined {
-  return settings.read(configRecord, KEY);
+export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
+  return cachedStorage.read(configRecord, KEY);
 }
 
 function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): Config {
   const unset = { ...configSettings.first, baseUrl: oktaHost(sent.production), tokens: NEW_ROLE_TOKENS };
   const config = configSettings.after(before ?? unset, sent);
-  if (config.orgName === "") refuse("org_name is missing");
+  if (config.orgName === "") throwInvalidRequest("org_name is missing");
   const address = oktaAddress(config);
-  if (!isSafeAddress(address)) refuse("org_name and base_url do not form an https address");
+  if (!isSafeAddress(address)) throwInvalidRequest("org_name and base_url do not form an https address");
   const isSamePlace = before !== undefined && oktaAddress(before) === address;
   const apiToken = sent.api_token ?? sent.token ?? kept(isSamePlace, before?.apiToken);
   return { ...config, apiToken, tokens: tokensAfter(config.tokens, sent) };

@@ -7,7 +7,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { Okta } from "./config.ts";
 
 interface Challenge {
@@ -45,7 +45,10 @@ export function tellNumber({ commitPart }: MountContext, nonce: string, answer: 
 }
 
 /** @returns where to continue; `undefined`: done */
-export function removeOldNumbers(storage: View, after: string | undefined): Promise<string | undefined> {
+export function removeOldNumbers(
+  storage: StorageView,
+  after: string | undefined,
+): Promise<string | undefined> {
   const step = { folder: FOLDER, record: challengeRecord, after };
   return removeOver(storage, step, ({ endsAtMs }) => endsAtMs <= storage.nowMs);
 }

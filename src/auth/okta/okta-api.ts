@@ -5,11 +5,11 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { allPages, nextPageOf, type Page } from "#sdk/framework/next-page.ts";
 import { oktaAddress } from "#sdk/framework/okta-address.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
-import { OutsideError, type OutsideExchange } from "#sdk/logical/outside.ts";
+import { EgressError, type EgressExchange } from "#sdk/logical/egress.ts";
 import type { Config } from "./config.ts";
 
 /** Okta refuses the login. The message is for the user. */
-export class OktaRefusal extends Error {}
+export class OktaRejection extends Error {}
 
 export interface OktaCredentials {
   readonly username: string;
@@ -21,11 +21,11 @@ export interface OktaCredentials {
   /** A renewal needs no second factor, since the login already had one. */
   readonly isRenewal: boolean;
   /** Called when the phone shows several numbers. @param answer the one to tap */
-  onNumber(answer: number): Promise<void>;
+  onNumber(response: number): Promise<void>;
 }
 
 export interface OktaWaiting {
-  readonly outside: OutsideExchange;
+  readonly egress: EgressExchange;
   readonly pause: Pause;
   /** How long the client still waits. */
   remainingMs(): number;
@@ -55,26 +55,27 @@ const CODES = "token:software:totp";
 /** The password was right, but Okta requires more. */
 const WANTS_MORE = new Set(["MFA_REQUIRED", "MFA_ENROLL", "MFA_ENROLL_ACTIVATE"]);
 
-/** @returns names of the person's groups at Okta. @throws OktaRefusal, OutsideError */
+/** @returns names of the person's groups at Okta. @throws OktaRejection, EgressError */
 export async function logInAtOkta(
   waiting: OktaWaiting,
   config: Config,
   credentials: OktaCredentials,
 ): Promise<readonly string[]> {
-  const api = new OktaApi(waiting.outside, config);
+  const api = new OktaApi(waiting.egress, config);
   const { username, password, isRenewal } = credentials;
   const first = await api.post("/api/v1/authn", { username, password });
   const isEnough = WANTS_MORE.has(first.status) && (config.bypassesMfa || isRenewal);
   const last =
     first.status === "MFA_REQUIRED" && !isEnough ? await confirm(api, waiting, first, credentials) : first;
   const userId = last._embedded?.user?.id ?? first._embedded?.user?.id;
-  if (!isEnough && last.status !== "SUCCESS" && last.status !== "PASSWORD_WARN") throw refusalOf(last.status);
-  if (userId === undefined) throw new OutsideError("unusable answer", "Okta did not return the user");
+  if (!isEnough && last.status !== "SUCCESS" && last.status !== "PASSWORD_WARN")
+    throw rejectionOf(last.status);
+  if (userId === undefined) throw new EgressError("unusable answer", "Okta did not return the user");
   return config.apiToken === "" ? [] : api.groupsOf(userId);
 }
 
-function refusalOf(status: string): OktaRefusal {
-  return new OktaRefusal(
+function rejectionOf(status: string): OktaRejection {
+  return new OktaRejection(
     status.startsWith("MFA_ENROLL")
       ? "okta authentication failed: you must complete MFA enrollment to continue"
       : plainReason(`okta authentication failed (${status})`),
@@ -105,22 +106,22 @@ async function confirm(
   }
 }
 
-function notConfirmed(result: string | undefined): OktaRefusal {
-  return new OktaRefusal(
+function notConfirmed(result: string | undefined): OktaRejection {
+  return new OktaRejection(
     result === "REJECTED"
       ? "multi-factor authentication denied"
       : "failed to complete multi-factor authentication",
   );
 }
 
-/** A passcode in the request takes precedence over a notification. @throws OktaRefusal */
+/** A passcode in the request takes precedence over a notification. @throws OktaRejection */
 function chosenFactor(factors: readonly Factor[], passcode: string, provider: string): Factor {
   const known = factors.filter((one) => (provider === "" ? PROVIDERS : [provider]).includes(one.provider));
   const codes = known.find(({ factorType }) => factorType === CODES);
   const push = known.find((one) => one.factorType === "push" && one.provider === "OKTA");
   if (codes && passcode !== "") return codes;
   if (push) return push;
-  throw new OktaRefusal(
+  throw new OktaRejection(
     codes
       ? "'totp' passcode parameter is required to perform MFA"
       : "Okta Verify Push or TOTP or Google TOTP factor is required in order to perform MFA",
@@ -128,12 +129,12 @@ function chosenFactor(factors: readonly Factor[], passcode: string, provider: st
 }
 
 class OktaApi {
-  readonly #outside: OutsideExchange;
+  readonly #egress: EgressExchange;
   readonly #address: string;
   readonly #token: string;
 
-  constructor(outside: OutsideExchange, config: Config) {
-    this.#outside = outside;
+  constructor(egress: EgressExchange, config: Config) {
+    this.#egress = egress;
     this.#address = oktaAddress(config);
     this.#token = config.apiToken;
   }
@@ -143,8 +144,8 @@ class OktaApi {
     const sent = utf8(JSON.stringify(body));
     const headers = { Accept: "application/json", "Content-Type": "application/json" };
     const request = { method: "POST", url: this.#address + path, headers, body: sent } as const;
-    const answer = await this.#outside.exchange(request).finally(() => sent.fill(0));
-    return jsonOf(answer.status, answer.bytes) as unknown as Transaction;
+    const response = await this.#egress.exchange(request).finally(() => sent.fill(0));
+    return jsonOf(response.status, response.bytes) as unknown as Transaction;
   }
 
   async groupsOf(userId: string): Promise<readonly string[]> {
@@ -155,15 +156,15 @@ class OktaApi {
 
   async #page(target: string): Promise<Page<{ readonly profile: { readonly name: string } }>> {
     const headers = { Accept: "application/json", Authorization: `SSWS ${this.#token}` };
-    const answer = await this.#outside.exchange({ method: "GET", url: this.#address + target, headers });
-    const json = jsonOf(answer.status, answer.bytes);
+    const response = await this.#egress.exchange({ method: "GET", url: this.#address + target, headers });
+    const json = jsonOf(response.status, response.bytes);
     if (!Array.isArray(json))
-      throw new OutsideError("unusable answer", "Okta did not return a list of groups");
-    return { items: json, next: nextPageOf(answer, target) };
+      throw new EgressError("unusable answer", "Okta did not return a list of groups");
+    return { items: json, next: nextPageOf(response, target) };
   }
 }
 
-/** @throws OktaRefusal for what concerns the person, OutsideError for the rest */
+/** @throws OktaRejection for what concerns the person, EgressError for the rest */
 function jsonOf(status: number, bytes: Uint8Array): unknown {
   const json = parsed(utf8Text(bytes));
   if (status < 300 && json) return json;
@@ -171,8 +172,8 @@ function jsonOf(status: number, bytes: Uint8Array): unknown {
   const reason = plainReason(`${errorSummary ?? "no reason given"} (${errorCode ?? status})`);
   // An invalid API token is an error of the administrators, not of the user.
   if (status >= 400 && status < 500 && status !== 429 && errorCode !== "E0000011")
-    throw new OktaRefusal(`okta authentication failed: ${reason}`);
-  throw new OutsideError("unusable answer", `Okta responded with status ${status}: ${reason}`);
+    throw new OktaRejection(`okta authentication failed: ${reason}`);
+  throw new EgressError("unusable answer", `Okta responded with status ${status}: ${reason}`);
 }
 
 function parsed(text: string): object | undefined {

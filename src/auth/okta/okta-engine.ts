@@ -2,28 +2,28 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
 import { namesPath, scanNames } from "#sdk/framework/list-names.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { secret, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { configPath, type Okta, readConfig } from "./config.ts";
 import { removeOldNumbers, tellNumber, verifyPath } from "./number-challenge.ts";
-import { logInAtOkta, type OktaCredentials, OktaRefusal } from "./okta-api.ts";
+import { logInAtOkta, type OktaCredentials, OktaRejection } from "./okta-api.ts";
 
 const fields = {
   username: text("Okta username."),
@@ -116,7 +116,7 @@ const policyPaths: readonly AnyPath<Okta>[] = FOLDERS.flatMap((folder) => [
 const grantedLogins = mappedLogins(
   FOLDERS,
   mappingRecord,
-  ({ settings }) => readConfig(settings)?.tokens.settings.policies ?? [],
+  ({ cachedStorage }) => readConfig(cachedStorage)?.tokens.settings.policies ?? [],
   ({ storage }, name, groups) => policiesOf(storage, name.toLowerCase(), groups).policies,
 );
 
@@ -131,18 +131,18 @@ export const oktaEngine = defineEngine<Okta>({
   periodicTask: { step: (_okta, { storage }, after) => removeOldNumbers(storage, after) },
 });
 
-async function login(okta: Okta, call: WriteCall<typeof fields>): Promise<Reply> {
+async function login(okta: Okta, call: WriteCall<typeof fields>): Promise<Response> {
   const { username = "", password: given, totp: passcode = "", nonce = "" } = call.fields;
   const provider = (call.fields.provider ?? "").toUpperCase();
-  if (!["", "OKTA", "GOOGLE"].includes(provider)) refuse("provider must be OKTA or GOOGLE");
+  if (!["", "OKTA", "GOOGLE"].includes(provider)) throwInvalidRequest("provider must be OKTA or GOOGLE");
   const password = given ? utf8Text(given.reveal()) : "";
   given?.wipe();
-  const onNumber = (answer: number): Promise<void> => {
+  const onNumber = (result: number): Promise<void> => {
     if (nonce === "")
-      throw new OktaRefusal(
+      throw new OktaRejection(
         "nonce must be provided during login request when presented with number challenge",
       );
-    return tellNumber(okta.context, nonce, answer);
+    return tellNumber(okta.context, nonce, result);
   };
   const credentials = { username, password, passcode, provider, onNumber, isRenewal: false };
   return { auth: await grantFor(okta, call, credentials) };
@@ -153,19 +153,19 @@ async function grantFor(
   call: ReadCall,
   credentials: OktaCredentials,
 ): Promise<AuthGrant> {
-  const { settings, request } = call;
-  const config = readConfig(settings) ?? refuse("Okta auth method not configured");
+  const { cachedStorage, request } = call;
+  const config = readConfig(cachedStorage) ?? throwInvalidRequest("Okta auth method not configured");
   const { username, password } = credentials;
-  if (password === "") refuse("password is missing");
+  if (password === "") throwInvalidRequest("password is missing");
   const granted = config.tokens.settings;
   const { remoteAddress } = request.connection;
   // Clients with other addresses must not trigger notifications.
   if (!isWithin(granted.boundCidrs, remoteAddress))
     throw permissionDenied("the client's address is not in token_bound_cidrs");
-  const { outside, pause } = context;
+  const { egress, pause } = context;
   const remainingMs = (): number => request.remainingMs?.() ?? Number.POSITIVE_INFINITY;
-  const logIn = () => logInAtOkta({ outside, pause, remainingMs }, config, credentials);
-  const atOkta = await calls.run(request, logIn, JSON.stringify(config)).catch(refuseLogin);
+  const logIn = () => logInAtOkta({ egress, pause, remainingMs }, config, credentials);
+  const atOkta = await calls.run(request, logIn, JSON.stringify(config)).catch(rejectLogin);
   if (config.apiToken !== "" && atOkta.length === 0)
     call.warn("no Okta groups found; only policies from locally-defined groups available");
   const { policies: mapped, groups } = policiesOf(call.storage, username, atOkta);
@@ -183,9 +183,9 @@ async function grantFor(
   };
 }
 
-function refuseLogin(error: unknown): never {
-  if (error instanceof OktaRefusal) throw new VaultError("invalid_credentials", error.message);
-  if (error instanceof OutsideError) throw new VaultError("upstream_failed", error.message, { cause: error });
+function rejectLogin(error: unknown): never {
+  if (error instanceof OktaRejection) throw new VaultError("invalid_credentials", error.message);
+  if (error instanceof EgressError) throw new VaultError("upstream_failed", error.message, { cause: error });
   throw error;
 }
 
@@ -205,7 +205,7 @@ async function renewLogin(okta: Okta, internal: JsonObject, call: ReadCall): Pro
 
 /** All groups of a user, and the policies of the groups and the user. */
 function policiesOf(
-  storage: ReadView,
+  storage: ReadStorageView,
   username: string,
   atOkta: readonly string[],
 ): { readonly policies: readonly string[]; readonly groups: readonly string[] } {

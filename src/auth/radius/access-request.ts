@@ -9,7 +9,7 @@ export const MAX_PASSWORD_BYTES = 128;
 
 const ACCESS_REQUEST = 1;
 const ACCESS_ACCEPT = 2;
-const ANSWER_CODES = [ACCESS_ACCEPT, /* reject */ 3, /* challenge */ 11];
+const RESPONSE_CODES = [ACCESS_ACCEPT, /* reject */ 3, /* challenge */ 11];
 const HEADER_BYTES = 20;
 const BLOCK_BYTES = 16;
 
@@ -54,23 +54,24 @@ export class AccessRequest {
   }
 
   /** Whether the response is from the server and belongs to this request. */
-  isAnswer(datagram: Uint8Array): boolean {
-    const answer = wholePacket(datagram);
-    if (!answer || !ANSWER_CODES.includes(answer[0] ?? 0) || answer[1] !== this.bytes[1]) return false;
-    const signed = answer.slice();
+  isResponse(datagram: Uint8Array): boolean {
+    const response = wholePacket(datagram);
+    if (!response || !RESPONSE_CODES.includes(response[0] ?? 0) || response[1] !== this.bytes[1])
+      return false;
+    const signed = response.slice();
     signed.set(this.bytes.subarray(4, HEADER_BYTES), 4);
     const expected = md5Of(concatBytes(signed, this.#secret));
-    if (!equalSecrets(expected, answer.subarray(4, HEADER_BYTES))) return false;
-    const proofAt = placeOf(answer, ATTRIBUTES.messageAuthenticator);
+    if (!equalSecrets(expected, response.subarray(4, HEADER_BYTES))) return false;
+    const proofAt = placeOf(response, ATTRIBUTES.messageAuthenticator);
     if (proofAt === undefined) return !this.#needsProof;
-    const proof = answer.slice(proofAt, proofAt + BLOCK_BYTES);
+    const proof = response.slice(proofAt, proofAt + BLOCK_BYTES);
     signed.fill(0, proofAt, proofAt + BLOCK_BYTES);
     return equalSecrets(hmacMd5Of(this.#secret, signed), proof);
   }
 
-  /** @param answer one that `isAnswer` has accepted */
-  isAccepted(answer: Uint8Array): boolean {
-    return answer[0] === ACCESS_ACCEPT;
+  /** @param answer one that `isResponse` has accepted */
+  isAccepted(response: Uint8Array): boolean {
+    return response[0] === ACCESS_ACCEPT;
   }
 }
 

@@ -1,5 +1,5 @@
 // auth/<mount>/config: the RADIUS server, and the settings of tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { kept } from "#sdk/framework/stored-secret.ts";
@@ -10,14 +10,14 @@ import {
   TOKEN_FIELDS,
   tokensAfter,
 } from "#sdk/framework/token-settings.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { anyPolicies } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const MAX_PORT = 65_535;
 const TIMEOUT_SECONDS = 10;
@@ -71,42 +71,42 @@ export const configPath = definePath<Radius>()(fields, {
   pattern: "config",
   takesBounds: true,
   summary: "The RADIUS server.",
-  exists: (_radius, { settings }) => settings.has(KEY),
+  exists: (_radius, { cachedStorage }) => cachedStorage.has(KEY),
   operations: {
     read: reads(
-      (_radius, { settings }) => {
-        const config = readConfig(settings);
+      (_radius, { cachedStorage }) => {
+        const config = readConfig(cachedStorage);
         return config && { data: { ...configSettings.describe(config), ...describeTokens(config.tokens) } };
       },
       { summary: "Read the settings, without the secret." },
     ),
     update: writes(
-      (_radius, { settings, fields: sent }) =>
-        void settings.write(configRecord, KEY, changed(readConfig(settings), sent)),
+      (_radius, { cachedStorage, fields: sent }) =>
+        void cachedStorage.write(configRecord, KEY, changed(readConfig(cachedStorage), sent)),
       { summary: "Change settings. Omitted ones are kept." },
     ),
   },
 });
 
-export function readConfig(settings: ReadView): Config | undefined {
-  return settings.read(configRecord, KEY);
+export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
+  return cachedStorage.read(configRecord, KEY);
 }
 
 function changed(before: Config = NEW_CONFIG, sent: FieldValues<ConfigFields>): Config {
   const config = configSettings.after(before, sent);
   const { host, port, nasIdentifier } = config;
-  if (host === "") refuse("config parameter `host` cannot be empty");
-  if (port < 1 || port > MAX_PORT) refuse(`port must be between 1 and ${MAX_PORT}`);
+  if (host === "") throwInvalidRequest("config parameter `host` cannot be empty");
+  if (port < 1 || port > MAX_PORT) throwInvalidRequest(`port must be between 1 and ${MAX_PORT}`);
   const secret = sent.secret ?? kept(host === before.host && port === before.port, before.secret);
-  if (secret === "") refuse("config parameter `secret` cannot be empty");
+  if (secret === "") throwInvalidRequest("config parameter `secret` cannot be empty");
   if (Buffer.byteLength(nasIdentifier) > MAX_IDENTIFIER_BYTES)
-    refuse(`nas_identifier must have at most ${MAX_IDENTIFIER_BYTES} bytes`);
+    throwInvalidRequest(`nas_identifier must have at most ${MAX_IDENTIFIER_BYTES} bytes`);
   return { ...config, secret, tokens: tokensAfter(before.tokens, sent) };
 }
 
 /** A mount of radius on one thread. */
 export interface Radius {
-  readonly outside: Outside;
+  readonly egress: Egress;
   /** Requests to the server. Each is sent once, even if the handler runs again. */
   readonly calls: OncePerRequest;
 }

@@ -2,23 +2,23 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { namesPath, scanNames } from "#sdk/framework/list-names.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { anyPolicies } from "#sdk/logical/fields/collections.ts";
 import { secret, text } from "#sdk/logical/fields/scalars.ts";
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { AccessRequest, MAX_NAME_BYTES, MAX_PASSWORD_BYTES } from "./access-request.ts";
 import { type Config, configPath, type Radius, readConfig } from "./config.ts";
@@ -103,8 +103,11 @@ const userPaths: readonly AnyPath<Radius>[] = [
   }),
 ];
 
-function policiesOfAll({ settings }: Pick<ReadCall, "settings">, isListed: boolean): readonly string[] {
-  const config = readConfig(settings);
+function policiesOfAll(
+  { cachedStorage }: Pick<ReadCall, "cachedStorage">,
+  isListed: boolean,
+): readonly string[] {
+  const config = readConfig(cachedStorage);
   return [
     ...(config?.tokens.settings.policies ?? []),
     ...((!isListed && config?.unregisteredPolicies) || []),
@@ -134,11 +137,11 @@ export const radiusEngine = defineEngine<Radius>({
   grantedLogins: mappedLogins,
   paths: [configPath, ...userPaths, ...loginPaths],
   vaultImport,
-  open: ({ outside }) => ({ outside, calls: new OncePerRequest() }),
+  open: ({ egress }) => ({ egress, calls: new OncePerRequest() }),
   renew: renewLogin,
 });
 
-async function login(radius: Radius, call: WriteCall<typeof fields>): Promise<Reply> {
+async function login(radius: Radius, call: WriteCall<typeof fields>): Promise<Response> {
   const { username = "", password: given } = call.fields;
   const password = given ? utf8Text(given.reveal()) : "";
   given?.wipe();
@@ -151,15 +154,15 @@ interface Credentials {
 }
 
 async function grantFor(radius: Radius, call: ReadCall, credentials: Credentials): Promise<AuthGrant> {
-  const { settings, storage, request } = call;
-  const config = readConfig(settings) ?? refuse("radius backend not configured");
+  const { cachedStorage, storage, request } = call;
+  const config = readConfig(cachedStorage) ?? throwInvalidRequest("radius backend not configured");
   const { username, password } = credentials;
-  if (username === "") refuse("username cannot be empty");
-  if (password === "") refuse("password cannot be empty");
+  if (username === "") throwInvalidRequest("username cannot be empty");
+  if (password === "") throwInvalidRequest("password cannot be empty");
   if (Buffer.byteLength(username) > MAX_NAME_BYTES)
-    refuse(`username must have at most ${MAX_NAME_BYTES} bytes`);
+    throwInvalidRequest(`username must have at most ${MAX_NAME_BYTES} bytes`);
   if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES)
-    refuse(`password must have at most ${MAX_PASSWORD_BYTES} bytes`);
+    throwInvalidRequest(`password must have at most ${MAX_PASSWORD_BYTES} bytes`);
   const granted = config.tokens.settings;
   const { remoteAddress } = request.connection;
   // The server is not contacted for clients with other addresses.
@@ -167,7 +170,7 @@ async function grantFor(radius: Radius, call: ReadCall, credentials: Credentials
     throw permissionDenied("the client's address is not in token_bound_cidrs");
   const isRight = await radius.calls
     .run(request, () => isAccepted(radius, config, credentials), JSON.stringify(config))
-    .catch(refuseLogin);
+    .catch(rejectLogin);
   if (!isRight) throw new VaultError("invalid_credentials", "access denied by the authentication server");
   const mapped = ownPoliciesOf(storage, username) ?? config.unregisteredPolicies;
   const policies = [...new Set([...granted.policies, ...mapped])];
@@ -182,21 +185,21 @@ async function grantFor(radius: Radius, call: ReadCall, credentials: Credentials
   };
 }
 
-async function isAccepted({ outside }: Radius, config: Config, credentials: Credentials): Promise<boolean> {
+async function isAccepted({ egress }: Radius, config: Config, credentials: Credentials): Promise<boolean> {
   const { host, port, readTimeoutSeconds } = config;
   const accessRequest = new AccessRequest(config, credentials);
-  const answer = await outside.exchangeDatagrams({
+  const result = await egress.exchangeDatagrams({
     host,
     port,
     message: accessRequest.bytes,
-    isAnswer: (bytes) => accessRequest.isAnswer(bytes),
+    isResponse: (bytes) => accessRequest.isResponse(bytes),
     timeoutMs: readTimeoutSeconds * 1000,
   });
-  return accessRequest.isAccepted(answer);
+  return accessRequest.isAccepted(result);
 }
 
-function refuseLogin(error: unknown): never {
-  if (error instanceof OutsideError) throw new VaultError("upstream_failed", error.message, { cause: error });
+function rejectLogin(error: unknown): never {
+  if (error instanceof EgressError) throw new VaultError("upstream_failed", error.message, { cause: error });
   throw error;
 }
 
@@ -211,6 +214,6 @@ async function renewLogin(radius: Radius, internal: JsonObject, call: ReadCall):
 }
 
 /** `undefined`: the user has no entry. */
-function ownPoliciesOf(storage: ReadView, username: string): readonly string[] | undefined {
+function ownPoliciesOf(storage: ReadStorageView, username: string): readonly string[] | undefined {
   return storage.read(userRecord, FOLDER + username.toLowerCase())?.policies;
 }

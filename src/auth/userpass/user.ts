@@ -1,6 +1,6 @@
 // auth/<mount>/users: users with their passwords and the settings of their tokens.
 import { utf8 } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import {
@@ -15,10 +15,10 @@ import { secret, text } from "#sdk/logical/fields/scalars.ts";
 import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { givesPassword, hashOf } from "./password-hash.ts";
-import { noteImported, type RefusalDelay } from "./refusal-delay.ts";
+import { noteImported, type RejectionDelay } from "./rejection-delay.ts";
 
 export interface User extends RoleTokens {
   /** Contains its algorithm and salt. Never returned. */
@@ -31,19 +31,19 @@ const userRecord = jsonRecord<User>("userpass-user", 1, { defaults: NEW_ROLE_TOK
 const USERS = "user/";
 
 /** @param name lower-case */
-export function readUser(storage: ReadView, name: string): User | undefined {
+export function readUser(storage: ReadStorageView, name: string): User | undefined {
   return storage.read(userRecord, USERS + name);
 }
 
-export function writeUser(storage: View, name: string, user: User): void {
+export function writeUser(storage: StorageView, name: string, user: User): void {
   storage.write(userRecord, USERS + name, user);
 }
 
-export function removeUser(storage: View, name: string): void {
+export function removeUser(storage: StorageView, name: string): void {
   storage.delete(USERS + name);
 }
 
-export function userNames(storage: ReadView, range: ListOptions): Promise<string[]> {
+export function userNames(storage: ReadStorageView, range: ListOptions): Promise<string[]> {
   return storage.list(USERS, range);
 }
 
@@ -109,7 +109,10 @@ export const policiesPath = definePath<Userpass>()(policyFields, {
   operations: { update: writes(savePolicies, { summary: "Change the policies." }) },
 });
 
-function showUser(_userpass: Userpass, { storage, fields }: ReadCall<typeof userFields>): Reply | undefined {
+function showUser(
+  _userpass: Userpass,
+  { storage, fields }: ReadCall<typeof userFields>,
+): Response | undefined {
   const user = readUser(storage, fields.username ?? "");
   return user && { data: describeTokens(user) };
 }
@@ -126,7 +129,7 @@ async function saveUser(userpass: Userpass, call: WriteCall<typeof userFields>):
   // The same user is imported again: nothing has changed but the form of the hash, by a login.
   const isSame = JSON.stringify({ ...before, ...tokens }) === JSON.stringify(before);
   if (isSame && before?.replacedHash === sha256Text(utf8(passwordHash))) return;
-  noteImported(call.settings, passwordHash);
+  noteImported(call.cachedStorage, passwordHash);
   writeUser(storage, username, { passwordHash, ...tokens });
 }
 
@@ -136,12 +139,12 @@ function deleteUser(_userpass: Userpass, { storage, fields }: WriteCall<typeof u
 
 async function savePassword(
   userpass: Userpass,
-  { storage, settings, fields, request }: WriteCall<typeof newPasswordFields>,
+  { storage, cachedStorage, fields, request }: WriteCall<typeof newPasswordFields>,
 ): Promise<undefined> {
   const { username = "" } = fields;
   const { replacedHash: _, ...user } = requireUser(readUser(storage, username));
   const passwordHash = await hashOf(fields, { request, passwords: userpass.passwords });
-  noteImported(settings, passwordHash);
+  noteImported(cachedStorage, passwordHash);
   writeUser(storage, username, { ...user, passwordHash });
 }
 
@@ -153,11 +156,11 @@ function savePolicies(_userpass: Userpass, { storage, fields }: WriteCall<typeof
 
 function requireUser(user: User | undefined): User {
   if (user) return user;
-  refuse("username does not exist");
+  throwInvalidRequest("username does not exist");
 }
 
 /** A mount of userpass on one thread. */
 export interface Userpass {
   passwords: PasswordHasher;
-  refusals: RefusalDelay;
+  rejections: RejectionDelay;
 }

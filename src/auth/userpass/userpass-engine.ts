@@ -2,7 +2,7 @@
 import { decodeBase64, EMPTY_BYTES, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -12,10 +12,10 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { secret } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { requireShort } from "./password-hash.ts";
-import { RefusalDelay } from "./refusal-delay.ts";
+import { RejectionDelay } from "./rejection-delay.ts";
 import {
   passwordPath,
   policiesPath,
@@ -41,14 +41,14 @@ const loginPath = definePath<Userpass>()(loginFields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-async function login(userpass: Userpass, call: WriteCall<typeof loginFields>): Promise<Reply> {
-  const { storage, settings, fields, request } = call;
+async function login(userpass: Userpass, call: WriteCall<typeof loginFields>): Promise<Response> {
+  const { storage, cachedStorage, fields, request } = call;
   const { username = "", password } = fields;
   const startedMs = performance.now();
-  if (!password || password.length === 0) refuse("missing password");
+  if (!password || password.length === 0) throwInvalidRequest("missing password");
   requireShort(password);
   const user = readUser(storage, username);
-  call.login?.refuseWhen(() => userpass.refusals.next(settings, startedMs));
+  call.login?.rejectWhen(() => userpass.rejections.next(cachedStorage, startedMs));
   try {
     const isRight = await isPasswordOf(userpass, call, { password, user });
     if (!user || !isRight) throw new VaultError("invalid_credentials", "invalid username or password");
@@ -77,7 +77,7 @@ function isPasswordOf(userpass: Userpass, call: WriteCall, guess: Guess): Promis
  * are cheaper to find out than whether the password is right.
  */
 async function check(
-  { passwords, refusals }: Userpass,
+  { passwords, rejections }: Userpass,
   { login: turn, request }: WriteCall,
   { password, user }: Guess,
 ): Promise<boolean> {
@@ -87,7 +87,7 @@ async function check(
     await turn?.requireOpen();
     startedMs = performance.now();
   });
-  if (user) refusals.measured(user.passwordHash, performance.now() - startedMs);
+  if (user) rejections.measured(user.passwordHash, performance.now() - startedMs);
   return isRight;
 }
 
@@ -161,6 +161,6 @@ export const userpassEngine = defineEngine<Userpass>({
   ],
   paths: [usersPath, userPath, passwordPath, policiesPath, loginPath],
   vaultImport,
-  open: ({ passwords }) => ({ passwords, refusals: new RefusalDelay() }),
+  open: ({ passwords }) => ({ passwords, rejections: new RejectionDelay() }),
   renew: renewLogin,
 });

@@ -3,16 +3,16 @@
 
 import type { Requests, Target } from "#core/model/dispatcher.ts";
 import type { DataSource, Route } from "#core/model/route.ts";
-import type { RequestPlace } from "#core/model/services.ts";
+import type { NamespaceRef } from "#core/model/services.ts";
 import { requireReadableInSnapshot } from "#core/model/snapshot-reads.ts";
 import type { SystemReadCall } from "#core/model/system-path.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
 import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 export interface Difference {
   /** Only in the snapshot. These are API paths, as `recover` takes them. */
@@ -52,7 +52,7 @@ export async function compare(
   const route = live ?? old;
   const isVisible = call.requests.reaches(shownPrefix + (route?.mount.entry.path ?? ""));
   if (isVisible && hasMoved(snapshot, place.namespace, old?.mount.entry, live?.mount.entry))
-    refuse(
+    throwInvalidRequest(
       `the mount of ${asked} was moved or upgraded after the snapshot: read its secrets at their former paths with -snapshot-id`,
     );
   const { path: mount = "", type, options } = route?.mount.entry ?? {};
@@ -69,7 +69,7 @@ export async function compare(
     comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
   for (const start of readingsOf(path, mount, kvMount !== undefined))
     if (await comparison.compare(start)) return comparison.found;
-  return refuse(`nothing is stored at ${asked}, neither in the snapshot nor now`);
+  return throwInvalidRequest(`nothing is stored at ${asked}, neither in the snapshot nor now`);
 }
 
 /** Equal paths then name different data on the two sides, so a comparison would hide what was lost. */
@@ -98,7 +98,7 @@ interface ComparisonOptions {
   readonly snapshot: DataSource;
   /** In the live data. */
   findRoute(path: string): Route | undefined;
-  readonly place: Required<RequestPlace>;
+  readonly place: Required<NamespaceRef>;
   /** The path of `place` relative to the caller's namespace. */
   readonly shownPrefix: string;
   /** Set for KV version 2, which has names and values at different API paths. */
@@ -120,7 +120,9 @@ class Comparison {
     const folders = [start];
     for (const folder of folders) {
       const lists = await this.#onBothSides("list", this.#apiPath("metadata", folder));
-      const [old = [], now = []] = lists.map((reply) => reply?.data?.keys as readonly string[] | undefined);
+      const [old = [], now = []] = lists.map(
+        (response) => response?.data?.keys as readonly string[] | undefined,
+      );
       for (const name of [...new Set([...old, ...now])].sort()) {
         if (++compared > MAX_PATHS) {
           this.found.is_complete = false;
@@ -175,35 +177,35 @@ class Comparison {
     return [{ ...live, snapshotId: this.#options.snapshot.id }, live];
   }
 
-  async #onBothSides(operation: "read" | "list", path: string): Promise<(Reply | undefined)[]> {
-    const replies: (Reply | undefined)[] = [];
+  async #onBothSides(operation: "read" | "list", path: string): Promise<(Response | undefined)[]> {
+    const responses: (Response | undefined)[] = [];
     for (const target of this.#targets(operation, path)) {
       // The live mount may be one that the snapshot lacks, and its reads may create credentials.
       const route = target.snapshotId === undefined ? this.#options.findRoute(path) : undefined;
       if (route) requireReadableInSnapshot(route, target);
       try {
-        replies.push((await this.#options.requests.dispatch(target)).reply);
+        responses.push((await this.#options.requests.dispatch(target)).response);
       } catch (error) {
         // One side may have nothing mounted there.
         if (!(error instanceof VaultError && error.code === "unsupported_path")) throw error;
-        replies.push(undefined);
+        responses.push(undefined);
       }
     }
-    return replies;
+    return responses;
   }
 }
 
-function contentOf(reply: Reply | undefined): Content {
-  if (!reply) return undefined;
-  if (reply.status === 404) return "deleted";
-  const { data } = reply.data ?? {};
-  const content = data instanceof RawJson ? data : (reply.rawData ?? reply.data ?? {});
+function contentOf(response: Response | undefined): Content {
+  if (!response) return undefined;
+  if (response.status === 404) return "deleted";
+  const { data } = response.data ?? {};
+  const content = data instanceof RawJson ? data : (response.rawData ?? response.data ?? {});
   const values = content instanceof RawJson ? parseKeepingNumbers(content.bytes) : content;
   return new Map(Object.entries(values as object).map(([name, value]) => [name, JSON.stringify(value)]));
 }
 
 /** Versions that are not destroyed. A soft-deleted version can still be undeleted. */
-function intactVersions(metadata: Reply | undefined): number[] {
+function intactVersions(metadata: Response | undefined): number[] {
   const given = metadata?.data?.versions ?? {};
   const versions = (given instanceof RawJson ? given.parse() : given) as Record<
     string,

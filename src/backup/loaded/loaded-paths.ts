@@ -4,10 +4,10 @@
 import { bodyOf } from "#cluster/membership/paths/snapshot-paths.ts";
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { compare } from "./compare.ts";
 import type { LoadedSnapshot } from "./loaded-record.ts";
 import type { LoadedSnapshots } from "./loaded-snapshots.ts";
@@ -32,7 +32,7 @@ export interface LoadedPathOptions {
 }
 
 export function loadedPaths({ loaded, clusterId, openScheduled }: LoadedPathOptions): AnyPath<unknown>[] {
-  const show = (snapshot: LoadedSnapshot): Reply => {
+  const show = (snapshot: LoadedSnapshot): Response => {
     const error = loaded.problemOf(snapshot);
     const { source } = snapshot;
     return {
@@ -96,7 +96,7 @@ function comparePath(loaded: LoadedSnapshots): AnyPath<unknown> {
     operations: {
       read: systemReads(async (call) => {
         const { snapshot_id: id = "", path = "" } = call.fields;
-        if (path === "") refuse("path: expected a secret, a prefix or a mount");
+        if (path === "") throwInvalidRequest("path: expected a secret, a prefix or a mount");
         const copy = await loaded.open(id, call.request);
         return { data: { ...(await compare(call, copy, path)) } };
       }),

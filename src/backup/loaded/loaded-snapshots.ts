@@ -4,17 +4,17 @@ import { existsSync } from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
-import type { RequestPlace } from "#core/model/services.ts";
+import type { NamespaceRef } from "#core/model/services.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { buildCopy } from "./build-copy.ts";
-import { type CopyOptions, LoadedCopy } from "./loaded-copy.ts";
 import { copyDirectory, LIFE_MS, LOADED_KEY, type LoadedSnapshot, loadedRecord } from "./loaded-record.ts";
+import { SnapshotReader, type SnapshotReaderOptions } from "./snapshot-reader.ts";
 
-export interface LoadedSnapshotsOptions extends Omit<CopyOptions, "id" | "directory"> {
+export interface LoadedSnapshotsOptions extends Omit<SnapshotReaderOptions, "id" | "directory"> {
   /** Names of the members that would forward a recovery as a plain write. */
   readonly outdatedMembers: () => readonly string[];
   readonly dataDirectory: string;
@@ -27,7 +27,7 @@ const SWEEP_MS = 60_000;
 
 export class LoadedSnapshots {
   readonly #options: LoadedSnapshotsOptions;
-  #opened: { readonly id: string; readonly copy: Promise<LoadedCopy> } | undefined;
+  #opened: { readonly id: string; readonly copy: Promise<SnapshotReader> } | undefined;
   #isLoading = false;
   readonly #sweeping = setInterval(() => void this.sweep().catch(() => {}), SWEEP_MS).unref();
 
@@ -48,7 +48,7 @@ export class LoadedSnapshots {
     const { present } = this;
     const isReplaced = source !== undefined && present?.source?.schedule === source.schedule;
     if (this.#isLoading || (present && !isReplaced && this.problemOf(present) === ""))
-      refuse("a snapshot is already loaded: unload it first");
+      throwInvalidRequest("a snapshot is already loaded: unload it first");
     requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;
     const createdMs = thread.clock.wallMs();
@@ -102,7 +102,7 @@ export class LoadedSnapshots {
   }
 
   /** @throws VaultError */
-  async open(id: string, at: RequestPlace): Promise<LoadedCopy> {
+  async open(id: string, at: NamespaceRef): Promise<SnapshotReader> {
     const { present } = this;
     if (present?.id !== id) throw new VaultError("invalid_request", `there is no loaded snapshot ${id}`);
     const problem = this.problemOf(present);
@@ -111,7 +111,7 @@ export class LoadedSnapshots {
     if (this.#opened?.id !== id) {
       this.forget();
       const directory = copyDirectory(this.#options.dataDirectory, present);
-      this.#opened = { id, copy: LoadedCopy.open({ ...this.#options, id, directory }) };
+      this.#opened = { id, copy: SnapshotReader.open({ ...this.#options, id, directory }) };
       this.#opened.copy.catch(() => this.forget());
     }
     const copy = await this.#opened.copy;

@@ -6,7 +6,7 @@ import { recoverAliases } from "#core/identity/mount-aliases.ts";
 import { leaseKey } from "#core/leases/lease-entry.ts";
 import type { MountRecovery, OpenMount } from "#core/model/route.ts";
 import type { MountRemoval } from "#core/mounts/mount-removal.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { recoverLimits } from "#core/quotas/rate-limits.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
@@ -19,7 +19,7 @@ import { decodeStored } from "#storage/state/stored-value.ts";
 import { type ProposalNeeds, proposeConfirmed } from "../propose-confirmed.ts";
 
 export interface RestoreMountOptions {
-  readonly thread: ProposalNeeds & Pick<ThreadResources, "transactor">;
+  readonly thread: ProposalNeeds & Pick<CoreResources, "transactor">;
   readonly identity: Identity;
   readonly removal: MountRemoval;
   readonly by: MountRecovery;
@@ -67,7 +67,7 @@ export async function restoreMount(
     const { result: renamed } = await transactor.run(
       async (transaction) => {
         await removal.endReturn(transaction, namespace, entry);
-        transaction.announce(by.event);
+        transaction.emitEvent(by.event);
         return recoverLimits(reader, transaction, entry);
       },
       { request, accessor: by.accessor },

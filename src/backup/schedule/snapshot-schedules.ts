@@ -2,7 +2,7 @@
 
 import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import { Transaction } from "#core/state/transaction.ts";
@@ -40,7 +40,7 @@ export interface ScheduleMeter {
 
 export interface SchedulesOptions {
   readonly thread: Pick<
-    ThreadResources,
+    CoreResources,
     "transactor" | "store" | "barrier" | "logTimeMs" | "monotonicMs" | "pause"
   >;
   readonly snapshots: Pick<SnapshotPort, "ticket" | "save">;

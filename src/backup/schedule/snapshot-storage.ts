@@ -2,7 +2,7 @@
 import { createReadStream } from "node:fs";
 import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { encodeHex } from "#lib/base/bytes.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
@@ -117,7 +117,7 @@ export class SnapshotBucket implements SnapshotStorage {
     const sent = { length: size, open: (range?: object) => createReadStream(file, range) };
     await this.#calls.write(this.#folder + name, sent, "anything");
     const stored = await this.#calls.open(this.#folder + name).catch((error: unknown) => {
-      if (error instanceof ServiceRefusal && error.status === FORBIDDEN)
+      if (error instanceof ServiceRejection && error.status === FORBIDDEN)
         return `the stored snapshot was not read back: ${error.message}`;
       throw error;
     });

@@ -1,8 +1,8 @@
 // A second core that works on the state after the import. So the usual code writes the records, and nobody
 // sees them before the import is complete.
 
-import type { Answer } from "#core/model/answer.ts";
-import { makeThreadResources, type ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
+import { type CoreResources, createCoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
@@ -20,11 +20,11 @@ import { StagedStore } from "./staged-store.ts";
 import { WithoutEarlierImport } from "./without-earlier-import.ts";
 
 export interface StagedCoreOptions {
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   /** Gets what the import writes. */
   readonly staged: LevelStore;
   /** Wires a core on other resources than the thread's own. */
-  readonly assemble: (thread: ThreadResources) => CoreServices;
+  readonly assemble: (thread: CoreResources) => CoreServices;
   /** The record versions that earlier imports of the same server wrote. */
   readonly earlier: { readonly versions: ReadonlySet<number> } | undefined;
   /** What lies below the staged records. Default: the data of the cluster. */
@@ -37,7 +37,7 @@ const NO_HEADERS = { get: () => undefined, names: () => [] };
 
 /** The same for all namespaces. */
 interface Wiring {
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly parts: CoreServices;
   readonly store: StagedStore;
   readonly visible: WithoutEarlierImport;
@@ -78,7 +78,7 @@ export class StagedCore {
       isMadeHere: earlier && ((key) => earlier.isMadeHere(key)),
       exists: earlier && ((key) => live.get(key) !== undefined),
     });
-    const ofImport = makeThreadResources({
+    const ofImport = createCoreResources({
       ...thread,
       memory: { ...thread.memory, changes },
       store,
@@ -94,7 +94,7 @@ export class StagedCore {
     return new StagedCore(this.#wiring, namespace);
   }
 
-  get thread(): ThreadResources {
+  get thread(): CoreResources {
     return this.#wiring.thread;
   }
 
@@ -145,8 +145,8 @@ export class StagedCore {
    * Whether the writes since the last call have undone a change in this cluster.
    * @param wasImported the last import had the item, so creating it undoes a deletion
    */
-  takeOverwritten(wasImported = false): boolean {
-    return this.#wiring.store.takeOverwritten(wasImported);
+  failoverwritten(wasImported = false): boolean {
+    return this.#wiring.store.failoverwritten(wasImported);
   }
 
   /** Runs `work` and discards its writes. */
@@ -159,7 +159,7 @@ export class StagedCore {
   }
 
   /** A request with all permissions, on the staged data only. @throws VaultError */
-  async request(operation: Operation, path: string, parameters: JsonObject): Promise<Answer> {
+  async request(operation: Operation, path: string, parameters: JsonObject): Promise<CoreResponse> {
     const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
     const request: Request = {
       id: randomUuid(),

@@ -62,7 +62,7 @@ const LISTED = [
 const NAMED_SETTING = /^(?:token-role\/|policy\/[^/]+\/password\/)/;
 
 /** A token's children and leases each rewrite a guard in these areas, which is absent while it has none. */
-const TOKEN_GUARDS = /^(?:token-parent|lease-index)\//;
+const TOKEN_GENERATION_KEYS = /^(?:token-parent|lease-index)\//;
 
 const AUTHENTICATOR = /^factor\/[^/]+\/authenticator\//;
 
@@ -128,7 +128,7 @@ export class StagedStore implements KvStore, Consensus {
     const written = staged.get(key);
     if (written || key === UNSEEN) return written;
     const found = live.get(key);
-    if (found ? key.startsWith("token/") : TOKEN_GUARDS.test(key)) this.dependencies.add(key);
+    if (found ? key.startsWith("token/") : TOKEN_GENERATION_KEYS.test(key)) this.dependencies.add(key);
     return found;
   }
 
@@ -136,7 +136,7 @@ export class StagedStore implements KvStore, Consensus {
    * Whether the writes since the last call have undone a change in this cluster.
    * @param wasImported the last import had the item, so this cluster deleted it if none of its records exist
    */
-  takeOverwritten(wasImported = false): boolean {
+  failoverwritten(wasImported = false): boolean {
     const { overwritten, created, existing } = this.#seen;
     this.#seen = { overwritten: false, created: false, existing: false };
     return overwritten || (wasImported && created && !existing);

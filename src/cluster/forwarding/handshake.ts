@@ -58,7 +58,7 @@ export class CallerHandshake {
   }
 
   /** The reply, before the first request; `undefined`: the other's proof is wrong, or this node is sealed. */
-  answer({ format, nonce, proof }: Handshake): Uint8Array | undefined {
+  respond({ format, nonce, proof }: Handshake): Uint8Array | undefined {
     if (format !== FORWARDING_FORMAT || nonce.length !== NONCE_BYTES) return undefined;
     const nonces = { caller: this.#nonce, receiver: nonce };
     const theirs = this.#prove(handshakeMessage("receiver", this.#identities, nonces));

@@ -1,17 +1,17 @@
 // The outcomes of a request that is not served on this node.
 
 /** An answer that the leader has written. The client gets it unchanged. */
-export class RelayedAnswer {
+export class RelayedResponse {
   readonly status: number;
   readonly contentType: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | undefined;
 
-  constructor(answer: Pick<RelayedAnswer, "status" | "contentType" | "headers" | "body">) {
-    this.status = answer.status;
-    this.contentType = answer.contentType;
-    this.headers = answer.headers;
-    this.body = answer.body;
+  constructor(response: Pick<RelayedResponse, "status" | "contentType" | "headers" | "body">) {
+    this.status = response.status;
+    this.contentType = response.contentType;
+    this.headers = response.headers;
+    this.body = response.body;
   }
 }
 

@@ -6,7 +6,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { ForwardError, Redirection, type RelayedAnswer } from "./outcome.ts";
+import { ForwardError, Redirection, type RelayedResponse } from "./outcome.ts";
 
 /** Another node that leads. */
 export interface Leader {
@@ -16,16 +16,16 @@ export interface Leader {
   readonly apiAddress: string;
 }
 
-export interface ServeOrForwardOptions<Answer> {
+export interface ServeOrForwardOptions<Served> {
   /** Whether this node leads and can serve. */
   readonly isLeading: () => boolean;
   readonly isSealed: () => boolean;
   readonly leader: () => Leader | undefined;
-  readonly serve: (request: Request) => MaybePromise<Answer>;
+  readonly serve: (request: Request) => MaybePromise<Served>;
   /** @throws ForwardError */
-  readonly forward: (leader: Leader, request: Request) => Promise<RelayedAnswer | Answer>;
+  readonly forward: (leader: Leader, request: Request) => Promise<RelayedResponse | Served>;
   /** The answer of a node that does not lead, from its state. `undefined`: the leader is to serve it. */
-  readonly readHere?: (request: Request) => MaybePromise<Answer | undefined>;
+  readonly readHere?: (request: Request) => MaybePromise<Served | undefined>;
   /** Absent: no read does. */
   readonly readHasEffects?: (request: Request) => boolean;
   /** Whether a request may be sent again that a lost leader has perhaps executed. Absent: none may. */
@@ -51,10 +51,10 @@ export class ServeOrForward<Answer> {
     this.#options = options;
   }
 
-  handle(request: Request): MaybePromise<Answer | RelayedAnswer | Redirection> {
+  handle(request: Request): MaybePromise<Answer | RelayedResponse | Redirection> {
     const { isLeading, serve } = this.#options;
     if (!isLeading()) return this.#elsewhere(request);
-    return orElse<Answer | RelayedAnswer | Redirection>(
+    return orElse<Answer | RelayedResponse | Redirection>(
       () => serve(request),
       (error) => {
         if (this.#isFinal(request, error)) throw error;
@@ -63,7 +63,7 @@ export class ServeOrForward<Answer> {
     );
   }
 
-  async #elsewhere(request: Request): Promise<Answer | RelayedAnswer | Redirection> {
+  async #elsewhere(request: Request): Promise<Answer | RelayedResponse | Redirection> {
     const { clock, pause, leader, isSealed, readHere } = this.#options;
     const read = readHere?.(request);
     const own = read && (await read);
@@ -75,8 +75,8 @@ export class ServeOrForward<Answer> {
       // A sealed node can neither serve nor prove to the leader that it is a member.
       if (isSealed()) throw new VaultError("sealed", "Vault is sealed");
       requireAwaited(request);
-      const answer = await this.#attempt(request);
-      if (answer !== undefined) return answer;
+      const response = await this.#attempt(request);
+      if (response !== undefined) return response;
       isSame &&= leader()?.id === first;
       if (clock.monotonicMs() >= untilMs) {
         const why = this.#options.whyNobodyLeads?.();
@@ -89,7 +89,7 @@ export class ServeOrForward<Answer> {
   }
 
   /** `undefined`: not executed, try again. */
-  async #attempt(request: Request): Promise<Answer | RelayedAnswer | Redirection | undefined> {
+  async #attempt(request: Request): Promise<Answer | RelayedResponse | Redirection | undefined> {
     const { isLeading, leader, serve, forward } = this.#options;
     const isHere = isLeading();
     const there = leader();

@@ -44,7 +44,7 @@ export type ConsensusMethods = {
   applyToJoin(applicant: JoinRequest): Promise<void>;
   /** Nodes that have asked so. */
   applicants(): Promise<readonly JoinRequest[]>;
-  applicantAnswered(argument: { id: number }): Promise<void>;
+  applicantResponded(argument: { id: number }): Promise<void>;
   /** Names of the members that would not accept the certificate yet. */
   membersWithout(argument: { pin: string }): readonly string[];
 };

@@ -190,7 +190,7 @@ export class MemberTracker {
     if (!this.#isRemoved) this.#former?.tick(this.#options.clock.monotonicMs());
     if (this.#condition === this.#announced) return;
     this.#announced = this.#condition;
-    this.network.announce();
+    this.network.emitEvent();
     this.#announceChange();
   }
 
@@ -209,7 +209,7 @@ export class MemberTracker {
     const credentials = await openCredentials(dataDirectory, record.nodeId);
     this.#pins = pins;
     this.network.setCredentials(credentials);
-    this.network.announce();
+    this.network.emitEvent();
     this.#announceChange();
   }
 

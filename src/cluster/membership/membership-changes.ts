@@ -46,7 +46,7 @@ export class MembershipChanges {
       const outcome = await this.#propose(transaction, steps);
       if (outcome.kind === "committed") return;
       const mayRepeat = outcome.kind === "conflict" || outcome.kind === "busy";
-      if (!mayRepeat || clock.monotonicMs() > deadlineMs) throw refusalOf(outcome);
+      if (!mayRepeat || clock.monotonicMs() > deadlineMs) throw rejectionOf(outcome);
       await pause(PAUSE_MS);
     }
   }
@@ -59,7 +59,7 @@ export class MembershipChanges {
   }
 }
 
-function refusalOf(outcome: Exclude<Outcome, { kind: "committed" }>): VaultError {
+function rejectionOf(outcome: Exclude<Outcome, { kind: "committed" }>): VaultError {
   if (outcome.kind === "unknown") {
     return new VaultError("outcome_unknown", `write outcome unknown: ${outcome.reason}`);
   }

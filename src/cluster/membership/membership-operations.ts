@@ -19,7 +19,7 @@ import { autopilotState } from "./autopilot/autopilot-state.ts";
 import type { ClusterStatus, MemberView } from "./cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "./dependencies.ts";
 import { Admission, type AdmissionOptions } from "./joining/admission.ts";
-import type { ChallengedNode, JoinAnswer } from "./joining/join-protocol.ts";
+import type { ChallengedNode, JoinResponse } from "./joining/join-protocol.ts";
 import { markRemoved, memberKey, memberRecord, writeMember } from "./member.ts";
 import type { MemberVerifier } from "./member-verifier.ts";
 import { MembershipChanges, type MembershipSteps } from "./membership-changes.ts";
@@ -82,8 +82,8 @@ export class MembershipOperations {
   }
 
   /** @throws VaultError */
-  answer(answer: JoinAnswer): Promise<JsonObject> {
-    return this.#admission.answer(answer);
+  respond(response: JoinResponse): Promise<JsonObject> {
+    return this.#admission.answer(response);
   }
 
   async configuration(): Promise<JsonObject> {

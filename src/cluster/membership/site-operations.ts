@@ -3,7 +3,7 @@
 
 import type { Transaction } from "#core/state/transaction.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { DEFAULT_AUTOPILOT } from "./autopilot/autopilot-config.ts";
 import { healthOf, type MemberHealth, observedMembers } from "./autopilot/autopilot-plan.ts";
 import { type SiteMoveStep, siteMoveStep } from "./autopilot/site-move-plan.ts";
@@ -58,14 +58,18 @@ export class SiteOperations {
     const { status, members, health } = await this.#see();
     const sites = [...new Set(members.flatMap((member) => member.site ?? []))].sort().join(", ");
     if (!site || !members.some((member) => member.site === site)) {
-      refuse(`site: expected one of the cluster's sites, which are ${sites || "not configured"}`);
+      throwInvalidRequest(
+        `site: expected one of the cluster's sites, which are ${sites || "not configured"}`,
+      );
     }
     const homeless = health.filter((member) => member.isVoter && member.site === undefined);
     if (homeless.length > 0) {
-      refuse(`${namesOf(homeless, members)} would keep a vote: configure the site of each node first`);
+      throwInvalidRequest(
+        `${namesOf(homeless, members)} would keep a vote: configure the site of each node first`,
+      );
     }
     if (!health.some((member) => member.site === site && member.wantsVote)) {
-      refuse(`no node of ${site} may vote: all of them joined as non-voters`);
+      throwInvalidRequest(`no node of ${site} may vote: all of them joined as non-voters`);
     }
     const connected = new Set(status.progress.flatMap((one) => (one.isConnected ? one.incarnation : [])));
     const unready = health.filter((member) => {
@@ -73,7 +77,7 @@ export class SiteOperations {
       return member.site === site && member.wantsVote && !(isThere && member.isSealed !== true);
     });
     if (unready.length > 0) {
-      refuse(`${namesOf(unready, members)} is not ready: start, unseal or remove it first`);
+      throwInvalidRequest(`${namesOf(unready, members)} is not ready: start, unseal or remove it first`);
     }
     const leader = members.find(({ incarnation }) => incarnation === status.leader);
     const mainSite = mainSiteOf(

@@ -2,7 +2,7 @@
 // parts, no faster than the other side takes it.
 import { type Server, type ServerWritableStream, type ServiceDefinition, status } from "@grpc/grpc-js";
 import type { Snapshot } from "#raft/core/log-storage.ts";
-import { byteMethod, refuseCall } from "#raft/grpc/byte-methods.ts";
+import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
 import { callerOf } from "#raft/grpc/caller.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
 import { decodePull, encodeEnd, encodeHeader, encodeRecords, type PullQuestion } from "./state-codec.ts";
@@ -46,20 +46,20 @@ export class StateService {
   async #pull(call: Call): Promise<void> {
     const member = callerOf(call.metadata)?.member;
     const question = decodePull(call.request);
-    if (member === undefined) return refuseCall(call, status.PERMISSION_DENIED, "for members only");
+    if (member === undefined) return rejectCall(call, status.PERMISSION_DENIED, "for members only");
     if (question === undefined)
-      return refuseCall(call, status.INVALID_ARGUMENT, "this is not a valid request");
+      return rejectCall(call, status.INVALID_ARGUMENT, "this is not a valid request");
     if (!this.#options.isOurs(question)) {
-      return refuseCall(call, status.FAILED_PRECONDITION, "this is a member of another cluster");
+      return rejectCall(call, status.FAILED_PRECONDITION, "this is a member of another cluster");
     }
     if (this.#underWay >= MAX_TRANSFERS)
-      return refuseCall(call, status.RESOURCE_EXHAUSTED, "too many nodes are already downloading");
+      return rejectCall(call, status.RESOURCE_EXHAUSTED, "too many nodes are already downloading");
     this.#underWay++;
     const download = new Download(call, () => this.#options.active(member));
     try {
       await this.#send(call, question, download);
     } catch (error) {
-      refuseCall(call, status.INTERNAL, (error as Error).message);
+      rejectCall(call, status.INTERNAL, (error as Error).message);
     } finally {
       download.end();
       this.#underWay--;
@@ -69,9 +69,9 @@ export class StateService {
   async #send(call: Call, { atLeast }: PullQuestion, download: Download): Promise<void> {
     await using state = await this.#options.freeze();
     if (state === undefined)
-      return refuseCall(call, status.UNAVAILABLE, "the state is not complete at the moment");
+      return rejectCall(call, status.UNAVAILABLE, "the state is not complete at the moment");
     if (state.snapshot.index < atLeast)
-      return refuseCall(call, status.UNAVAILABLE, "the state does not reach that index");
+      return rejectCall(call, status.UNAVAILABLE, "the state does not reach that index");
     await download.write(encodeHeader(state.snapshot));
     let records = 0;
     for await (const page of state.pages()) {
@@ -130,7 +130,7 @@ class Download {
     this.#hasMoved = false;
     if (this.#stillMs < STALLED_MS || this.#isStalled) return;
     this.#isStalled = true;
-    refuseCall(this.#call, status.DEADLINE_EXCEEDED, "the receiver stopped reading");
+    rejectCall(this.#call, status.DEADLINE_EXCEEDED, "the receiver stopped reading");
     this.#stalled.resolve();
   }
 }

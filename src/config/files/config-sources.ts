@@ -22,42 +22,42 @@ export function readConfigSources(
   files: FileAccess,
   problems: ProblemList,
 ): readonly ConfigSource[] {
-  const refuse = (name: string, reason: string): undefined => {
+  const reject = (name: string, reason: string): undefined => {
     problems.error({ source: name, line: 0, column: 0 }, "", reason);
   };
-  const names = paths.flatMap((path) => expand(path, files, refuse));
+  const names = paths.flatMap((path) => expand(path, files, reject));
   if (names.length > MAX_FILES) {
-    refuse(paths[0] ?? "", `is one of more than ${MAX_FILES} configuration files`);
+    reject(paths[0] ?? "", `is one of more than ${MAX_FILES} configuration files`);
     return [];
   }
   const seen = new Set<string>();
   return names.flatMap((name) => {
     const realPath = files.facts(name)?.realPath ?? name;
-    if (seen.has(realPath)) refuse(name, "is given twice");
+    if (seen.has(realPath)) reject(name, "is given twice");
     if (seen.has(realPath)) return [];
     seen.add(realPath);
-    const text = readText(name, files, refuse);
+    const text = readText(name, files, reject);
     return text === undefined ? [] : [{ name, text }];
   });
 }
 
-type Refuse = (name: string, reason: string) => undefined;
+type Reject = (name: string, reason: string) => undefined;
 
-function expand(path: string, files: FileAccess, refuse: Refuse): readonly string[] {
+function expand(path: string, files: FileAccess, reject: Reject): readonly string[] {
   if (files.facts(path)?.kind !== "directory") return [path];
   const names = (files.list(path) ?? [])
     .filter((name) => /\.(?:hcl|json)$/.test(name) && !name.startsWith("."))
     .sort()
     .map((name) => `${withoutLastSlashes(path)}/${name}`)
     .filter((name) => files.facts(name)?.kind !== "directory");
-  if (names.length === 0) refuse(path, "contains no *.hcl or *.json file");
+  if (names.length === 0) reject(path, "contains no *.hcl or *.json file");
   return names;
 }
 
-function readText(name: string, files: FileAccess, refuse: Refuse): string | undefined {
+function readText(name: string, files: FileAccess, reject: Reject): string | undefined {
   const content = files.read(name, MAX_FILE_BYTES);
-  if (typeof content === "string") return refuse(name, describeReadFault(content));
-  return decodeText(content) ?? refuse(name, `is not UTF-8 text${placeOfFault(content)}`);
+  if (typeof content === "string") return reject(name, describeReadFault(content));
+  return decodeText(content) ?? reject(name, `is not UTF-8 text${placeOfFault(content)}`);
 }
 
 /** Merges all texts into one object. A text that cannot be parsed is reported and skipped. */

@@ -73,9 +73,9 @@ function readStatus(
 
 function readHeader(stanza: Stanza<ResponseHeaderKey>, item: HclItem): ResponseHeader | undefined {
   const [{ name, position }] = item.keys;
-  const refuse = (reason: string): undefined => refuseHeader(stanza, position, reason);
-  if (!TOKEN.test(name)) return refuse("contains an invalid header name");
-  if (FRAMING.test(name)) return refuse(`cannot set ${name}, which is set by the server`);
+  const reject = (reason: string): undefined => rejectHeader(stanza, position, reason);
+  if (!TOKEN.test(name)) return reject("contains an invalid header name");
+  if (FRAMING.test(name)) return reject(`cannot set ${name}, which is set by the server`);
   if (/^x-vault-/i.test(name)) {
     stanza.context.problems.warn(
       position,
@@ -92,10 +92,10 @@ function readHeader(stanza: Stanza<ResponseHeaderKey>, item: HclItem): ResponseH
     .join("; ");
   return /^[\t\x20-\x7e\x80-\xff]*$/.test(value)
     ? { name, value }
-    : refuse("contains an invalid header value");
+    : reject("contains an invalid header value");
 }
 
-function refuseHeader(stanza: Stanza<ResponseHeaderKey>, position: HclPosition, reason: string): undefined {
+function rejectHeader(stanza: Stanza<ResponseHeaderKey>, position: HclPosition, reason: string): undefined {
   stanza.context.problems.error(position, fieldOf(stanza), reason);
 }
 

@@ -2,7 +2,7 @@
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
-import { ignored, type KeyTable, refused, used } from "#lib/config-reader/key-table.ts";
+import { ignored, type KeyTable, rejected, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { readTlsIssuer, TLS_ISSUER_KEYS } from "./tls-issuer.ts";
 
@@ -43,17 +43,17 @@ export const TLS_KEYS = {
   }),
   tls_auto_reload_interval: used("How often to check the files.", { defaultValue: '"10s"' }),
   tls_prefer_server_cipher_suites: ignored("the order cannot be configured"),
-  tls_acme_ca_directory: refused(ACME),
-  tls_acme_test_ca_directory: refused(ACME),
-  tls_acme_ca_root: refused(ACME),
-  tls_acme_cache_path: refused(ACME),
-  tls_acme_domains: refused(ACME),
-  tls_acme_email: refused(ACME),
-  tls_acme_key_type: refused(ACME),
-  tls_acme_eab_key_id: refused(ACME),
-  tls_acme_eab_mac_key: refused(ACME, { secret: true }),
-  tls_acme_disable_http_challenge: refused(ACME),
-  tls_acme_disable_alpn_challenge: refused(ACME),
+  tls_acme_ca_directory: rejected(ACME),
+  tls_acme_test_ca_directory: rejected(ACME),
+  tls_acme_ca_root: rejected(ACME),
+  tls_acme_cache_path: rejected(ACME),
+  tls_acme_domains: rejected(ACME),
+  tls_acme_email: rejected(ACME),
+  tls_acme_key_type: rejected(ACME),
+  tls_acme_eab_key_id: rejected(ACME),
+  tls_acme_eab_mac_key: rejected(ACME, { secret: true }),
+  tls_acme_disable_http_challenge: rejected(ACME),
+  tls_acme_disable_alpn_challenge: rejected(ACME),
 } satisfies KeyTable;
 
 type TlsKey = keyof typeof TLS_KEYS;

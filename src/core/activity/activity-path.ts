@@ -3,12 +3,12 @@
 import { parseDurationMs } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { idsFrom, namespaceCreatedAtMs } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -65,7 +65,7 @@ export function activityPath(options: ActivityPathOptions): AnyPath<unknown> {
   });
 }
 
-async function readActivity(options: ActivityPathOptions, call: Call): Promise<Reply> {
+async function readActivity(options: ActivityPathOptions, call: Call): Promise<Response> {
   const query = { ...queryOf(options, call), tenancy: await tenancyOf(call) };
   const found = await options.search(query);
   const { events, completeFromMs } = mergeFindings(found, query.limit);
@@ -108,7 +108,7 @@ function queryOf(
   const { request, transaction } = call;
   const { namespacePath = "" } = request;
   const unknown = kind.find((one) => !Object.hasOwn(ACTIVITY_KINDS, one));
-  if (unknown !== undefined) refuse(`kind must be one of ${KINDS.join(", ")}`);
+  if (unknown !== undefined) throwInvalidRequest(`kind must be one of ${KINDS.join(", ")}`);
   const entity = person === "" ? undefined : entityNamed(transaction, namespacePath, person);
   return {
     namespacePath,
@@ -127,7 +127,9 @@ function timeOf(name: string, given: string, nowMs: number): number {
   const timeMs = parseRfc3339(/^\d{4}-\d\d-\d\d$/.test(given) ? `${given}T00:00:00Z` : given);
   if (timeMs !== undefined) return timeMs;
   const ago = parseDurationMs(given);
-  return typeof ago === "number" ? nowMs - ago : refuse(`${name} must be a time or a duration such as 24h`);
+  return typeof ago === "number"
+    ? nowMs - ago
+    : throwInvalidRequest(`${name} must be a time or a duration such as 24h`);
 }
 
 function shownEvent(

@@ -9,7 +9,7 @@ export const ACTIVITY_KINDS = {
   write: ({ deed }) => deed === "write",
   delete: ({ deed }) => deed === "delete",
   login: ({ deed }) => deed === "login",
-  refused: ({ errorCode }) => REFUSALS.has(errorCode),
+  refused: ({ errorCode }) => REJECTIONS.has(errorCode),
   secrets: (event) => isChange(event) && isKvType(event.mountType),
   rights: (event, { rightsPaths }) => isChange(event) && changesRights(event, rightsPaths),
   "root-tokens": ({ makesRootToken }) => makesRootToken,
@@ -47,7 +47,7 @@ export interface ActivityPlace {
   readonly paths: readonly string[];
 }
 
-const REFUSALS: ReadonlySet<string> = new Set(["permission_denied", "invalid_credentials"]);
+const REJECTIONS: ReadonlySet<string> = new Set(["permission_denied", "invalid_credentials"]);
 
 /**
  * What programs and this page ask all the time about themselves, the search in this log among them. It only

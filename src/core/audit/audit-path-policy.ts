@@ -38,7 +38,7 @@ export class AuditPathRules {
   admit(path: string, prefix: string): string {
     const real = resolveAuditPath(path, this.#options.files);
     if (real.split(sep).some((segment) => segment.startsWith("."))) {
-      throw refusal("it must not be a hidden file, or in a hidden directory");
+      throw rejection("it must not be a hidden file, or in a hidden directory");
     }
     this.#checkLocation(real);
     this.#checkFile(real, prefix);
@@ -49,16 +49,16 @@ export class AuditPathRules {
     const { forbidden, configuration = [], allowed } = this.#options;
     const isRead = (folder: string) => realPath(resolve(folder), this.#options.files) === dirname(real);
     if (/\.(?:hcl|json)$/.test(real) && configuration.some(isRead)) {
-      throw refusal("it must not be a file that the server reads as its configuration");
+      throw rejection("it must not be a file that the server reads as its configuration");
     }
     if (SYSTEM.some((directory) => this.#isInside(real, directory))) {
-      throw refusal("it must not be in a directory of the operating system");
+      throw rejection("it must not be in a directory of the operating system");
     }
     if (forbidden.some((directory) => this.#isInside(real, directory))) {
-      throw refusal("it must not be in a directory that the server reads: data, binaries, plugins");
+      throw rejection("it must not be in a directory that the server reads: data, binaries, plugins");
     }
     if (allowed && !allowed.some((directory) => this.#isInside(real, directory))) {
-      throw refusal("it must be in one of the directories that the configuration allows for audit files");
+      throw rejection("it must be in one of the directories that the configuration allows for audit files");
     }
   }
 
@@ -72,10 +72,10 @@ export class AuditPathRules {
     const { files } = this.#options;
     const found = files.lstatSync(real, { throwIfNoEntry: false });
     if (!found) return;
-    if (found.isSymbolicLink()) throw refusal("it must not be a symbolic link");
-    if (!found.isFile()) throw refusal("it must be a regular file");
+    if (found.isSymbolicLink()) throw rejection("it must not be a symbolic link");
+    if (!found.isFile()) throw rejection("it must be a regular file");
     if (found.size > 0 && !this.#isAuditLog(real, prefix)) {
-      throw refusal("the file already exists, and is not an audit log with this format and prefix");
+      throw rejection("the file already exists, and is not an audit log with this format and prefix");
     }
   }
 
@@ -116,6 +116,6 @@ function realPath(path: string, files: AuditFiles): string {
   }
 }
 
-function refusal(rule: string): VaultError {
+function rejection(rule: string): VaultError {
   return new VaultError("invalid_request", `file_path is not allowed: ${rule}`);
 }

@@ -1,5 +1,5 @@
 // Paths of audit devices, which become part of storage keys and metric names: so characters are restricted.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 const MAX_LENGTH = 128;
 const PLAIN = /^\w[\w.+-]*(?:\/\w[\w.+-]*)*\/$/;
@@ -8,10 +8,12 @@ const PLAIN = /^\w[\w.+-]*(?:\/\w[\w.+-]*)*\/$/;
 export function devicePath(path: string): string {
   const whole = path.endsWith("/") ? path : `${path}/`;
   if (whole.length > MAX_LENGTH) {
-    refuse(`the path of an audit device can have at most ${MAX_LENGTH} characters`);
+    throwInvalidRequest(`the path of an audit device can have at most ${MAX_LENGTH} characters`);
   }
   if (PLAIN.test(whole)) return whole;
-  refuse('the path of an audit device can contain only letters, digits, "-", "_", "+", "." and "/"');
+  throwInvalidRequest(
+    'the path of an audit device can contain only letters, digits, "-", "_", "+", "." and "/"',
+  );
 }
 
 /** Whether one path lies at or below the other. */

@@ -1,9 +1,9 @@
 // sys/config/cors: the origins whose web pages may call the API.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { allowedHeaders, CORS_KEY, corsRecord } from "./cors.ts";
@@ -47,7 +47,7 @@ export function corsPaths(): AnyPath<unknown>[] {
   ];
 }
 
-function read(transaction: Transaction): Reply {
+function read(transaction: Transaction): Response {
   const cors = transaction.read(corsRecord, CORS_KEY);
   if (!cors) return { data: { enabled: false } };
   return {
@@ -69,14 +69,15 @@ function disable(transaction: Transaction): undefined {
 
 function checkOrigins(origins: readonly string[]): void {
   if (origins.length === 0) {
-    refuse("allowed_origins: at least one origin must be provided");
+    throwInvalidRequest("allowed_origins: at least one origin must be provided");
   }
   // "*" is safe: browsers do not send tokens automatically, and pages cannot read those of another origin.
   if (origins.length === 1 && origins[0] === "*") return;
-  if (origins.includes("*")) refuse("allowed_origins: to allow all origins the '*' must be the only value");
+  if (origins.includes("*"))
+    throwInvalidRequest("allowed_origins: to allow all origins the '*' must be the only value");
   checkEntries("allowed_origins", origins, MAX_ORIGIN_LENGTH);
   if (origins.every(isOrigin)) return;
-  refuse(
+  throwInvalidRequest(
     "allowed_origins: expected origins as browsers send them: scheme, host in lowercase, and port unless it is the default",
   );
 }
@@ -89,11 +90,12 @@ function isOrigin(text: string): boolean {
 function checkHeaders(headers: readonly string[]): void {
   checkEntries("allowed_headers", headers, MAX_HEADER_LENGTH);
   if (headers.every((name) => HEADER_NAME.test(name))) return;
-  refuse("allowed_headers: contains an invalid header name");
+  throwInvalidRequest("allowed_headers: contains an invalid header name");
 }
 
 function checkEntries(field: string, entries: readonly string[], maxLength: number): void {
-  if (entries.length > MAX_ENTRIES) refuse(`${field}: at most ${MAX_ENTRIES} entries are allowed`);
+  if (entries.length > MAX_ENTRIES)
+    throwInvalidRequest(`${field}: at most ${MAX_ENTRIES} entries are allowed`);
   if (entries.every(({ length }) => length <= maxLength)) return;
-  refuse(`${field}: an entry can have at most ${maxLength} characters`);
+  throwInvalidRequest(`${field}: an entry can have at most ${maxLength} characters`);
 }

@@ -1,10 +1,10 @@
 // sys/config/ui/headers: additional HTTP headers for the web UI.
 
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireEveryCase } from "../model/acl.ts";
 import {
   type SystemReadCall,
@@ -73,32 +73,33 @@ function stored(transaction: Pick<Transaction, "read">): PageHeaders {
   return transaction.read(pageHeadersRecord, PAGE_HEADERS_KEY) ?? {};
 }
 
-function list(transaction: Transaction): Reply | undefined {
+function list(transaction: Transaction): Response | undefined {
   const keys = Object.keys(stored(transaction)).sort();
   return keys.length === 0 ? undefined : { data: { keys } };
 }
 
-function read({ fields, transaction }: ReadCall): Reply | undefined {
+function read({ fields, transaction }: ReadCall): Response | undefined {
   const values = stored(transaction)[headerCase(fields.header)];
   if (!values) return undefined;
   return { data: fields.multivalue ? { values } : { value: values[0] ?? "" } };
 }
 
-function update({ fields, transaction, warn }: WriteCall): Reply {
+function update({ fields, transaction, warn }: WriteCall): Response {
   const { header = "", values = [] } = fields;
-  if (header === "" || values.length === 0) refuse("header and values must be specified");
+  if (header === "" || values.length === 0) throwInvalidRequest("header and values must be specified");
   const name = headerCase(header);
-  if (name.startsWith("X-Vault-")) refuse("X-Vault headers cannot be set");
-  if (!NAME.test(name)) refuse("header: invalid header name");
+  if (name.startsWith("X-Vault-")) throwInvalidRequest("X-Vault headers cannot be set");
+  if (!NAME.test(name)) throwInvalidRequest("header: invalid header name");
   if (GUARDED.test(name) && !isUnchanged(name, values))
-    refuse(`header: ${name} cannot be changed, since the web UI depends on it`);
+    throwInvalidRequest(`header: ${name} cannot be changed, since the web UI depends on it`);
   if (!values.every((value) => VALUE.test(value))) {
-    refuse("values: only printable ASCII characters are allowed, without line breaks");
+    throwInvalidRequest("values: only printable ASCII characters are allowed, without line breaks");
   }
   const all = { ...stored(transaction), [name]: values };
-  if (Object.keys(all).length > MAX_HEADERS) refuse(`header: at most ${MAX_HEADERS} headers can be set`);
+  if (Object.keys(all).length > MAX_HEADERS)
+    throwInvalidRequest(`header: at most ${MAX_HEADERS} headers can be set`);
   if (JSON.stringify(all).length > MAX_TOTAL_LENGTH) {
-    refuse(`values: all headers together can have at most ${MAX_TOTAL_LENGTH} characters`);
+    throwInvalidRequest(`values: all headers together can have at most ${MAX_TOTAL_LENGTH} characters`);
   }
   transaction.write(pageHeadersRecord, PAGE_HEADERS_KEY, all);
   if (name === CSP)

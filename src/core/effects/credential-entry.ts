@@ -5,7 +5,7 @@ import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { markRecord, workKey } from "../model/outside-work.ts";
+import { markRecord, workKey } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 export interface CredentialEntry extends Connection {

@@ -5,7 +5,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -33,7 +33,7 @@ export function credentialPaths(options: CredentialPathsOptions): AnyPath<unknow
   ];
 }
 
-async function describeAll(options: CredentialPathsOptions, call: SystemReadCall): Promise<Reply> {
+async function describeAll(options: CredentialPathsOptions, call: SystemReadCall): Promise<Response> {
   const { transaction, request } = call;
   const { namespace } = request;
   const prefix = credentialPrefix(namespace);
@@ -47,7 +47,7 @@ async function describeAll(options: CredentialPathsOptions, call: SystemReadCall
       if (!mount || !isVisible(call, mount, declared?.describedAt?.(name) ?? [])) continue;
       const entry = transaction.peek(credentialRecord, key);
       if (!entry) continue;
-      const { changedAtWallMs, nextChangeWallMs, refusals = 0 } = entry;
+      const { changedAtWallMs, nextChangeWallMs, refusals: rejections = 0 } = entry;
       credentials.push({
         mount: mount.path,
         mount_type: mount.type,
@@ -55,7 +55,7 @@ async function describeAll(options: CredentialPathsOptions, call: SystemReadCall
         name,
         changed: changedAtWallMs > 0 ? formatRfc3339(changedAtWallMs) : null,
         next_change: nextChangeWallMs === undefined ? null : formatRfc3339(nextChangeWallMs),
-        is_refused: refusals > 0,
+        is_refused: rejections > 0,
         renew: renewal(mount, declared?.event?.(name).path, request.namespacePath),
       });
     }

@@ -1,16 +1,16 @@
 // Changes passwords that are due, and completes changes that a request or a former leader left unfinished.
 // Those use the same new value, since it may already be active.
 import type { Secret } from "#lib/base/secret.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import {
   ABANDONED_AFTER_MS,
-  type ActRunner,
+  type ExternalCallRunner,
+  type ExternalWork,
+  type ExternalWorker,
   type FindMountOf,
-  type OutsideWork,
-  type OutsideWorker,
-  refusalIn,
-} from "../model/outside-work.ts";
+  rejectionIn,
+} from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
@@ -25,7 +25,7 @@ const EARLY_MS = 1000;
 
 export interface CredentialWorkOptions extends Pick<CoreThread, "transactor" | "logger"> {
   findMount: FindMountOf;
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
   wallMs(): number;
 }
 
@@ -35,7 +35,7 @@ interface Change {
   next: string;
 }
 
-export class CredentialWork implements OutsideWorker {
+export class CredentialWork implements ExternalWorker {
   readonly kind = "credential";
   readonly #options: CredentialWorkOptions;
 
@@ -43,7 +43,7 @@ export class CredentialWork implements OutsideWorker {
     this.#options = options;
   }
 
-  async perform(work: OutsideWork): Promise<void> {
+  async perform(work: ExternalWork): Promise<void> {
     const change = await this.#begin(work);
     if (!change) return;
     const { mount, credential, next } = change;
@@ -51,10 +51,12 @@ export class CredentialWork implements OutsideWorker {
     let made: Secret | undefined;
     try {
       const declared = mount.engine.credentials?.find((one) => one.name === kind);
-      const apply = async (act: Act) => declared?.apply(mount.instance, name, credential, act);
-      made = (await this.#options.acts.run(mount, credential, apply, { purpose: "change" })) || undefined;
+      const apply = async (externalCall: ExternalCall) =>
+        declared?.apply(mount.instance, name, credential, externalCall);
+      made =
+        (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
     } catch (error) {
-      await this.#refused(work, refusalIn(error));
+      await this.#rejected(work, rejectionIn(error));
       return;
     }
     await this.#with(work, (credentials) => credentials.settle(kind, name, next, made && textOf(made)));
@@ -63,7 +65,7 @@ export class CredentialWork implements OutsideWorker {
   /** Credentials stay in the queue, since they are still needed. */
   async abandon(): Promise<void> {}
 
-  async #begin(work: OutsideWork): Promise<Change | undefined> {
+  async #begin(work: ExternalWork): Promise<Change | undefined> {
     const [kind, name] = placeOf(work);
     return this.#with(work, async (credentials, { mount, transaction }) => {
       const entry = credentials.entry(kind, name);
@@ -88,7 +90,7 @@ export class CredentialWork implements OutsideWorker {
   /** The value for a change that begins now. */
   async #next(
     credentials: MountCredentials,
-    work: OutsideWork,
+    work: ExternalWork,
     entry: CredentialEntry,
   ): Promise<CredentialEntry | undefined> {
     const [kind, name] = placeOf(work);
@@ -109,12 +111,12 @@ export class CredentialWork implements OutsideWorker {
       return { ...entry, next: textOf(await makeNext(credentials.instance, name, views)) };
     } catch (error) {
       // Such as a password policy that was deleted.
-      this.#postpone(credentials, work, entry, refusalIn(error));
+      this.#postpone(credentials, work, entry, rejectionIn(error));
       return undefined;
     }
   }
 
-  async #refused(work: OutsideWork, reason: string): Promise<void> {
+  async #rejected(work: ExternalWork, reason: string): Promise<void> {
     const [kind, name] = placeOf(work);
     await this.#with(work, (credentials) => {
       const entry = credentials.entry(kind, name);
@@ -122,18 +124,18 @@ export class CredentialWork implements OutsideWorker {
     });
   }
 
-  #postpone(credentials: MountCredentials, work: OutsideWork, entry: CredentialEntry, reason: string): void {
+  #postpone(credentials: MountCredentials, work: ExternalWork, entry: CredentialEntry, reason: string): void {
     const [kind, name] = placeOf(work);
-    const refusals = (entry.refusals ?? 0) + 1;
-    const retryMs = Math.min(FIRST_RETRY_MS * 2 ** (refusals - 1), MAX_RETRY_MS);
-    const fields = { kind, name, refusals, reason };
+    const rejections = (entry.refusals ?? 0) + 1;
+    const retryMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
+    const fields = { kind, name, refusals: rejections, reason };
     this.#options.logger.warn("could not change a password; will retry", fields);
-    credentials.change(kind, name, { ...entry, refusals, dueAtMs: credentials.nowMs + retryMs });
+    credentials.change(kind, name, { ...entry, refusals: rejections, dueAtMs: credentials.nowMs + retryMs });
   }
 
   /** `undefined` when the mount is gone. */
   async #with<T>(
-    { namespace, accessor }: OutsideWork,
+    { namespace, accessor }: ExternalWork,
     run: (
       credentials: MountCredentials,
       of: { mount: OpenMount; transaction: Transaction },
@@ -159,7 +161,7 @@ function isBeingRemoved(transaction: Transaction, { entry }: OpenMount): boolean
   );
 }
 
-function placeOf({ id }: OutsideWork): [kind: string, name: string] {
+function placeOf({ id }: ExternalWork): [kind: string, name: string] {
   const slash = id.indexOf("/");
   return [id.slice(0, slash), id.slice(slash + 1)];
 }

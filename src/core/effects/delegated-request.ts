@@ -1,12 +1,12 @@
 // A request that a plugin executes, once. If its outcome cannot be committed, the plugin is to undo it.
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Answer, SettleEffect, StartedEffect } from "../model/answer.ts";
-import type { ActRunner } from "../model/outside-work.ts";
+import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
+import type { ExternalCallRunner } from "../model/external-work.ts";
 import type { EffectOrigin } from "../model/services.ts";
-import { failureOf, wasSent } from "./act-failure.ts";
+import { failureOf, wasSent } from "./external-call-failure.ts";
 
 /** Limit of parallel requests to one mount, so that a plugin that hangs does not block other mounts. */
 const WIDTH = 32;
@@ -14,52 +14,58 @@ const NEVER = { untilWallMs: Number.POSITIVE_INFINITY };
 const WHERE = { connection: "", width: WIDTH };
 
 export class DelegatedRequest implements StartedEffect {
-  readonly #options: { readonly acts: ActRunner; readonly logger: Logger };
+  readonly #options: { readonly externalCalls: ExternalCallRunner; readonly logger: Logger };
   readonly #effect: Effect;
   readonly #origin: EffectOrigin;
 
-  constructor(options: { acts: ActRunner; logger: Logger }, effect: Effect, origin: EffectOrigin) {
+  constructor(
+    options: { externalCalls: ExternalCallRunner; logger: Logger },
+    effect: Effect,
+    origin: EffectOrigin,
+  ) {
     this.#options = options;
     this.#effect = effect;
     this.#origin = origin;
   }
 
-  async perform(commit: (settle: SettleEffect) => Promise<Answer>): Promise<Answer> {
+  async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
     const { instance } = this.#origin.openMount;
-    const answered = await this.#send();
+    const received = await this.#send();
     try {
-      return await commit(async (call) => ({ reply: await this.#effect.settle(instance, answered, call) }));
+      return await commit(async (call) => ({
+        response: await this.#effect.commitOutcome(instance, received, call),
+      }));
     } catch (error) {
       // The lease may have been committed. Then its revocation removes what was created.
       if (error instanceof VaultError && error.code === "outcome_unknown") throw error;
-      throw failureOf(error, await this.#withdraw(answered));
+      throw failureOf(error, await this.#withdraw(received));
     }
   }
 
   async #send(): Promise<unknown> {
     const { openMount: mount, clientWaitsMs } = this.#origin;
     try {
-      return await this.#options.acts.run(
+      return await this.#options.externalCalls.run(
         mount,
         WHERE,
-        (act) => this.#effect.act(mount.instance, act, NEVER),
+        (externalCall) => this.#effect.execute(mount.instance, externalCall, NEVER),
         { clientWaitsMs },
       );
     } catch (error) {
       // The plugin's own error.
       if (error instanceof VaultError) throw error;
-      throw failureOf(error, error instanceof RefusedAct || !wasSent(error));
+      throw failureOf(error, error instanceof RejectedCallError || !wasSent(error));
     }
   }
 
   /** @returns whether nothing is left */
-  async #withdraw(answered: unknown): Promise<boolean> {
+  async #withdraw(received: unknown): Promise<boolean> {
     const { openMount: mount } = this.#origin;
     try {
-      await this.#options.acts.run(
+      await this.#options.externalCalls.run(
         mount,
         WHERE,
-        async (act) => this.#effect.withdraw?.(mount.instance, answered, act),
+        async (externalCall) => this.#effect.withdraw?.(mount.instance, received, externalCall),
         { isCleanup: true },
       );
       return true;

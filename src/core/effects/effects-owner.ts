@@ -3,7 +3,7 @@
 // to accounts wait (docs/decisions/effects.md).
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import { LATE_MS } from "../model/outside-work.ts";
+import { LATE_MS } from "../model/external-work.ts";
 import { CLUSTER_KEY, clusterRecord } from "../state/cluster-record.ts";
 import { OWNER_KEY, type OwnerRecord, ownerRecord } from "../state/effects-owner-record.ts";
 import type { StateCache } from "../state/state-cache.ts";
@@ -117,7 +117,7 @@ export class EffectsOwner {
   }
 
   /** Called with the first effect, to record this cluster as the owner. */
-  settle(transaction: Transaction): void {
+  commitOutcome(transaction: Transaction): void {
     if (!this.#read()) this.claim(transaction);
   }
 

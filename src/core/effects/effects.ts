@@ -3,9 +3,9 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { StartedEffect } from "../model/answer.ts";
 import { ChangeUnderWay } from "../model/change-under-way.ts";
-import { ABANDONED_AFTER_MS } from "../model/outside-work.ts";
+import type { StartedEffect } from "../model/core-response.ts";
+import { ABANDONED_AFTER_MS } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { EffectOrigin, EffectService } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -40,11 +40,11 @@ export class Effects implements EffectService {
     if (held !== undefined) throw new VaultError("invalid_request", held);
     const { intent } = effect;
     if (intent.kind === "delegated") {
-      effectsOwner.settle(transaction);
+      effectsOwner.commitOutcome(transaction);
       return new DelegatedRequest(this.#options, effect, origin);
     }
     if (intent.kind === "query") return new Query(this.#options, effect, origin);
-    effectsOwner.settle(transaction);
+    effectsOwner.commitOutcome(transaction);
     if (intent.kind === "secret") {
       const dueAtMs = transaction.nowMs + ABANDONED_AFTER_MS;
       const { secret, account } = intent;

@@ -3,10 +3,10 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential, CredentialInForce, Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Connection, CredentialChange } from "#sdk/logical/effects/intent.ts";
-import type { MountViews } from "#sdk/logical/view.ts";
-import { ABANDONED_AFTER_MS, announceWork, LATE_MS, retryRefused } from "../model/outside-work.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
+import { ABANDONED_AFTER_MS, bumpWorkGeneration, LATE_MS, retryRejected } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
-import { eventOfRequest } from "../state/event-note.ts";
+import { eventOfRequest } from "../state/event-record.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
@@ -76,9 +76,9 @@ export class MountCredentials implements Credentials {
     return `the last change of the password of ${JSON.stringify(name)} did not complete: the account has either the last password read from Coffer or an unknown new one. Reset it in the external system`;
   }
 
-  retryRefused(connection: string): void {
+  retryRejected(connection: string): void {
     const { transaction, namespace, mount } = this.#options;
-    retryRefused(transaction, { namespace, accessor: mount.entry.accessor, connection });
+    retryRejected(transaction, { namespace, accessor: mount.entry.accessor, connection });
   }
 
   entry(kind: string, name: string): CredentialEntry | undefined {
@@ -87,8 +87,15 @@ export class MountCredentials implements Credentials {
 
   /** Whether a change runs that nothing has disturbed yet: whoever wants another one waits for its end. */
   isChanging(kind: string, name: string): boolean {
-    const { next, isDoubtful, isRestored, refusals, repeatAtMs, dueAtMs = 0 } = this.entry(kind, name) ?? {};
-    const isDisturbed = isDoubtful || isRestored || refusals !== undefined || repeatAtMs !== undefined;
+    const {
+      next,
+      isDoubtful,
+      isRestored,
+      refusals: rejections,
+      repeatAtMs,
+      dueAtMs = 0,
+    } = this.entry(kind, name) ?? {};
+    const isDisturbed = isDoubtful || isRestored || rejections !== undefined || repeatAtMs !== undefined;
     return next !== undefined && !isDisturbed && dueAtMs > this.nowMs;
   }
 
@@ -153,7 +160,7 @@ export class MountCredentials implements Credentials {
         ...(isDoubtful && { quietUntilMs: transaction.nowMs + LATE_MS }),
       }),
     );
-    if (current !== value) this.#announce(kind, name);
+    if (current !== value) this.#emitEvent(kind, name);
     return true;
   }
 
@@ -184,10 +191,10 @@ export class MountCredentials implements Credentials {
   }
 
   /** What the engine needs to decide about a credential. */
-  get views(): Pick<MountViews, "storage" | "settings"> & { wallMs: number } {
+  get views(): Pick<MountViews, "storage" | "cachedStorage"> & { wallMs: number } {
     const { transaction, namespace, mount, wallMs } = this.#options;
-    const { storage, settings } = viewsOfMount(transaction, { namespace, uuid: mount.entry.uuid });
-    return { storage, settings, wallMs };
+    const { storage, cachedStorage } = viewsOfMount(transaction, { namespace, uuid: mount.entry.uuid });
+    return { storage, cachedStorage, wallMs };
   }
 
   /** Converts the wall-clock time of the next change to log time. */
@@ -209,16 +216,16 @@ export class MountCredentials implements Credentials {
   #write(kind: string, name: string, entry: CredentialEntry | undefined): void {
     const { transaction } = this.#options;
     writeCredential(transaction, this.#place(kind, name), entry);
-    if ((entry?.dueAtMs ?? Number.POSITIVE_INFINITY) <= transaction.nowMs) announceWork(transaction);
+    if ((entry?.dueAtMs ?? Number.POSITIVE_INFINITY) <= transaction.nowMs) bumpWorkGeneration(transaction);
   }
 
-  #announce(kind: string, name: string): void {
+  #emitEvent(kind: string, name: string): void {
     const event = this.kindOf(kind)?.event?.(name);
     if (!event) return;
     const { transaction, mount } = this.#options;
     const { type, path, dataPath } = event;
     const request = { path: mount.entry.path + path };
-    transaction.announce(eventOfRequest(request, mount.entry, { type, dataPath, metadata: { name } }));
+    transaction.emitEvent(eventOfRequest(request, mount.entry, { type, dataPath, metadata: { name } }));
   }
 
   #place(kind: string, name: string): CredentialPlace {

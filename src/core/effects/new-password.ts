@@ -2,15 +2,15 @@
 // unknown, the leader completes the change.
 import { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Answer, SettleEffect, StartedEffect } from "../model/answer.ts";
+import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
 import type { EffectOrigin } from "../model/services.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Transactor } from "../state/transactor.ts";
-import { failureOf, wasSent } from "./act-failure.ts";
 import { type CredentialEntry, textOf } from "./credential-entry.ts";
+import { failureOf, wasSent } from "./external-call-failure.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 import type { NewSecretOptions } from "./new-secret.ts";
 
@@ -23,8 +23,10 @@ export interface PasswordEffect {
   entry: CredentialEntry;
 }
 
-type NewPasswordOptions = Pick<NewSecretOptions, "acts" | "wallMs" | "logger"> & { transactor: Transactor };
-type Commit = (settle: SettleEffect) => Promise<Answer>;
+type NewPasswordOptions = Pick<NewSecretOptions, "externalCalls" | "wallMs" | "logger"> & {
+  transactor: Transactor;
+};
+type Commit = (commitOutcome: CommitOutcome) => Promise<CoreResponse>;
 
 export class NewPassword implements StartedEffect {
   readonly #options: NewPasswordOptions;
@@ -35,16 +37,21 @@ export class NewPassword implements StartedEffect {
     this.#started = begun;
   }
 
-  async perform(commit: Commit): Promise<Answer> {
+  async perform(commit: Commit): Promise<CoreResponse> {
     const { effect, origin, kind, change, entry } = this.#started;
     const { openMount: mount, clientWaitsMs } = origin;
     const never = { untilWallMs: Number.POSITIVE_INFINITY };
     let made: unknown;
     try {
-      made = await this.#options.acts.run(mount, change, (act) => effect.act(mount.instance, act, never), {
-        clientWaitsMs,
-        purpose: "change",
-      });
+      made = await this.#options.externalCalls.run(
+        mount,
+        change,
+        (externalCall) => effect.execute(mount.instance, externalCall, never),
+        {
+          clientWaitsMs,
+          purpose: "change",
+        },
+      );
     } catch (error) {
       throw failureOf(error, await this.#isUndone(error, commit));
     }
@@ -57,7 +64,7 @@ export class NewPassword implements StartedEffect {
             "write outcome unknown: the password was set again in the meantime",
           );
         }
-        return { reply: await effect.settle(mount.instance, undefined, call) };
+        return { response: await effect.commitOutcome(mount.instance, undefined, call) };
       });
     } catch (error) {
       await this.#doubt();
@@ -68,14 +75,14 @@ export class NewPassword implements StartedEffect {
   /** Discards the new value, if it is certainly not active. */
   async #isUndone(error: unknown, commit: Commit): Promise<boolean> {
     const { effect, origin, kind, change, entry } = this.#started;
-    const isUnused = error instanceof RefusedAct ? error.refusal !== "half done" : !wasSent(error);
+    const isUnused = error instanceof RejectedCallError ? error.rejection !== "half done" : !wasSent(error);
     let isForgotten = false;
     try {
       if (isUnused)
         await commit(async (call, transaction) => {
           isForgotten = this.#credentials(transaction).withdraw(kind, change.name, entry.next ?? "");
           if (isForgotten) await effect.undo?.(origin.openMount.instance, call);
-          return { reply: undefined };
+          return { response: undefined };
         });
     } catch (failure) {
       this.#options.logger.warn("retrying a rejected password", { kind, error: String(failure) });

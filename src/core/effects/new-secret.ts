@@ -1,21 +1,21 @@
 // The creation of an account on another server, from the recorded lease to the answer.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Answer, GrantedLease, SettleEffect, StartedEffect } from "../model/answer.ts";
+import type { CommitOutcome, CoreResponse, GrantedLease, StartedEffect } from "../model/core-response.ts";
 import { dropAccount } from "../model/drop-account.ts";
+import { ABANDONED_AFTER_MS, type ExternalCallRunner } from "../model/external-work.ts";
 import { LeaseFailure } from "../model/lease.ts";
-import { ABANDONED_AFTER_MS, type ActRunner } from "../model/outside-work.ts";
 import type { AccountLeases, EffectOrigin } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
-import { failureOf, wasSent } from "./act-failure.ts";
+import { failureOf, wasSent } from "./external-call-failure.ts";
 
 /** Accounts are valid a little longer than their leases, since clocks differ. */
 const SPARE_MS = 5000;
 
 export interface NewSecretOptions extends Pick<CoreThread, "logger" | "monotonicMs"> {
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
   leases: AccountLeases;
   wallMs(): number;
 }
@@ -39,24 +39,29 @@ export class NewSecret implements StartedEffect {
     this.#startedMs = options.monotonicMs();
   }
 
-  async perform(commit: (settle: SettleEffect) => Promise<Answer>): Promise<Answer> {
-    const { acts, wallMs, leases } = this.#options;
+  async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
+    const { externalCalls, wallMs, leases } = this.#options;
     const { effect, origin, lease, account } = this.#leased;
     const { openMount: mount, clientWaitsMs, namespace } = origin;
     let made: unknown;
     try {
       const validity = { untilWallMs: wallMs() + lease.seconds * 1000 + SPARE_MS };
-      made = await acts.run(mount, account, (act) => effect.act(mount.instance, act, validity), {
-        clientWaitsMs,
-        purpose: "create",
-      });
+      made = await externalCalls.run(
+        mount,
+        account,
+        (externalCall) => effect.execute(mount.instance, externalCall, validity),
+        {
+          clientWaitsMs,
+          purpose: "create",
+        },
+      );
     } catch (error) {
       throw new LeaseFailure(lease.id, await this.#creationError(error));
     }
     try {
       return await commit(async (call, transaction) => {
-        leases.settle(transaction, namespace, lease.id);
-        return { reply: await effect.settle(mount.instance, made, call), lease };
+        leases.commitOutcome(transaction, namespace, lease.id);
+        return { response: await effect.commitOutcome(mount.instance, made, call), lease };
       });
     } catch (error) {
       // The lease may have been committed. Then its revocation drops the account.
@@ -66,17 +71,17 @@ export class NewSecret implements StartedEffect {
   }
 
   async #creationError(error: unknown): Promise<VaultError> {
-    const isRefused = error instanceof RefusedAct;
-    if (isRefused && error.refusal === "half done") return failureOf(error, await this.#takeBack());
+    const isRejected = error instanceof RejectedCallError;
+    if (isRejected && error.rejection === "half done") return failureOf(error, await this.#takeBack());
     // Nothing was created, or the account name belongs to someone else.
-    const isAbsent = isRefused || !wasSent(error);
+    const isAbsent = isRejected || !wasSent(error);
     await this.#abandon(isAbsent);
     return failureOf(error, isAbsent);
   }
 
   /** Drops it even if this node leads no more: no other knows that it exists. @returns whether it is gone */
   async #takeBack(): Promise<boolean> {
-    const { acts, monotonicMs, logger } = this.#options;
+    const { externalCalls, monotonicMs, logger } = this.#options;
     const { origin, secret, account, lease } = this.#leased;
     // After this time the leader takes over, and the name may belong to another account.
     const isInTime = monotonicMs() - this.#startedMs < ABANDONED_AFTER_MS;
@@ -86,10 +91,15 @@ export class NewSecret implements StartedEffect {
       if (isInTime) {
         const dropped = { secret, internal: account.internal, mayBeAbsent: true };
         const { openMount: mount } = origin;
-        wasThere = await acts.run(mount, account, (act) => dropAccount(mount, dropped, act), {
-          isCleanup: true,
-          purpose: "revoke",
-        });
+        wasThere = await externalCalls.run(
+          mount,
+          account,
+          (externalCall) => dropAccount(mount, dropped, externalCall),
+          {
+            isCleanup: true,
+            purpose: "revoke",
+          },
+        );
         isGone = true;
       }
     } catch (error) {

@@ -1,37 +1,43 @@
 // An act without a recorded intent, as nothing remains to clean up: a query, or an account's renewal.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Answer, SettleEffect, StartedEffect } from "../model/answer.ts";
-import { type ActRunner, RetryAct } from "../model/outside-work.ts";
+import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
+import { type ExternalCallRunner, RetryExternalCall } from "../model/external-work.ts";
 import type { EffectOrigin } from "../model/services.ts";
 
 /** Limit on repetitions after conflicts. */
-const MAX_ACTS = 5;
+const MAX_CALLS = 5;
 const WIDTH = 64;
 const NEVER = { untilWallMs: Number.POSITIVE_INFINITY };
 
 export class Query implements StartedEffect {
-  readonly #acts: ActRunner;
+  readonly #externalCalls: ExternalCallRunner;
   readonly #effect: Effect;
   readonly #origin: EffectOrigin;
 
-  constructor({ acts }: { acts: ActRunner }, effect: Effect, origin: EffectOrigin) {
-    this.#acts = acts;
+  constructor(
+    { externalCalls }: { externalCalls: ExternalCallRunner },
+    effect: Effect,
+    origin: EffectOrigin,
+  ) {
+    this.#externalCalls = externalCalls;
     this.#effect = effect;
     this.#origin = origin;
   }
 
-  async perform(commit: (settle: SettleEffect) => Promise<Answer>): Promise<Answer> {
+  async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
     const { instance } = this.#origin.openMount;
-    for (let acts = 1; ; acts++) {
-      const answered = await this.#send();
+    for (let externalCalls = 1; ; externalCalls++) {
+      const received = await this.#send();
       try {
-        return await commit(async (call) => ({ reply: await this.#effect.settle(instance, answered, call) }));
+        return await commit(async (call) => ({
+          response: await this.#effect.commitOutcome(instance, received, call),
+        }));
       } catch (error) {
-        if (!(error instanceof RetryAct)) throw error;
-        if (acts >= MAX_ACTS)
+        if (!(error instanceof RetryExternalCall)) throw error;
+        if (externalCalls >= MAX_CALLS)
           throw new VaultError("not_executed", "not executed: other requests are changing the same data");
       }
     }
@@ -41,13 +47,18 @@ export class Query implements StartedEffect {
     const { openMount: mount, clientWaitsMs } = this.#origin;
     const where = { connection: "", width: WIDTH };
     try {
-      return await this.#acts.run(mount, where, (act) => this.#effect.act(mount.instance, act, NEVER), {
-        clientWaitsMs,
-      });
+      return await this.#externalCalls.run(
+        mount,
+        where,
+        (externalCall) => this.#effect.execute(mount.instance, externalCall, NEVER),
+        {
+          clientWaitsMs,
+        },
+      );
     } catch (error) {
-      if (error instanceof RefusedAct)
+      if (error instanceof RejectedCallError)
         throw new VaultError("invalid_request", error.message, { cause: error });
-      if (error instanceof OutsideError)
+      if (error instanceof EgressError)
         throw new VaultError("upstream_failed", error.message, { cause: error });
       throw error;
     }

@@ -1,7 +1,7 @@
 // After a restore, other servers may have newer passwords than the data. Those that Coffer manages for others
 // are applied again. One with which an engine itself logs in is only reported if its server refuses it.
 import type { AnyEngine } from "#sdk/logical/engine.ts";
-import { announceWork, type FindMountOf } from "../model/outside-work.ts";
+import { bumpWorkGeneration, type FindMountOf } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceIds } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -52,7 +52,7 @@ async function applySome(
     const due = isGiven && entry && dueAgain(entry, transaction.nowMs);
     if (due) writeCredential(transaction, { namespace, accessor, kind, name: rest.join("/") }, due);
   }
-  announceWork(transaction);
+  bumpWorkGeneration(transaction);
   return keys.length === PAGE ? keys.at(-1) : undefined;
 }
 

@@ -1,10 +1,10 @@
 // An event as subscribers receive it: a CloudEvent (version 1.0) in Vault's format, with a cursor.
 import type { EntryEvents } from "#storage/shared/event-ring.ts";
-import { decodeEvents, type EventNote, namespacePath } from "../state/event-note.ts";
+import { decodeEvents, type EventRecord, namespacePath } from "../state/event-record.ts";
 import { type Cursor, writeCursor } from "./cursor.ts";
 
 export interface EventMessage {
-  readonly note: EventNote;
+  readonly note: EventRecord;
   /** Index of its log entry, and its position among the events of that entry. */
   readonly index: number;
   readonly at: number;
@@ -43,7 +43,7 @@ export function messagesOf(entry: EntryEvents, origin: MessageOrigin): EventMess
 interface Placed {
   readonly entry: EntryEvents;
   readonly at: number;
-  readonly note: EventNote;
+  readonly note: EventRecord;
   readonly cursor: Cursor;
 }
 

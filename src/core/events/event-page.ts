@@ -1,6 +1,6 @@
 // The events between two positions of the ring, filtered once for all with equal subscription and rights.
 import type { Acl } from "../model/acl.ts";
-import { dataPathFromRoot, type EventNote } from "../state/event-note.ts";
+import { dataPathFromRoot, type EventRecord } from "../state/event-record.ts";
 import type { EventMessage } from "./event-message.ts";
 import type { Subscription } from "./subscription.ts";
 
@@ -108,7 +108,7 @@ const GUARDED = /^(?:auth|lease)\/|\/move$/;
  * changed data receive the event, since polling would reveal the same. @param acl as the root namespace sees
  * the rights
  */
-export function mayReceive(note: Pick<EventNote, "type" | "namespace" | "dataPath">, acl: Acl): boolean {
+export function mayReceive(note: Pick<EventRecord, "type" | "namespace" | "dataPath">, acl: Acl): boolean {
   const { type } = note;
   const path = dataPathFromRoot(note);
   return acl.maySubscribe(path, type) ?? acl.allows({ ...READ, path, needsSudo: GUARDED.test(type) });

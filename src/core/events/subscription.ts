@@ -2,7 +2,7 @@
 // separately for each one, with the current policies.
 import { matchesGlob } from "#lib/base/glob.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { type EventNote, namespacePath } from "../state/event-note.ts";
+import { type EventRecord, namespacePath } from "../state/event-record.ts";
 import type { EventMessage } from "./event-message.ts";
 import {
   type CompiledFilter,
@@ -69,7 +69,7 @@ export class Subscription {
 }
 
 /** The fields that Vault's filters have, and all of the event's metadata. */
-function fieldsOf({ type, namespace, mount, metadata }: EventNote): EventFields {
+function fieldsOf({ type, namespace, mount, metadata }: EventRecord): EventFields {
   return (name) => {
     switch (name) {
       case "event_type":

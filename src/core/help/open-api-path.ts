@@ -23,7 +23,7 @@ export function openApiPaths(
     systemPath(FIELDS, {
       pattern: "internal/specs/openapi",
       access: "none",
-      knowsCaller: true,
+      optionalAuth: true,
       summary: "All paths that the caller can access, as an OpenAPI document.",
       operations: { read, update: read },
     }),

@@ -2,7 +2,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import type { OutsideExchange } from "#sdk/logical/outside.ts";
+import type { EgressExchange } from "#sdk/logical/egress.ts";
 import type {
   CallerIdentity,
   FactoredLogin,
@@ -35,7 +35,7 @@ export interface IdentityOptions extends Pick<CoreThread, "cache" | "pause"> {
   /** Wall-clock time, for TOTP codes and the claims of identity tokens. */
   wallMs(): number;
   /** For second factors that other services check. */
-  readonly outside: OutsideExchange;
+  readonly egress: EgressExchange;
 }
 
 export class Identity implements IdentityService {

@@ -31,11 +31,11 @@ export class KnownIdentities {
       const merged = this.#cache.read(idRecord, mergedKey(namespace, entityId)).value;
       return merged && this.find(namespace, merged.id);
     }
-    const authority = [{ key, version }];
+    const authPreconditions = [{ key, version }];
     const groups = groupsAbove(entity, (id) => {
       const groupAt = groupKey(namespace, id);
       const record = this.#cache.read(groupRecord, groupAt);
-      authority.push({ key: groupAt, version: record.version });
+      authPreconditions.push({ key: groupAt, version: record.version });
       return record.value;
     });
     const identity: CallerIdentity = {
@@ -46,7 +46,7 @@ export class KnownIdentities {
       aliases: entity.aliases,
       seenAtMs: entity.seenAtMs,
       ...(entity.grants?.length && { grants: entity.grants }),
-      authority,
+      authPreconditions,
     };
     if (this.#known.size >= MAX_KNOWN) this.#known.clear();
     this.#known.set(key, identity);

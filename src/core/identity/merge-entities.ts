@@ -1,5 +1,5 @@
 // Merges entities into one: it takes over their aliases and groups, and their tokens count as its own.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { Alias, Entity } from "./entity.ts";
 import type { IdentityRecords } from "./identity-records.ts";
 
@@ -13,16 +13,21 @@ export interface Merge {
 export function mergeEntities(records: IdentityRecords, merge: Merge): void {
   const { entities } = records;
   const before = entities.byId(merge.into);
-  if (!before) refuse("entity id to merge to is invalid");
+  if (!before) throwInvalidRequest("entity id to merge to is invalid");
   const ids = [...new Set(merge.from)];
-  if (ids.includes(before.id)) refuse("to_entity_id should not be present in from_entity_ids");
+  if (ids.includes(before.id)) throwInvalidRequest("to_entity_id should not be present in from_entity_ids");
   if (ids.length > 1 && merge.aliasesToKeep.length > 1) {
-    refuse("aliases conflicts cannot be resolved with multiple from entity ids - merge one entity at a time");
+    throwInvalidRequest(
+      "aliases conflicts cannot be resolved with multiple from entity ids - merge one entity at a time",
+    );
   }
-  const sources = ids.map((id) => entities.byId(id) ?? refuse("entity id to merge from is invalid"));
+  const sources = ids.map(
+    (id) => entities.byId(id) ?? throwInvalidRequest("entity id to merge from is invalid"),
+  );
   // Its aliases would log in again.
   const disabled = before.isDisabled ? undefined : sources.find(({ isDisabled }) => isDisabled);
-  if (disabled) refuse(`entity ${disabled.id} is disabled: enable it first, or disable the target entity`);
+  if (disabled)
+    throwInvalidRequest(`entity ${disabled.id} is disabled: enable it first, or disable the target entity`);
   let merged = before;
   for (const source of sources) merged = withEntity(merged, source, merge.aliasesToKeep);
   // The index keys of the other entities are deleted first, since the merged entity takes over most of them.

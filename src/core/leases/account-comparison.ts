@@ -3,11 +3,11 @@
 // again.
 
 import { randomBelow } from "#lib/crypto/random-text.ts";
-import type { OutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import type { ExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
 import { knownAfterMs } from "../model/drop-account.ts";
-import { type ActRunner, type FindMountOf, refusalIn } from "../model/outside-work.ts";
+import { type ExternalCallRunner, type FindMountOf, rejectionIn } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -32,7 +32,7 @@ const MAX_NAMED = 10;
 export interface AccountComparisonOptions
   extends Pick<CoreThread, "store" | "barrier" | "cache" | "logTimeMs" | "monotonicMs" | "pause"> {
   findMount: FindMountOf;
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
   /** All mounts whose engine makes accounts. */
   mountsWithAccounts(transaction: Transaction): Promise<readonly MountEntry[]>;
 }
@@ -40,7 +40,7 @@ export interface AccountComparisonOptions
 /** The accounts of one kind on one server. */
 interface Server {
   readonly mount: OpenMount;
-  readonly secret: OutsideSecret<unknown>;
+  readonly secret: ExternalSecret<unknown>;
   readonly connection: Pick<LeasedAccount, "connection" | "width">;
   /** Absent: it gives no list. */
   names?: ReadonlySet<string> | undefined;
@@ -67,7 +67,7 @@ export class AccountComparison {
   /** @returns what each server has shown; `undefined`: the signal came first */
   async run(signal: AbortSignal): Promise<readonly ComparedAccounts[] | undefined> {
     // A copy of a cluster has nothing to ask the servers of the original.
-    if (this.#options.acts.holdReason() !== undefined) return [];
+    if (this.#options.externalCalls.holdReason() !== undefined) return [];
     const servers = new Servers();
     await this.#findLists(servers);
     await servers.each(async (server) => {
@@ -99,10 +99,10 @@ export class AccountComparison {
     for (const entry of await mountsWithAccounts(transaction)) {
       const at = storedAt(entry);
       const mount = findMount(transaction, at.namespace, entry.accessor);
-      const { settings } = viewsOfMount(transaction, at, cache);
+      const { cachedStorage } = viewsOfMount(transaction, at, cache);
       for (const secret of mount?.engine.secrets ?? []) {
-        if (!mount || !secret.isOutside) continue;
-        for (const connection of (await secret.listing?.connections(settings)) ?? [])
+        if (!mount || !secret.isExternal) continue;
+        for (const connection of (await secret.listing?.connections(cachedStorage)) ?? [])
           servers.of(mount, secret.name, { connection });
       }
     }
@@ -111,15 +111,15 @@ export class AccountComparison {
   /** Those that look like Coffer's. A server that refuses to tell is asked for each lease. */
   async #namesOn(server: Server): Promise<ReadonlySet<string> | undefined> {
     const { mount, secret, connection } = server;
-    const { acts } = this.#options;
+    const { externalCalls } = this.#options;
     try {
-      const names = await acts.run(mount, connection, async (act) =>
-        secret.listing?.names(mount.instance, connection.connection, act),
+      const names = await externalCalls.run(mount, connection, async (externalCall) =>
+        secret.listing?.names(mount.instance, connection.connection, externalCall),
       );
       return names && new Set(names);
     } catch (error) {
-      if (error instanceof OutsideError) server.problem = error.message;
-      else refusalIn(error);
+      if (error instanceof EgressError) server.problem = error.message;
+      else rejectionIn(error);
       return undefined;
     }
   }
@@ -147,21 +147,21 @@ export class AccountComparison {
   }
 
   async #askForUnlisted(server: Server, signal: AbortSignal): Promise<void> {
-    const { acts, monotonicMs, pause } = this.#options;
+    const { externalCalls, monotonicMs, pause } = this.#options;
     const { mount, secret, connection, unlisted, lost } = server;
     const untilMs = monotonicMs() + ASKING_MS;
     for (const lease of unlisted) {
       if (server.problem !== undefined || signal.aborted || monotonicMs() > untilMs) return;
       try {
-        const isThere = await acts.run(mount, connection, (act) =>
-          secret.exists(mount.instance, lease.entry.internal, act),
+        const isThere = await externalCalls.run(mount, connection, (externalCall) =>
+          secret.exists(mount.instance, lease.entry.internal, externalCall),
         );
         if (isThere === "unknown") server.isMute = true;
         if (isThere === "unknown") return;
         server.compared++;
         if (!isThere && this.#isStillLive(server, lease)) lost.push(lease.id);
       } catch (error) {
-        server.problem = error instanceof OutsideError ? error.message : refusalIn(error);
+        server.problem = error instanceof EgressError ? error.message : rejectionIn(error);
       }
       await pause(BETWEEN_QUESTIONS_MS, signal);
     }
@@ -185,7 +185,7 @@ class Servers {
 
   of(mount: OpenMount, secretName: string, connection: Server["connection"]): Server | undefined {
     const secret = mount.engine.secrets?.find(({ name }) => name === secretName);
-    if (!secret?.isOutside) return undefined;
+    if (!secret?.isExternal) return undefined;
     const key = `${mount.entry.accessor}/${secretName}/${connection.connection}`;
     return this.#byKey.getOrInsertComputed(key, () => {
       const { connection: name, width } = connection;

@@ -1,9 +1,9 @@
 // sys/leases, sys/leases/count and sys/leases/tidy: leases that cannot be revoked. sys/leases/release: ends
 // the hold on changes to other servers after a restore.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -67,7 +67,10 @@ export function releasePath(held: HeldEffects): AnyPath<unknown> {
   });
 }
 
-async function show({ transaction, request, fields }: Call, isDetailed: boolean): Promise<Reply | undefined> {
+async function show(
+  { transaction, request, fields }: Call,
+  isDetailed: boolean,
+): Promise<Response | undefined> {
   if (fields.type?.toLowerCase() !== "irrevocable") return undefined;
   const most = limitOf(fields.limit);
   const leases: { lease_id: string; mount_id: string; error: string }[] = [];
@@ -96,13 +99,13 @@ function limitOf(limit: string | undefined): number {
   const most = Number(limit);
   return Number.isSafeInteger(most) && most > 0
     ? most
-    : refuse('limit must be "none" or a number greater than 0');
+    : throwInvalidRequest('limit must be "none" or a number greater than 0');
 }
 
 const STARTED =
   "Tidy operation successfully started. Any information from the operation will be printed to Vault's server logs.";
 
-async function tidy(leases: Leases, { transaction, request }: SystemWriteCall): Promise<Reply> {
+async function tidy(leases: Leases, { transaction, request }: SystemWriteCall): Promise<Response> {
   await leases.retryAll(transaction, request.namespace);
   return { status: 202, warnings: [STARTED] };
 }

@@ -3,7 +3,7 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { StoredSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { type ActRunner, announceWork, type FindMountOf } from "../model/outside-work.ts";
+import { bumpWorkGeneration, type ExternalCallRunner, type FindMountOf } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
@@ -16,7 +16,7 @@ const RARELY_MS = 24 * 3_600_000;
 
 export interface LeaseEndingOptions extends Pick<CoreThread, "cache" | "logger"> {
   findMount: FindMountOf;
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
   credentialsOf(transaction: Transaction, mount: OpenMount): Credentials;
 }
 
@@ -42,7 +42,8 @@ export class LeaseEnding {
   ): Promise<void> {
     const { entry } = lease;
     if (!entry.server) return this.#endStored(transaction, lease, isForced);
-    if (isForced && this.#options.acts.holdReason() !== undefined) return this.#discard(transaction, lease);
+    if (isForced && this.#options.externalCalls.holdReason() !== undefined)
+      return this.#discard(transaction, lease);
     if (entry.state === "ending" && !isForced) return;
     changeLease(transaction, lease, {
       ...entry,
@@ -53,7 +54,7 @@ export class LeaseEnding {
       ...(entry.state === "making" && { mayComeLate: true }),
       ...(isForced && { isForced }),
     });
-    announceWork(transaction);
+    bumpWorkGeneration(transaction);
   }
 
   /** The account may belong to the original cluster, so no task is left to drop it after a release. */
@@ -69,7 +70,7 @@ export class LeaseEnding {
     const mount = this.#mountOf(transaction, lease);
     const secret = mount?.engine.secrets?.find(({ name }) => name === entry.secret);
     try {
-      if (mount && secret && !secret.isOutside) await this.#revoke(transaction, mount, { secret, lease });
+      if (mount && secret && !secret.isExternal) await this.#revoke(transaction, mount, { secret, lease });
       removeLease(transaction, lease);
     } catch (error) {
       if (error instanceof VaultError) throw error;

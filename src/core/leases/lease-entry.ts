@@ -6,7 +6,7 @@ import { sha256Text } from "#lib/crypto/sha256.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
-import { workKey } from "../model/outside-work.ts";
+import { workKey } from "../model/external-work.ts";
 import { expiryKey } from "../state/expiry.ts";
 
 /** The account on another server. */
@@ -72,7 +72,7 @@ export function leaseKey(namespace: string, id: string): string {
 }
 
 /** Each new lease of the token writes it unread: a revocation of the token conflicts, and misses no lease. */
-export function tokenGuardKey(token: string): string {
+export function tokenGenerationKey(token: string): string {
   return clusterKey("lease-index", `token/${token}`);
 }
 
@@ -83,7 +83,7 @@ export function leasesElsewhereKey(token: string): string {
 
 function tokenLeaseKey(namespace: string, token: string, id: string): string {
   return namespace === ROOT_NAMESPACE
-    ? `${tokenGuardKey(token)}/${id}`
+    ? `${tokenGenerationKey(token)}/${id}`
     : `${leasesElsewhereKey(token)}${namespace}/${id}`;
 }
 
@@ -112,11 +112,11 @@ export function expiryOf({ state, server, expiresAtMs, dueAtMs }: LeaseEntry): n
 }
 
 export function indexKeys(namespace: string, id: string, entry: LeaseEntry): string[] {
-  const { state, token, server, mountAccessor: accessor, dueAtMs = 0, refusals = 0 } = entry;
+  const { state, token, server, mountAccessor: accessor, dueAtMs = 0, refusals: rejections = 0 } = entry;
   const keys: string[] = [];
   const expiresAtMs = expiryOf(entry);
   if (expiresAtMs !== undefined) keys.push(expiryKey(expiresAtMs, "lease", namespace, id));
-  if (state === "irrevocable" || (state === "ending" && refusals > 0))
+  if (state === "irrevocable" || (state === "ending" && rejections > 0))
     keys.push(irrevocableKey(namespace, id));
   if (token !== undefined && (state === "live" || state === "making")) {
     keys.push(tokenLeaseKey(namespace, token, id));

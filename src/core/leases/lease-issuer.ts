@@ -1,11 +1,11 @@
 // Issues leases: in one step for secrets in the mount's storage, in two for accounts on other servers.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
-import type { GrantedLease } from "../model/answer.ts";
+import type { GrantedLease } from "../model/core-response.ts";
 import type { LeaseOrigin } from "../model/services.ts";
 import { decideTtl } from "../model/ttl.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -59,7 +59,7 @@ export class LeaseIssuer {
     const { connection, width, account: name, internal } = account;
     const server = { connection, account: name, ...(width !== undefined && { width }) };
     if (transaction.has(accountKey(namespace, mount.accessor, server))) {
-      refuse(
+      throwInvalidRequest(
         `another lease already has an account with this name on ${connection}: account names must be unique`,
       );
     }
@@ -71,7 +71,7 @@ export class LeaseIssuer {
   }
 
   /** Makes the lease live, once the account exists. @throws VaultError when it was revoked in the meantime */
-  settle(transaction: Transaction, namespace: string, id: string): void {
+  commitOutcome(transaction: Transaction, namespace: string, id: string): void {
     const entry = findLease(transaction, namespace, id);
     if (entry?.state !== "making") {
       throw new VaultError("permission_denied", "the lease was revoked while its secret was being created");
@@ -85,7 +85,7 @@ export class LeaseIssuer {
     { ttlSeconds = 0, maxTtlSeconds = 0, renewable }: Terms,
     { mount, token }: LeaseOrigin,
   ): { entry: Omit<LeaseEntry, "state" | "secret" | "internal">; warnings: string[] } {
-    if (token?.isLastUse) refuse(LAST_USE);
+    if (token?.isLastUse) throwInvalidRequest(LAST_USE);
     const { nowMs } = transaction;
     const ttl = decideTtl({
       nowMs,

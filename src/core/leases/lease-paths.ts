@@ -2,10 +2,10 @@
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../model/acl.ts";
 import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../model/lease.ts";
 import { requireInNoNamespace } from "../model/other-namespaces.ts";
@@ -38,7 +38,7 @@ type PrefixCall = SystemWriteCall<typeof BY_PREFIX>;
 type Located = Pick<SystemReadCall, "transaction" | "request">;
 
 /** For a revocation in the background, Vault sends no body. */
-const ACCEPTED: Reply = { status: 202, raw: { contentType: "application/json", body: EMPTY_BYTES } };
+const ACCEPTED: Response = { status: 202, raw: { contentType: "application/json", body: EMPTY_BYTES } };
 
 export function leasePaths(sources: readonly LeaseSource[]): AnyPath<unknown>[] {
   const handlers = new LeaseHandlers(sources);
@@ -119,8 +119,8 @@ class LeaseHandlers {
     return [declare("revoke-prefix", false), declare("revoke-force", true)];
   }
 
-  #lookUp(call: SystemReadCall<typeof BY_ID>): Reply {
-    const found = this.#find(call, idOf(call)) ?? refuse("invalid lease");
+  #lookUp(call: SystemReadCall<typeof BY_ID>): Response {
+    const found = this.#find(call, idOf(call)) ?? throwInvalidRequest("invalid lease");
     const { id, issuedAtMs, expiresAtMs, lastRenewalAtMs, renewable, revokeError } = found.lease;
     return {
       data: {
@@ -135,7 +135,7 @@ class LeaseHandlers {
     };
   }
 
-  async #list({ transaction, request }: SystemReadCall, prefix: string): Promise<Reply> {
+  async #list({ transaction, request }: SystemReadCall, prefix: string): Promise<Response> {
     const names = new Set<string>();
     for (const source of this.#sources) {
       for (const name of await source.list(transaction, request.namespace, prefix)) names.add(name);
@@ -143,14 +143,14 @@ class LeaseHandlers {
     return { data: { keys: [...names].sort() } };
   }
 
-  async #renew(call: IdCall): Promise<Effect | Reply | undefined> {
-    const found = this.#find(call, idOf(call)) ?? refuse("lease not found");
-    call.announce("lease/renew", { metadata: { lease_id: found.lease.id } });
+  async #renew(call: IdCall): Promise<Effect | Response | undefined> {
+    const found = this.#find(call, idOf(call)) ?? throwInvalidRequest("lease not found");
+    call.emitEvent("lease/renew", { metadata: { lease_id: found.lease.id } });
     return found.source.renew(call, found.lease, call.fields.increment ?? 0);
   }
 
   /** A lease that does not exist counts as revoked. */
-  async #revoke(call: IdCall): Promise<Reply | undefined> {
+  async #revoke(call: IdCall): Promise<Response | undefined> {
     const { transaction, request, fields } = call;
     const id = idOf(call);
     const found = this.#find(call, id);
@@ -159,18 +159,18 @@ class LeaseHandlers {
         this.#sources.some((source) => source.find(transaction, namespace, id)),
       );
     const wait = await found?.source.revoke(transaction, request.namespace, found.lease.id);
-    if (found) call.announce("lease/revoke", { metadata: { lease_id: found.lease.id } });
+    if (found) call.emitEvent("lease/revoke", { metadata: { lease_id: found.lease.id } });
     if (fields.sync === false) return ACCEPTED;
     if (wait !== undefined) call.afterCommit(() => waitForAll([wait]));
     return undefined;
   }
 
-  async #revokeBelow(call: PrefixCall, isForced: boolean): Promise<Reply | undefined> {
+  async #revokeBelow(call: PrefixCall, isForced: boolean): Promise<Response | undefined> {
     const { transaction, request, fields } = call;
     const { namespace } = request;
     const prefix = folder(fields.prefix);
-    if (prefix === "") refuse("prefix must be specified");
-    refuseBelow(call, prefix);
+    if (prefix === "") throwInvalidRequest("prefix must be specified");
+    rejectBelow(call, prefix);
     // The prefix may also be a complete lease id, to force the end of a single lease.
     const one = this.#find(call, prefix.slice(0, -1));
     const waits = one
@@ -180,7 +180,7 @@ class LeaseHandlers {
             source.revokeBelow(transaction, namespace, { prefix: spelling, isForced }),
           ),
         );
-    call.announce("lease/revoke-prefix", { metadata: { prefix } });
+    call.emitEvent("lease/revoke-prefix", { metadata: { prefix } });
     if (!isForced && fields.sync === false) return ACCEPTED;
     call.afterCommit(() => waitForAll(waits.filter((wait) => wait !== undefined)));
     return undefined;
@@ -215,7 +215,7 @@ class LeaseHandlers {
       const lease = source.find(call.transaction, call.request.namespace, id);
       if (lease) return { source, lease };
     }
-    refuseBelow(call, id);
+    rejectBelow(call, id);
     return undefined;
   }
 }
@@ -228,11 +228,11 @@ function storedSpelling(call: PrefixCall, path: string): string {
 
 /** Policies have judged the path, so the id in it wins over one in the body. */
 function idOf({ fields }: SystemReadCall<typeof BY_ID>): string {
-  return fields.url_lease_id || fields.lease_id || refuse("lease_id must be specified");
+  return fields.url_lease_id || fields.lease_id || throwInvalidRequest("lease_id must be specified");
 }
 
 /** Only the mount's own namespace finds a lease. @throws VaultError when the path lies in one below */
-function refuseBelow({ transaction, request }: Located, path: string): void {
+function rejectBelow({ transaction, request }: Located, path: string): void {
   const { namespacePath: own = "" } = request;
   let below = "";
   for (let end = path.indexOf("/") + 1; end > 0; end = path.indexOf("/", end) + 1) {
@@ -242,7 +242,7 @@ function refuseBelow({ transaction, request }: Located, path: string): void {
   if (below === "") return;
   const rest = path.slice(below.length);
   const there = withoutLastSlashes(own + below);
-  refuse(
+  throwInvalidRequest(
     `${below} is a namespace, which has its own leases: request ${JSON.stringify(rest)} with -namespace=${there}`,
   );
 }

@@ -1,7 +1,7 @@
 // Writes leases with their indexes.
-import { markRecord } from "../model/outside-work.ts";
+import { markRecord } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { indexKeys, type LeaseEntry, leaseKey, leaseRecord, tokenGuardKey } from "./lease-entry.ts";
+import { indexKeys, type LeaseEntry, leaseKey, leaseRecord, tokenGenerationKey } from "./lease-entry.ts";
 
 export function findLease(transaction: Transaction, namespace: string, id: string): LeaseEntry | undefined {
   return transaction.read(leaseRecord, leaseKey(namespace, id));
@@ -9,7 +9,7 @@ export function findLease(transaction: Transaction, namespace: string, id: strin
 
 export function addLease(transaction: Transaction, namespace: string, id: string, entry: LeaseEntry): void {
   for (const key of indexKeys(namespace, id, entry)) transaction.write(markRecord, key, {});
-  if (entry.token !== undefined) transaction.write(markRecord, tokenGuardKey(entry.token), {});
+  if (entry.token !== undefined) transaction.write(markRecord, tokenGenerationKey(entry.token), {});
   transaction.write(leaseRecord, leaseKey(namespace, id), entry);
 }
 

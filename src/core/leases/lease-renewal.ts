@@ -1,20 +1,20 @@
 // Renews leases. If another server stores the account's expiry, that is extended first: an account may live
 // slightly longer than its lease, never shorter. Parallel renewals may arrive in any order; then it is sent
 // again.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
-import type { ExtendedSecret, LeaseTerms, OutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import type { ExtendedSecret, ExternalSecret, LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { MountViews } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
 import {
   ABANDONED_AFTER_MS,
-  type ActRunner,
+  type ExternalCallRunner,
   type FindMountOf,
   LATE_MS,
-  RetryAct,
-} from "../model/outside-work.ts";
+  RetryExternalCall,
+} from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import { decideTtl } from "../model/ttl.ts";
@@ -28,7 +28,7 @@ import { changeLease, findLease, type StoredLease } from "./lease-records.ts";
 export interface LeaseRenewalOptions extends Pick<CoreThread, "cache"> {
   findMount: FindMountOf;
   limitsOf(entry: MountEntry): MountLimits;
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
   wallMs(): number;
   /** 0: no snapshot was restored. */
   restoredAtMs(nowMs: number): number;
@@ -50,16 +50,16 @@ export class LeaseRenewal {
     this.#options = options;
   }
 
-  async begin(call: SystemWriteCall, id: string, incrementSeconds: number): Promise<Effect | Reply> {
+  async begin(call: SystemWriteCall, id: string, incrementSeconds: number): Promise<Effect | Response> {
     const { transaction, request } = call;
     const renewal = this.#find(transaction, { namespace: request.namespace, id, incrementSeconds });
     const { mount, lease } = renewal;
     const { entry } = lease;
     const secret = mount.engine.secrets?.find(({ name }) => name === entry.secret);
-    if (secret?.isOutside && secret.extend) return this.#extend(secret, renewal, call);
-    if (!secret?.isOutside || !secret.renew || !entry.server) {
+    if (secret?.isExternal && secret.extend) return this.#extend(secret, renewal, call);
+    if (!secret?.isExternal || !secret.renew || !entry.server) {
       const renewed = this.#renewed(transaction, renewal);
-      if (secret && !secret.isOutside && secret.renew) {
+      if (secret && !secret.isExternal && secret.renew) {
         await secret.renew(mount.instance, entry.internal, {
           ...this.#viewsOf(transaction, lease, mount),
           expiresAtMs: renewed.after.expiresAtMs,
@@ -67,26 +67,35 @@ export class LeaseRenewal {
       }
       return this.#write(call, lease, renewed);
     }
-    return this.#outside(secret, renewal, call);
+    return this.#egress(secret, renewal, call);
   }
 
   /** The plugin that created the secret decides on its new terms. */
-  #extend(secret: OutsideSecret<unknown>, first: Renewal, { transaction, request }: SystemWriteCall): Effect {
-    const { acts, wallMs } = this.#options;
+  #extend(
+    secret: ExternalSecret<unknown>,
+    first: Renewal,
+    { transaction, request }: SystemWriteCall,
+  ): Effect {
+    const { externalCalls, wallMs } = this.#options;
     const { mount, incrementSeconds } = first;
     const { namespace, id, entry } = first.lease;
     const issuedAtWallMs = wallMs() - (transaction.nowMs - entry.issuedAtMs);
     return {
       intent: { kind: "query" },
-      act: () =>
-        acts.run(
+      execute: () =>
+        externalCalls.run(
           mount,
           entry.server ?? { connection: "" },
-          async (act) =>
-            secret.extend?.(mount.instance, entry.internal, { incrementSeconds, issuedAtWallMs }, act),
+          async (externalCall) =>
+            secret.extend?.(
+              mount.instance,
+              entry.internal,
+              { incrementSeconds, issuedAtWallMs },
+              externalCall,
+            ),
           { clientWaitsMs: request.remainingMs, purpose: "renew" },
         ),
-      settle: (_engine, made, call) => {
+      commitOutcome: (_engine, made, call) => {
         const settled = call as SystemWriteCall;
         const now = this.#find(settled.transaction, { namespace, id, incrementSeconds });
         const { lease } = now;
@@ -96,33 +105,37 @@ export class LeaseRenewal {
     };
   }
 
-  #outside(
-    secret: OutsideSecret<unknown>,
+  #egress(
+    secret: ExternalSecret<unknown>,
     first: Renewal,
     { transaction, request }: SystemWriteCall,
   ): Effect {
-    const { acts, wallMs } = this.#options;
+    const { externalCalls, wallMs } = this.#options;
     const { namespace, id } = first.lease;
     let promised = this.#renewed(transaction, first);
     changeLease(transaction, first.lease, withStartedRenewal(first.lease.entry, transaction.nowMs));
     return {
       intent: { kind: "query" },
-      act: async () => {
+      execute: async () => {
         const { mount, lease } = first;
         // A renewal may shorten a lease. The account keeps the later expiry, in case nothing is committed.
         const { before, after, atMs } = promised;
         const leftMs = Math.max(before.expiresAtMs, after.expiresAtMs) - atMs;
         const { server = { connection: "" }, internal } = lease.entry;
-        await acts.run(
+        await externalCalls.run(
           mount,
           server,
-          (act) =>
-            secret.renew?.(mount.instance, internal, { untilWallMs: wallMs() + leftMs + SPARE_MS }, act) ??
-            Promise.resolve(),
+          (externalCall) =>
+            secret.renew?.(
+              mount.instance,
+              internal,
+              { untilWallMs: wallMs() + leftMs + SPARE_MS },
+              externalCall,
+            ) ?? Promise.resolve(),
           { clientWaitsMs: request.remainingMs, purpose: "renew" },
         );
       },
-      settle: (_engine, _made, call) => {
+      commitOutcome: (_engine, _made, call) => {
         const settled = call as SystemWriteCall;
         const settling = settled.transaction;
         const { incrementSeconds } = first;
@@ -134,7 +147,7 @@ export class LeaseRenewal {
         }
         // Another renewal was committed first, and the other server may have either expiry.
         promised = this.#renewed(settling, now);
-        throw new RetryAct();
+        throw new RetryExternalCall();
       },
     };
   }
@@ -158,16 +171,16 @@ export class LeaseRenewal {
     return true;
   }
 
-  /** Sends a live lease's expiry to the other server again. @throws OutsideError when there was no answer */
+  /** Sends a live lease's expiry to the other server again. @throws EgressError when there was no answer */
   async repeat({ entry }: StoredLease, mount: OpenMount, nowMs: number): Promise<void> {
-    const { acts, wallMs } = this.#options;
+    const { externalCalls, wallMs } = this.#options;
     const secret = mount.engine.secrets?.find(({ name }) => name === entry.secret);
-    if (!secret?.isOutside || !entry.server) return;
+    if (!secret?.isExternal || !entry.server) return;
     const untilWallMs = wallMs() + entry.expiresAtMs - nowMs + SPARE_MS;
-    const sendExpiration = async (act: Act): Promise<void> => {
-      await secret.renew?.(mount.instance, entry.internal, { untilWallMs }, act);
+    const sendExpiration = async (externalCall: ExternalCall): Promise<void> => {
+      await secret.renew?.(mount.instance, entry.internal, { untilWallMs }, externalCall);
     };
-    await acts.run(mount, entry.server, sendExpiration, { purpose: "renew" });
+    await externalCalls.run(mount, entry.server, sendExpiration, { purpose: "renew" });
   }
 
   #find(
@@ -175,10 +188,10 @@ export class LeaseRenewal {
     { namespace, id, incrementSeconds }: { namespace: string; id: string; incrementSeconds: number },
   ): Renewal {
     const entry = findLease(transaction, namespace, id);
-    if (!entry) refuse("lease not found");
+    if (!entry) throwInvalidRequest("lease not found");
     const mount = this.#options.findMount(transaction, namespace, entry.mountAccessor);
-    if (entry.state !== "live" || !entry.renewable || !mount) refuse("lease is not renewable");
-    if (entry.expiresAtMs <= transaction.nowMs) refuse("lease expired");
+    if (entry.state !== "live" || !entry.renewable || !mount) throwInvalidRequest("lease is not renewable");
+    if (entry.expiresAtMs <= transaction.nowMs) throwInvalidRequest("lease expired");
     return { lease: { namespace, id, entry }, mount, incrementSeconds };
   }
 
@@ -213,16 +226,16 @@ export class LeaseRenewal {
   #termsNow(transaction: Transaction, lease: StoredLease, mount: OpenMount): LeaseTerms | undefined {
     const { entry } = lease;
     const secret = mount.engine.secrets?.find(({ name }) => name === entry.secret);
-    if (!secret?.isOutside || !secret.terms) return undefined;
-    const { settings } = this.#viewsOf(transaction, lease, mount);
-    return secret.terms(mount.instance, entry.internal, settings);
+    if (!secret?.isExternal || !secret.terms) return undefined;
+    const { cachedStorage } = this.#viewsOf(transaction, lease, mount);
+    return secret.terms(mount.instance, entry.internal, cachedStorage);
   }
 
   #viewsOf(transaction: Transaction, { namespace }: StoredLease, mount: OpenMount): MountViews {
     return viewsOfMount(transaction, { namespace, uuid: mount.entry.uuid }, this.#options.cache);
   }
 
-  #write(call: SystemWriteCall, lease: StoredLease, { after, atMs, warnings }: Renewed): Reply {
+  #write(call: SystemWriteCall, lease: StoredLease, { after, atMs, warnings }: Renewed): Response {
     changeLease(call.transaction, lease, after);
     const seconds = Math.max(1, Math.round((after.expiresAtMs - atMs) / 1000));
     call.showLease({ id: lease.id, seconds, renewable: after.renewable });

@@ -1,8 +1,8 @@
 // Waits until leases are revoked. Other servers may be slow, refuse, or not answer.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
+import { type ExternalCallRunner, type FindMountOf, retryRejected } from "../model/external-work.ts";
 import type { Wait } from "../model/lease.ts";
-import { type ActRunner, type FindMountOf, retryRefused } from "../model/outside-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { waitUntil } from "../state/wait-until.ts";
 import { type LeaseEntry, leaseKey, leaseRecord } from "./lease-entry.ts";
@@ -14,7 +14,7 @@ const PAGE = 100;
 export interface LeaseWaitsOptions
   extends Pick<CoreThread, "store" | "barrier" | "transactor" | "monotonicMs" | "pause"> {
   findMount: FindMountOf;
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
 }
 
 export class LeaseWaits {
@@ -53,14 +53,14 @@ export class LeaseWaits {
   }
 
   /** @returns the lease, if its account still exists @throws VaultError: the server has refused since */
-  #waiting(key: string, refusalsBefore = 0): LeaseEntry | undefined {
+  #waiting(key: string, rejectionsBefore = 0): LeaseEntry | undefined {
     const { store, barrier } = this.#options;
     const stored = store.get(key);
     if (!stored) return undefined;
     const entry = leaseRecord.decode(barrier.decrypt(key, stored.value));
-    const { state, refusals = 0, reason, reachedAtMs, isForced } = entry;
+    const { state, refusals: rejections = 0, reason, reachedAtMs, isForced } = entry;
     if (state === "live" || state === "making") return undefined;
-    if (refusals > refusalsBefore && !isForced) throw failed(reason);
+    if (rejections > rejectionsBefore && !isForced) throw failed(reason);
     // If the server was reached, the account is gone, and the record only awaits a late creation.
     return state === "ending" && reachedAtMs === undefined ? entry : undefined;
   }
@@ -75,7 +75,7 @@ export class LeaseWaits {
         const entry = await findWaiting();
         if (entry && isUnchecked && waitedMs() >= CHECK_SERVER_AFTER_MS) {
           isUnchecked = false;
-          await this.#requireAnswer(namespace, entry);
+          await this.#requireResponse(namespace, entry);
         }
         return !entry;
       };
@@ -83,20 +83,22 @@ export class LeaseWaits {
     };
   }
 
-  async #requireAnswer(namespace: string, entry: LeaseEntry): Promise<void> {
-    const { transactor, findMount, acts } = this.#options;
+  async #requireResponse(namespace: string, entry: LeaseEntry): Promise<void> {
+    const { transactor, findMount, externalCalls } = this.#options;
     const { mountAccessor, server, internal } = entry;
     const { result: mount } = await transactor.run((now) => findMount(now, namespace, mountAccessor));
     const secret = mount?.engine.secrets?.find(({ name }) => name === entry.secret);
-    if (!mount || !server || !secret?.isOutside) return;
+    if (!mount || !server || !secret?.isExternal) return;
     try {
-      await acts.run(mount, server, (act) => secret.exists(mount.instance, internal, act));
+      await externalCalls.run(mount, server, (externalCall) =>
+        secret.exists(mount.instance, internal, externalCall),
+      );
     } catch (error) {
-      if (error instanceof OutsideError) throw failed(error.message);
+      if (error instanceof EgressError) throw failed(error.message);
     }
     // The server answers again, so its queue need not wait for the end of a pause.
     const queue = { namespace, accessor: mountAccessor, connection: server.connection };
-    await transactor.run((now) => retryRefused(now, queue));
+    await transactor.run((now) => retryRejected(now, queue));
   }
 }
 

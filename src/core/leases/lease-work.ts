@@ -1,23 +1,23 @@
 // Revokes accounts on other servers from the queue of each server, and repeats the expiry of live ones after
 // parallel renewals. Each step is recorded before the server is contacted, so that any leader can continue,
 // and no request can settle a lease whose account is being dropped.
-import { type Act, type Refusal, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { dropAccount, knownAfterMs } from "../model/drop-account.ts";
 import {
-  type ActRunner,
+  type ExternalCallRunner,
+  type ExternalWork,
+  type ExternalWorker,
   type FindMountOf,
   LATE_MS,
-  type OutsideWork,
-  type OutsideWorker,
-  refusalIn,
-} from "../model/outside-work.ts";
+  rejectionIn,
+} from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { LeaseEntry } from "./lease-entry.ts";
 import { changeLease, findLease, removeLease, type StoredLease } from "./lease-records.ts";
 
-const MAX_REFUSALS = 6;
+const MAX_REJECTIONS = 6;
 const FIRST_RETRY_MS = 10_000;
 /** Between attempts that may soon succeed. */
 const MAX_RETRY_MS = 600_000;
@@ -25,7 +25,7 @@ const RARELY_MS = 24 * 3_600_000;
 
 export interface LeaseWorkOptions extends Pick<CoreThread, "transactor" | "logger"> {
   findMount: FindMountOf;
-  acts: ActRunner;
+  externalCalls: ExternalCallRunner;
   /** Sends the expiry of a live lease to the server. */
   repeatEnd(lease: StoredLease, mount: OpenMount, nowMs: number): Promise<void>;
 }
@@ -37,7 +37,7 @@ interface Task {
   nowMs: number;
 }
 
-export class LeaseWork implements OutsideWorker {
+export class LeaseWork implements ExternalWorker {
   readonly kind = "lease";
   readonly #options: LeaseWorkOptions;
 
@@ -45,7 +45,7 @@ export class LeaseWork implements OutsideWorker {
     this.#options = options;
   }
 
-  async perform(work: OutsideWork): Promise<void> {
+  async perform(work: ExternalWork): Promise<void> {
     const task = await this.#begin(work);
     if (!task) return;
     if (task.lease.entry.state === "live") return this.#repeatEnd(work, task);
@@ -53,20 +53,20 @@ export class LeaseWork implements OutsideWorker {
     try {
       lateMs = await this.#drop(work, task);
     } catch (error) {
-      const refusal = error instanceof RefusedAct ? error.refusal : "refused";
-      await this.#refused(work, refusalIn(error), refusal);
+      const rejection = error instanceof RejectedCallError ? error.rejection : "refused";
+      await this.#rejected(work, rejectionIn(error), rejection);
       return;
     }
     await this.#dropped(work, lateMs);
   }
 
-  async #repeatEnd(work: OutsideWork, { lease, mount, nowMs }: Task): Promise<void> {
-    let isRefused = false;
+  async #repeatEnd(work: ExternalWork, { lease, mount, nowMs }: Task): Promise<void> {
+    let isRejected = false;
     try {
       if (mount) await this.#options.repeatEnd(lease, mount, nowMs);
     } catch (error) {
-      const reason = refusalIn(error);
-      isRefused = true;
+      const reason = rejectionIn(error);
+      isRejected = true;
       const fields = { lease: lease.id, reason };
       this.#options.logger.warn(
         "an account may expire before its lease: retrying the renewal in the external system",
@@ -75,18 +75,22 @@ export class LeaseWork implements OutsideWorker {
     }
     await this.#change(work, ({ entry, ...now }, transaction) => {
       if (entry.state !== "live" || entry.dueAtMs !== work.atMs) return;
-      changeLease(transaction, { ...now, entry }, isRefused ? refusedEnd(entry, nowMs) : withKnownEnd(entry));
+      changeLease(
+        transaction,
+        { ...now, entry },
+        isRejected ? rejectedEnd(entry, nowMs) : withKnownEnd(entry),
+      );
     });
   }
 
-  async abandon(work: OutsideWork, reason: string): Promise<void> {
+  async abandon(work: ExternalWork, reason: string): Promise<void> {
     await this.#change(work, (lease, transaction) => {
       if (lease.entry.isForced) this.#forget(transaction, lease, reason);
     });
   }
 
   /** After the commit, a request that is still creating the account can no longer settle its lease. */
-  #begin(work: OutsideWork): Promise<Task | undefined> {
+  #begin(work: ExternalWork): Promise<Task | undefined> {
     return this.#change(work, (lease, transaction) => {
       const { entry, namespace } = lease;
       const mount = this.#options.findMount(transaction, namespace, entry.mountAccessor);
@@ -100,22 +104,22 @@ export class LeaseWork implements OutsideWorker {
 
   /**
    * @returns how long an account may still appear, if its creation was interrupted
-   * @throws RefusedAct, or OutsideError when there was no answer
+   * @throws RejectedCallError, or EgressError when there was no answer
    */
-  async #drop(work: OutsideWork, { lease: { entry }, mount, nowMs }: Task): Promise<number> {
+  async #drop(work: ExternalWork, { lease: { entry }, mount, nowMs }: Task): Promise<number> {
     const { server, secret, internal, mayComeLate: mayBeAbsent = false, wasDropped } = entry;
     const ageMs = wasDropped ? undefined : nowMs - entry.issuedAtMs;
-    if (!mount || !server) throw new RefusedAct("refused", "the mount of the lease no longer exists");
+    if (!mount || !server) throw new RejectedCallError("refused", "the mount of the lease no longer exists");
     // Connection and answer may take long. If the creation has failed meanwhile, the lease is gone.
     const isOurs = async (): Promise<boolean> => (await this.#change(work, () => true)) ?? false;
-    const drop = (act: Act): Promise<boolean> =>
-      dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, act);
-    await this.#options.acts.run(mount, server, drop, { purpose: "revoke" });
+    const drop = (externalCall: ExternalCall): Promise<boolean> =>
+      dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, externalCall);
+    await this.#options.externalCalls.run(mount, server, drop, { purpose: "revoke" });
     return LATE_MS + knownAfterMs(mount, secret);
   }
 
   /** An interrupted creation may still arrive, also at replicas, so the account is checked twice. */
-  async #dropped(work: OutsideWork, lateMs: number): Promise<void> {
+  async #dropped(work: ExternalWork, lateMs: number): Promise<void> {
     await this.#change(work, (lease, transaction) => {
       const { entry } = lease;
       const { nowMs } = transaction;
@@ -124,20 +128,25 @@ export class LeaseWork implements OutsideWorker {
     });
   }
 
-  async #refused(work: OutsideWork, reason: string, refusal: Refusal): Promise<void> {
+  async #rejected(work: ExternalWork, reason: string, rejection: Rejection): Promise<void> {
     await this.#change(work, (lease, transaction) => {
       const { entry, id } = lease;
       if (entry.isForced) return this.#forget(transaction, lease, reason);
-      const refusals = (entry.refusals ?? 0) + 1;
-      const isIrrevocable = refusal !== "not yet known" && refusals >= MAX_REFUSALS;
-      const retryMs = Math.min(FIRST_RETRY_MS * 2 ** (refusals - 1), MAX_RETRY_MS);
+      const rejections = (entry.refusals ?? 0) + 1;
+      const isIrrevocable = rejection !== "not yet known" && rejections >= MAX_REJECTIONS;
+      const retryMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
       const pauseMs = isIrrevocable ? RARELY_MS : retryMs;
-      this.#options.logger.warn("could not revoke a lease", { lease: id, refusals, isIrrevocable, reason });
+      this.#options.logger.warn("could not revoke a lease", {
+        lease: id,
+        refusals: rejections,
+        isIrrevocable,
+        reason,
+      });
       changeLease(transaction, lease, {
         ...entry,
-        ...(refusal === "not kept" && { wasDropped: true }),
+        ...(rejection === "not kept" && { wasDropped: true }),
         state: isIrrevocable ? "irrevocable" : "ending",
-        refusals,
+        refusals: rejections,
         reason,
         dueAtMs: transaction.nowMs + pauseMs,
       });
@@ -153,7 +162,7 @@ export class LeaseWork implements OutsideWorker {
 
   /** Runs `change` on the current lease, if it still has a task. */
   async #change<T>(
-    { namespace, id }: OutsideWork,
+    { namespace, id }: ExternalWork,
     change: (lease: StoredLease, transaction: Transaction) => T,
   ): Promise<T | undefined> {
     const { result } = await this.#options.transactor.run((transaction) => {
@@ -175,7 +184,7 @@ function withKnownEnd({
 }
 
 /** The server may be read-only for a while. Each pause doubles the total waiting time. */
-function refusedEnd(entry: LeaseEntry, nowMs: number): LeaseEntry {
+function rejectedEnd(entry: LeaseEntry, nowMs: number): LeaseEntry {
   const { renewingUntilMs = nowMs } = entry;
   return { ...entry, dueAtMs: nowMs + Math.max(LATE_MS, nowMs - renewingUntilMs) };
 }

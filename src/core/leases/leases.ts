@@ -3,8 +3,9 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { GrantedLease } from "../model/answer.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { GrantedLease } from "../model/core-response.ts";
+import { type ExternalWorker, markRecord, retryRejected, waitingServers } from "../model/external-work.ts";
 import type {
   Lease,
   LeaseSource,
@@ -15,7 +16,6 @@ import type {
   TokenLeaseRevoker,
   Wait,
 } from "../model/lease.ts";
-import { markRecord, type OutsideWorker, retryRefused, waitingServers } from "../model/outside-work.ts";
 import type { AccountLeases, JobService, LeaseOrigin } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -26,14 +26,14 @@ import { TransactionView } from "../state/mount-view.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { LeaseEnding, type LeaseEndingOptions, MAX_ENDED } from "./lease-ending.ts";
-import { expiryOf, irrevocableKey, leaseKey, leasesElsewhereKey, tokenGuardKey } from "./lease-entry.ts";
+import { expiryOf, irrevocableKey, leaseKey, leasesElsewhereKey, tokenGenerationKey } from "./lease-entry.ts";
 import { LeaseIssuer } from "./lease-issuer.ts";
 import { LeaseRangeRevocation } from "./lease-range.ts";
 import { findLease, removeLease } from "./lease-records.ts";
 import { LeaseRenewal, type LeaseRenewalOptions } from "./lease-renewal.ts";
 import { LeaseWaits, type LeaseWaitsOptions } from "./lease-waits.ts";
 import { LeaseWork } from "./lease-work.ts";
-import { RefusedRevocations } from "./refused-revocations.ts";
+import { RejectedRevocations } from "./rejected-revocations.ts";
 
 export interface LeasesOptions
   extends LeaseEndingOptions,
@@ -49,7 +49,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   /** For the job runner. */
   readonly rangeRevocation: LeaseRangeRevocation;
   /** For the queues of other servers. */
-  readonly work: readonly OutsideWorker[];
+  readonly work: readonly ExternalWorker[];
   readonly #options: LeasesOptions;
   readonly #ending: LeaseEnding;
   readonly #issuer: LeaseIssuer;
@@ -67,7 +67,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
       ...options,
       repeatEnd: (lease, mount, nowMs) => this.#renewal.repeat(lease, mount, nowMs),
     });
-    this.work = [work, new RefusedRevocations(options)];
+    this.work = [work, new RejectedRevocations(options)];
   }
 
   get jobKinds(): readonly JobKind[] {
@@ -86,8 +86,8 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return this.#issuer.prepare(transaction, wanted, origin);
   }
 
-  settle(transaction: Transaction, namespace: string, id: string): void {
-    this.#issuer.settle(transaction, namespace, id);
+  commitOutcome(transaction: Transaction, namespace: string, id: string): void {
+    this.#issuer.commitOutcome(transaction, namespace, id);
   }
 
   async abandon(namespace: string, id: string, { isGone = false } = {}): Promise<void> {
@@ -126,7 +126,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return new TransactionView(transaction, leaseKey(namespace, prefix)).scan("", range);
   }
 
-  renew(call: SystemWriteCall, { id }: Lease, incrementSeconds: number): Promise<Effect | Reply> {
+  renew(call: SystemWriteCall, { id }: Lease, incrementSeconds: number): Promise<Effect | Response> {
     return this.#renewal.begin(call, id, incrementSeconds);
   }
 
@@ -169,14 +169,14 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
       const [key] = await transaction.keys(keyOf(namespace, path), 1);
       const id = key?.slice(keyOf(namespace, "").length);
       const reason = id === undefined ? undefined : findLease(transaction, namespace, id)?.reason;
-      if (id !== undefined) return { id, ...(reason !== undefined && { refusal: reason }) };
+      if (id !== undefined) return { id, ...(reason !== undefined && { rejection: reason }) };
     }
     return undefined;
   }
 
   /** Revokes some leases of a token that is being removed. New ones write the guard, so none is missed. */
   async revokeSome(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
-    const guard = tokenGuardKey(name);
+    const guard = tokenGenerationKey(name);
     if (!transaction.has(guard)) return true;
     const limit = transaction.isRetry ? Math.ceil(MAX_ENDED / 10) : MAX_ENDED;
     const inRoot = await transaction.keys(`${guard}/`, limit);
@@ -221,7 +221,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
 
   /** Retries all revocations that other servers refused, and some that failed in the local store. */
   async retryAll(transaction: Transaction, namespace: string): Promise<void> {
-    for await (const server of waitingServers(transaction, namespace)) retryRefused(transaction, server);
+    for await (const server of waitingServers(transaction, namespace)) retryRejected(transaction, server);
     const prefix = irrevocableKey(namespace, "");
     for (const key of await transaction.keys(prefix, MAX_ENDED)) {
       const id = key.slice(prefix.length);

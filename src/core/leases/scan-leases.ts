@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { Lease, LeaseSource } from "../model/lease.ts";
 import type { SystemReadCall } from "../model/system-path.ts";
 import { tokenKey, tokenRecord } from "../state/token-entry.ts";
@@ -16,11 +16,11 @@ const MAX_SCANNED = 5000;
 
 export async function scanLeases(
   sources: readonly LeaseSource[],
-  call: Pick<SystemReadCall<typeof SCAN_FIELDS>, "transaction" | "request" | "fields" | "otherPaths">,
+  call: Pick<SystemReadCall<typeof SCAN_FIELDS>, "transaction" | "request" | "fields" | "subRequests">,
   prefix: string,
-): Promise<Reply> {
+): Promise<Response> {
   const { transaction, request, fields } = call;
-  const others = call.otherPaths();
+  const others = call.subRequests();
   const { after = "", limit = 0 } = fields;
   const range = { prefix, after, limit: limit > 0 ? Math.min(limit, MAX_SCANNED) : MAX_SCANNED };
   const { namespace } = request;

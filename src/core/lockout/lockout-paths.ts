@@ -3,8 +3,8 @@ import { withoutAccents } from "#lib/base/accents.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -45,7 +45,7 @@ export function lockoutPaths(lockout: Locks, hasMount: HasMount): AnyPath<unknow
 
 type Locks = Pick<Lockout, "locked" | "unlock">;
 
-async function readLocked(lockout: Locks, hasMount: HasMount, call: Call): Promise<Reply> {
+async function readLocked(lockout: Locks, hasMount: HasMount, call: Call): Promise<Response> {
   const { fields, transaction, request } = call;
   const locked = await lockout.locked(transaction);
   const own = locked.filter(({ mount }) => hasMount(transaction, request.namespace, mount));

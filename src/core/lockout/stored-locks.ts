@@ -5,7 +5,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { markRecord } from "../model/outside-work.ts";
+import { markRecord } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { type ExpiryHandler, expiryKey } from "../state/expiry.ts";
 import type { Transaction } from "../state/transaction.ts";

@@ -1,5 +1,5 @@
 // sys/managed-keys/:type/:name: keys in hardware modules that mounts may use.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
@@ -7,7 +7,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { verifyRsa } from "#lib/crypto/rsa/signature.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -81,7 +81,7 @@ async function listKeys({
   transaction,
   request,
   fields,
-}: SystemReadCall<{ type: typeof type }>): Promise<Reply | undefined> {
+}: SystemReadCall<{ type: typeof type }>): Promise<Response | undefined> {
   requireType(fields.type);
   const prefix = managedKeyKey(request.namespace, "");
   const names = (await transaction.keys(prefix, MAX_KEYS)).map((key) => key.slice(prefix.length));
@@ -93,7 +93,7 @@ function storedKey({ transaction, request, fields }: NameCall): ManagedKeyRecord
   return transaction.read(managedKeyRecord, managedKeyKey(request.namespace, fields.name ?? ""));
 }
 
-function showKey(call: NameCall): Reply | undefined {
+function showKey(call: NameCall): Response | undefined {
   const record = storedKey(call);
   return (
     record && {
@@ -113,7 +113,8 @@ function saveKey(call: SystemWriteCall<typeof MANAGED_KEY>): undefined {
   const record = managedKeySettings.after(before, fields);
   requireWhole(record);
   const changed = stored && changedTarget(stored, record);
-  if (changed !== undefined && fields.pin === undefined) refuse(`pin is required to change ${changed}`);
+  if (changed !== undefined && fields.pin === undefined)
+    throwInvalidRequest(`pin is required to change ${changed}`);
   if (deleted) transaction.delete(deletedKey);
   transaction.write(managedKeyRecord, managedKeyKey(request.namespace, name), record);
   transaction.write(managedKeyIdRecord, managedKeyIdKey(request.namespace, record.id), { name });
@@ -125,7 +126,8 @@ async function removeKey(mounts: Mounts, call: SystemWriteCall<typeof MANAGED_KE
   if (!record) return;
   const all = await mounts.all(transaction, request.namespace);
   const user = all.find(({ config }) => allowedManagedKeys(config).includes(record.name));
-  if (user) refuse(`the managed key is in allowed_managed_keys of ${user.path}: remove it there first`);
+  if (user)
+    throwInvalidRequest(`the managed key is in allowed_managed_keys of ${user.path}: remove it there first`);
   if (record.anyMount)
     call.warn(
       "Issuers and transit keys that use this managed key fail until you create it again with the same name",
@@ -157,5 +159,6 @@ async function testKey(keys: ManagedKeys, call: NameCall): Promise<undefined> {
 }
 
 function requireType(type = ""): void {
-  if (type !== "pkcs11") refuse(`managed keys of type ${JSON.stringify(type)} are not supported: use pkcs11`);
+  if (type !== "pkcs11")
+    throwInvalidRequest(`managed keys of type ${JSON.stringify(type)} are not supported: use pkcs11`);
 }

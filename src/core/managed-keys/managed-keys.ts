@@ -1,17 +1,17 @@
 // Managed keys for engines: each mount finds those that it may use.
 
 import type {
-  AnswerOf,
   KeyAddress,
   Mechanism,
   NewKey,
   OperationName,
+  ResponseOf,
   TokenHash,
   TokenQuestion,
 } from "#integrations/pkcs11/token-work.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { decodeFixed, encodeDer } from "#lib/crypto/ecdsa/rs-signature.ts";
 import { describeHash, isHashName } from "#lib/crypto/hash-function.ts";
 import type { ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
@@ -38,7 +38,7 @@ import {
 export type AskToken = <K extends OperationName>(
   library: string,
   question: TokenQuestion<K> & { readonly tenant?: string },
-) => Promise<AnswerOf<K>>;
+) => Promise<ResponseOf<K>>;
 
 export interface ManagedKeysOptions {
   readonly cache: StateCache;
@@ -63,15 +63,17 @@ export class ManagedKeys {
   find(entry: MountEntry, { id = "", name = "" }: ManagedKeyReference): ManagedKey {
     const { cache } = this.#options;
     const { namespace } = storedAt(entry);
-    if (id === "" && name === "") refuse("managed_key_name or managed_key_id is required");
+    if (id === "" && name === "") throwInvalidRequest("managed_key_name or managed_key_id is required");
     const known =
       name.toLowerCase() || cache.read(managedKeyIdRecord, managedKeyIdKey(namespace, id)).value?.name;
     const record = known && cache.read(managedKeyRecord, managedKeyKey(namespace, known)).value;
     if (!record || (id !== "" && id !== record.id))
-      return refuse(`managed key ${JSON.stringify(name || id)} not found in this namespace`);
+      return throwInvalidRequest(`managed key ${JSON.stringify(name || id)} not found in this namespace`);
     const isAllowed = record.anyMount || allowedManagedKeys(entry.config).includes(record.name);
     if (!isAllowed)
-      refuse(`this mount may not use the managed key: allowed_managed_keys does not include ${record.name}`);
+      throwInvalidRequest(
+        `this mount may not use the managed key: allowed_managed_keys does not include ${record.name}`,
+      );
     return this.open(record, { namespace, namespacePath: entry.namespacePath });
   }
 
@@ -174,20 +176,22 @@ class TokenKey implements ManagedKey {
         return this.#use("Sign", { name: "rsa-pkcs1" }, concatBytes(Uint8Array.fromHex(digestInfo), digest));
       case "pss":
         if (!PSS_HASHES.includes(openssl))
-          refuse(`managed keys do not support PSS with the hash algorithm ${hash}`);
+          throwInvalidRequest(`managed keys do not support PSS with the hash algorithm ${hash}`);
         return this.#use("Sign", { name: "rsa-pss", hash: openssl as TokenHash, saltLength }, digest);
       case "ecdsa": {
         const signature = await this.#use("Sign", { name: "ecdsa" }, digest);
         const numbers = decodeFixed(signature, signature.length / 2);
-        return numbers ? encodeDer(numbers) : refuse("the HSM returned a signature of invalid length");
+        return numbers
+          ? encodeDer(numbers)
+          : throwInvalidRequest("the HSM returned a signature of invalid length");
       }
       case "oaep":
-        return refuse(`the managed key ${this.name} is for decryption: its mechanism is 0x0009`);
+        return throwInvalidRequest(`the managed key ${this.name} is for decryption: its mechanism is 0x0009`);
     }
   }
 
   async decrypt(ciphertext: Uint8Array): Promise<Uint8Array> {
-    if (this.scheme !== "oaep") refuse(`the managed key ${this.name} is for signatures`);
+    if (this.scheme !== "oaep") throwInvalidRequest(`the managed key ${this.name} is for signatures`);
     return this.#use("Decrypt", { name: "rsa-oaep", hash: "sha256" }, ciphertext);
   }
 
@@ -200,7 +204,10 @@ class TokenKey implements ManagedKey {
     return result;
   }
 
-  #ask<K extends OperationName>(operation: K, argument: TokenQuestion<K>["argument"]): Promise<AnswerOf<K>> {
+  #ask<K extends OperationName>(
+    operation: K,
+    argument: TokenQuestion<K>["argument"],
+  ): Promise<ResponseOf<K>> {
     const { library, slot, tokenLabel, pin } = this.#record;
     const token = { slot: slot === "" ? undefined : Number(slot), label: tokenLabel || undefined };
     return this.#options.askToken(library, {

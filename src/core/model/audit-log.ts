@@ -4,7 +4,7 @@ import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
-import type { Answer } from "./answer.ts";
+import type { CoreResponse } from "./core-response.ts";
 
 /** What is known about a request when its entry is written. */
 export interface AuditSubject {
@@ -24,7 +24,7 @@ export interface AuditSubject {
 }
 
 export interface AuditOutcome {
-  answer?: Answer;
+  response?: CoreResponse;
   error?: unknown;
 }
 

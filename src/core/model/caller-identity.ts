@@ -67,7 +67,7 @@ export interface CallerIdentity {
   /** What others have granted for a time. Some may have ended. Absent: nothing. */
   readonly grants?: readonly AccessGrant[] | undefined;
   /** The records that it was computed from. Writes that it permits require them to be unchanged. */
-  readonly authority: readonly { key: string; version: number }[];
+  readonly authPreconditions: readonly { key: string; version: number }[];
 }
 
 /** All policies of a token with an entity, sorted. `root` is never combined with others. */
@@ -106,7 +106,7 @@ export interface FactoredLogin {
 /** Why a login gets no token, or not yet. */
 export type MissingFactor =
   /** The methods of each enforcement. One of them is enough. */
-  { readonly requirement: JsonObject } | { readonly refusal: VaultError };
+  { readonly requirement: JsonObject } | { readonly rejection: VaultError };
 
 export interface IdentityService {
   /** From this thread's cache. `undefined`: the entity was deleted. */

@@ -1,12 +1,12 @@
 // Access that one caller has given to another: an access grant, or the source of a broker service. It allows
 // its scope, intersected with what the giver may do now without delegations. A deny rule of either side wins.
-import type { Giver, Scope } from "#sdk/logical/giver.ts";
+import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { Acl, AclQuestion } from "./acl.ts";
 
 export interface Delegation {
-  readonly by: Giver;
+  readonly by: Delegator;
   readonly gives: Scope;
   /** Log time. Absent: it does not expire. */
   readonly untilMs?: number;
@@ -20,7 +20,7 @@ export interface Delegation {
 }
 
 /** The entity that a grant is stored in. */
-export interface GrantHolder {
+export interface Delegate {
   readonly entityId: string;
   readonly namespace: string;
   readonly namespacePath: string;
@@ -33,13 +33,13 @@ export type Reach = "all" | "part" | "none";
 export interface EffectiveAccess {
   readonly acl: DelegatedAcl;
   /** The records behind it. A write that it allows requires them to be unchanged. */
-  readonly authority: readonly Check[];
+  readonly authPreconditions: readonly Check[];
 }
 
 interface DelegatedAclParts {
   readonly scope: Acl;
   /** Both without delegations, and relative to the recipient's namespace. */
-  readonly giver: Acl;
+  readonly delegator: Acl;
   readonly recipient: Acl;
   readonly within: string | undefined;
 }
@@ -56,16 +56,16 @@ export class DelegatedAcl implements Acl {
 
   allows(question: AclQuestion): boolean {
     if (!this.scope.allows(question) || this.denies(question.path)) return false;
-    return this.#parts.giver.allows(question) || this.#mayGiveAll;
+    return this.#parts.delegator.allows(question) || this.#mayGiveAll;
   }
 
   grantingPolicies(path: string): readonly string[] {
-    return this.#parts.giver.grantingPolicies?.(path) ?? [];
+    return this.#parts.delegator.grantingPolicies?.(path) ?? [];
   }
 
   capabilities(path: string): Capability[] {
     if (this.denies(path)) return ["deny"];
-    const held = this.#parts.giver.capabilities(path);
+    const held = this.#parts.delegator.capabilities(path);
     const isAll = held.includes("root") || this.#mayGiveAll;
     const shared = this.scope.capabilities(path).filter((one) => isAll || held.includes(one));
     return shared.length > 0 ? shared : ["deny"];
@@ -81,21 +81,23 @@ export class DelegatedAcl implements Acl {
   }
 
   mayReachBelow(prefix: string): boolean {
-    return this.scope.mayReachBelow(prefix) && (this.#parts.giver.mayReachBelow(prefix) || this.#mayGiveAll);
+    return (
+      this.scope.mayReachBelow(prefix) && (this.#parts.delegator.mayReachBelow(prefix) || this.#mayGiveAll)
+    );
   }
 
   denies(path: string, allowed?: string): boolean {
-    const { scope, giver, recipient } = this.#parts;
-    return [scope, giver, recipient].some((acl) => acl.denies?.(path, allowed));
+    const { scope, delegator, recipient } = this.#parts;
+    return [scope, delegator, recipient].some((acl) => acl.denies?.(path, allowed));
   }
 
   otherCases(path: string): readonly string[] {
-    return [this.scope, this.#parts.giver].flatMap((acl) => acl.otherCases?.(path) ?? []);
+    return [this.scope, this.#parts.delegator].flatMap((acl) => acl.otherCases?.(path) ?? []);
   }
 
   get #mayGiveAll(): boolean {
-    const { giver, within } = this.#parts;
-    return within !== undefined && mayWritePolicies(giver, within);
+    const { delegator, within } = this.#parts;
+    return within !== undefined && mayWritePolicies(delegator, within);
   }
 }
 

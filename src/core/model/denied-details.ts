@@ -2,22 +2,22 @@
 // `list` alone still shows the details of all other items, as in Vault.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Route } from "./route.ts";
 
 export interface ListRequest {
   readonly path: string;
   readonly route: Route;
-  readonly caller: Pick<OtherPaths, "denies">;
+  readonly caller: Pick<SubRequests, "denies">;
   findRoute(path: string): Route | undefined;
 }
 
-export function withoutDeniedDetails(reply: Reply, list: ListRequest): Reply {
-  const all = Object.entries((reply.data?.key_info ?? {}) as Readonly<Record<string, JsonObject>>);
+export function withoutDeniedDetails(response: Response, list: ListRequest): Response {
+  const all = Object.entries((response.data?.key_info ?? {}) as Readonly<Record<string, JsonObject>>);
   const shown = all.filter(([key, info]) => !isDenied(list, key, info));
-  if (shown.length === all.length) return reply;
-  return { ...reply, data: { ...reply.data, key_info: Object.fromEntries(shown) } };
+  if (shown.length === all.length) return response;
+  return { ...response, data: { ...response.data, key_info: Object.fromEntries(shown) } };
 }
 
 function isDenied({ path, route, caller, findRoute }: ListRequest, key: string, info: JsonObject): boolean {

@@ -1,12 +1,12 @@
 // The pipeline as handlers see it: the only way from one request to another path.
 import type { Operation } from "#sdk/logical/operation.ts";
-import type { Grantee } from "#sdk/logical/other-paths.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
+import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { Answer } from "./answer.ts";
+import type { CoreResponse } from "./core-response.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
-import type { DelegationService, Presented, RequestPlace } from "./services.ts";
+import type { DelegationService, NamespaceRef, Presented } from "./services.ts";
 
 /** What a sub-request asks for. Nothing in it can change who asks, or skip authorization. */
 export interface Target {
@@ -18,13 +18,13 @@ export interface Target {
   /** Read from this loaded snapshot. Default: the data source of the parent request. */
   readonly snapshotId?: string;
   /** Default: the namespace of the parent request. */
-  readonly namespace?: Required<RequestPlace>;
+  readonly namespace?: Required<NamespaceRef>;
 }
 
 /** Sub-requests of a core handler, made as its caller. */
 export interface Requests {
   /** Routes, authorizes, audits, runs and commits the request. @throws VaultError */
-  dispatch(target: Target): Promise<Answer>;
+  dispatch(target: Target): Promise<CoreResponse>;
   /** Whether `dispatch` would be authorized. Summaries use it to filter their rows. */
   check(target: Target): boolean;
   /** Whether the caller has any capability at or below the path. Only then may it learn of a mount there. */
@@ -45,21 +45,25 @@ export interface Dispatcher {
    * @param requester absent: the bearer of the request's token, which is charged a use
    * @throws VaultError
    */
-  dispatch(request: Request, requester: Requester | undefined, guards?: Guards): Promise<Answer>;
+  dispatch(
+    request: Request,
+    requester: Requester | undefined,
+    restrictions?: RequestRestrictions,
+  ): Promise<CoreResponse>;
   /** The same routing and authorization as `dispatch`, without the handler. */
   check(request: Request, principal: Principal): boolean;
   /** @throws VaultError permission_denied */
   identify(presented: Presented): Principal;
   /** For a token that `identify` accepted earlier. @throws VaultError permission_denied */
   identifyAgain(principal: Principal, presented: Presented): Principal;
-  identifyGrantee(grantee: Grantee, at: RequestPlace): Principal;
+  identifyCredential(credential: ClientCredential, at: NamespaceRef): Principal;
   readonly delegations: DelegationService;
   isLive(namespace: string, leaseId: string): Promise<boolean>;
   findRoute(namespace: string, path: string): Route | undefined;
 }
 
 /** Further restrictions of a sub-request. Each rejects it by throwing a VaultError. */
-export interface Guards {
+export interface RequestRestrictions {
   /** Runs after authorization, so its error reveals nothing to callers who are denied. */
   beforeHandler?(route: Route, request: Request): void;
   beforeCommit?(outcome: HandlerOutcome): void;

@@ -1,7 +1,7 @@
 // Drops an account on another server. An operator may have done so, or a former leader without a record.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { KNOWN_AFTER_MS, type OutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type ExternalSecret, KNOWN_AFTER_MS } from "#sdk/logical/effects/leased-secret.ts";
 import type { OpenMount } from "./route.ts";
 
 export interface DroppedAccount {
@@ -16,23 +16,27 @@ export interface DroppedAccount {
   isOurs?(): Promise<boolean>;
 }
 
-/** @returns whether the server knew it. @throws RefusedAct, or another error if there was no answer */
-export async function dropAccount(mount: OpenMount, dropped: DroppedAccount, act: Act): Promise<boolean> {
+/** @returns whether the server knew it. @throws RejectedCallError, or another error if there was no answer */
+export async function dropAccount(
+  mount: OpenMount,
+  dropped: DroppedAccount,
+  externalCall: ExternalCall,
+): Promise<boolean> {
   const { internal, mayBeAbsent, isOurs, ageMs = Number.POSITIVE_INFINITY } = dropped;
-  const secret = outsideSecretOf(mount, dropped.secret);
+  const secret = externalSecretOf(mount, dropped.secret);
   const isNew = !mayBeAbsent && ageMs < knownAfterMs(mount, dropped.secret);
-  const exists = () => secret.exists(mount.instance, internal, act);
+  const exists = () => secret.exists(mount.instance, internal, externalCall);
   const absent = (): false => {
-    if (isNew) throw new RefusedAct("not yet known", NOT_YET_KNOWN);
+    if (isNew) throw new RejectedCallError("not yet known", NOT_YET_KNOWN);
     return false;
   };
   if ((mayBeAbsent || isNew) && !(await exists())) return absent();
   if (isOurs && !(await isOurs())) return false;
   let wasThere = false;
   try {
-    wasThere = (await secret.revoke(mount.instance, internal, act)) !== "absent";
+    wasThere = (await secret.revoke(mount.instance, internal, externalCall)) !== "absent";
   } catch (error) {
-    const mayBeGone = error instanceof RefusedAct && error.refusal !== "not kept";
+    const mayBeGone = error instanceof RejectedCallError && error.rejection !== "not kept";
     if (!mayBeGone || (await exists())) throw error;
   }
   // Several servers may share an address: another one may have answered before.
@@ -44,11 +48,11 @@ const NOT_YET_KNOWN =
 
 /** How long after its creation an account may be unknown to some servers. */
 export function knownAfterMs(mount: OpenMount, secret: string): number {
-  return outsideSecretOf(mount, secret).knownAfterMs ?? KNOWN_AFTER_MS;
+  return externalSecretOf(mount, secret).knownAfterMs ?? KNOWN_AFTER_MS;
 }
 
-function outsideSecretOf({ engine }: OpenMount, wanted: string): OutsideSecret<unknown> {
+function externalSecretOf({ engine }: OpenMount, wanted: string): ExternalSecret<unknown> {
   const secret = engine.secrets?.find(({ name }) => name === wanted);
-  if (secret?.isOutside) return secret;
-  throw new RefusedAct("refused", `the engine ${engine.type} has no secret type "${wanted}"`);
+  if (secret?.isExternal) return secret;
+  throw new RejectedCallError("refused", `the engine ${engine.type} has no secret type "${wanted}"`);
 }

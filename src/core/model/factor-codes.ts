@@ -1,6 +1,6 @@
 // Codes of second factors, as clients send them: with the login in the header X-Vault-MFA, or afterwards.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { FactorCodes } from "./services.ts";
 
 /** `method:code`; Node joins repeated headers with commas. */
@@ -19,5 +19,7 @@ function codeIn(credentials: readonly unknown[]): string {
   const codes = credentials
     .map((one) => String(one ?? "").replace(/^passcode=/, ""))
     .filter((one) => one !== "");
-  return codes.length > 1 ? refuse("found multiple passcodes for the same MFA method") : (codes[0] ?? "");
+  return codes.length > 1
+    ? throwInvalidRequest("found multiple passcodes for the same MFA method")
+    : (codes[0] ?? "");
 }

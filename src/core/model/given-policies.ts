@@ -9,7 +9,7 @@ import type { Acl } from "./acl.ts";
 import type { Principal } from "./principal.ts";
 import { NO_PARAMETERS } from "./read-fields.ts";
 
-export interface Giver {
+export interface PolicyAssigner {
   readonly policies: readonly string[];
   /** Who has `sudo` on the path may give all but `root`. */
   readonly isSudo: boolean;
@@ -27,7 +27,10 @@ export function hasSudo(
 }
 
 /** Those among `names` that the giver may not give on. */
-export function notGivable(names: readonly string[], { policies, isSudo }: Giver): readonly string[] {
+export function escalatingPolicies(
+  names: readonly string[],
+  { policies, isSudo }: PolicyAssigner,
+): readonly string[] {
   return isSudo ? [] : names.filter((name) => !policies.includes(name));
 }
 
@@ -35,7 +38,7 @@ export function notGivable(names: readonly string[], { policies, isSudo }: Giver
  * For a record that gives policies ("own" in `givesRights` of its fields): those that are sent, else those
  * that it has. @throws VaultError permission_denied
  */
-export function requireGivable(
+export function checkNoEscalation(
   { fields, storedPolicies, storedSource }: AnyPath<unknown>,
   engine: unknown,
   call: ReadCall,
@@ -51,7 +54,7 @@ export function requireGivable(
   const policies = token?.entry.namespace === namespace ? token.caller.policies : [];
   const isSudo = hasSudo(token?.ownAcl, call, fields);
   const names = normalizePolicyNames(given as string[]);
-  const lacking = notGivable(names, { policies, isSudo });
+  const lacking = escalatingPolicies(names, { policies, isSudo });
   if (lacking.length > 0)
     denyGift(`you can assign only policies that you hold, not ${quoted(lacking)}`, path);
   // Without the caller's restricting rules, the same policies would allow more than they allow the caller.
@@ -59,7 +62,7 @@ export function requireGivable(
   if (omitted.length > 0)
     denyGift(`you must also assign your policies that restrict these: ${quoted(omitted)}`, path);
   // The record outlives the token, so the token's login must still have these policies.
-  if (!isSudo) call.otherPaths().giver();
+  if (!isSudo) call.subRequests().delegator();
 }
 
 function quoted(names: readonly string[]): string {

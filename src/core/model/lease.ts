@@ -3,7 +3,7 @@
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { JobService } from "./services.ts";
@@ -41,7 +41,7 @@ export interface LeaseSource {
     call: SystemWriteCall,
     lease: Lease,
     incrementSeconds: number,
-  ): MaybePromise<Effect | Reply | undefined>;
+  ): MaybePromise<Effect | Response | undefined>;
   /** @returns how to wait for the revocation after the commit, if needed */
   revoke(
     transaction: Transaction,
@@ -95,7 +95,7 @@ export interface MountLeases {
 export interface LeftLease {
   id: string;
   /** What its server said. Absent: it has not refused. */
-  refusal?: string;
+  rejection?: string;
 }
 
 /** Something that belongs to a mount, such as tokens of logins or leases. */
@@ -127,12 +127,15 @@ export class LeaseFailure extends VaultError {
 const MAX_WAIT_MS = 50_000;
 
 /** Waits for revocation jobs. @returns undefined: done; after a time limit, a reply that they continue */
-export async function revocationWait(jobs: JobService, ids: readonly string[]): Promise<Reply | undefined> {
+export async function revocationWait(
+  jobs: JobService,
+  ids: readonly string[],
+): Promise<Response | undefined> {
   return waitForAll(ids.map((id) => (timeoutMs) => jobs.finished(id, timeoutMs)));
 }
 
 /** As `revocationWait`. */
-export async function waitForAll(waits: readonly Wait[]): Promise<Reply | undefined> {
+export async function waitForAll(waits: readonly Wait[]): Promise<Response | undefined> {
   const areDone = await Promise.all(waits.map((wait) => wait(MAX_WAIT_MS)));
   if (areDone.every((isDone) => isDone)) return undefined;
   return { status: 202, warnings: ["The revocation continues in the background."] };

@@ -1,7 +1,7 @@
 // The login behind a giver: whether it still counts, and which policies its auth method would give it now.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import type { Delegator, DelegatorLogin } from "#sdk/logical/delegator.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
-import type { Giver, GiverLogin } from "#sdk/logical/giver.ts";
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { type MountEntry, storedAt } from "../state/mount-entry.ts";
@@ -74,7 +74,7 @@ function recordName({ login, metadata }: TokenEntry, isUser: boolean, type: stri
   return names.find((name) => typeof name === "string");
 }
 
-type Login = Omit<GiverLogin, "policies" | "isWhole">;
+type Login = Omit<DelegatorLogin, "policies" | "isWhole">;
 
 export class LoginRecords {
   readonly #mounts: AuthMounts;
@@ -91,7 +91,7 @@ export class LoginRecords {
     origin: TokenEntry,
     token: TokenEntry,
     identity: CallerIdentity | undefined,
-  ): GiverLogin | undefined {
+  ): DelegatorLogin | undefined {
     const mount = this.#mountOf(transaction, origin);
     if (!mount) return undefined;
     const { path, createdAtMs, revocationStamp } = origin;
@@ -115,8 +115,12 @@ export class LoginRecords {
   }
 
   /** Those that still count: the giver's own login or, if that is unknown, one for each entity alias. */
-  current(transaction: Transaction, giver: Giver, identity: CallerIdentity | undefined): CurrentLogin[] {
-    const { namespace, login, createdAtMs = 0 } = giver;
+  current(
+    transaction: Transaction,
+    delegator: Delegator,
+    identity: CallerIdentity | undefined,
+  ): CurrentLogin[] {
+    const { namespace, login, createdAtMs = 0 } = delegator;
     const aliases = identity?.aliases.filter(({ id }) => !login || id === login.aliasId) ?? [undefined];
     return aliases.flatMap((alias) => {
       if ((login?.createdAtMs ?? createdAtMs) <= (alias?.reassignedAtMs ?? -1)) return [];
@@ -156,7 +160,7 @@ export class LoginRecords {
   #hasOtherAlias(
     transaction: Transaction,
     mount: MountEntry,
-    record: GiverLogin["record"],
+    record: DelegatorLogin["record"],
     alias: CallerAlias,
   ): boolean {
     const logins = this.#recordsAt(mount).find(({ folder }) => folder === record?.folder);
@@ -176,7 +180,7 @@ export class LoginRecords {
   }
 
   /** The user or role of a login, even if it was deleted since. `undefined`: the auth method names none. */
-  #recordOf(transaction: Transaction, mount: MountEntry, origin: TokenEntry): GiverLogin["record"] {
+  #recordOf(transaction: Transaction, mount: MountEntry, origin: TokenEntry): DelegatorLogin["record"] {
     const records = this.#recordsAt(mount);
     const users = records.filter(({ folder }) => USERS.test(folder));
     // A JWT mount has plain and CEL roles. A batch token does not say which kind issued it.
@@ -192,7 +196,7 @@ export class LoginRecords {
   #policiesAt(
     transaction: Transaction,
     mount: MountEntry,
-    record: GiverLogin["record"],
+    record: DelegatorLogin["record"],
     groups: readonly string[],
   ): Pick<CurrentLogin, "ofUser" | "policies"> | undefined {
     if (!record) return { ofUser: [], policies: [] };

@@ -1,9 +1,9 @@
 // Token accessors, lease IDs and migration IDs do not say which namespace they belong to.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { namespacesFrom } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { RequestPlace } from "./services.ts";
+import type { NamespaceRef } from "./services.ts";
 import type { SystemReadCall } from "./system-path.ts";
 
 type Call = Pick<SystemReadCall, "transaction" | "request" | "requests" | "token" | "caller">;
@@ -11,9 +11,9 @@ type Call = Pick<SystemReadCall, "transaction" | "request" | "requests" | "token
 /** The first namespace at or below `top` that has the record. */
 export async function findNamespace(
   transaction: Transaction,
-  top: RequestPlace,
+  top: NamespaceRef,
   hasRecord: (namespace: string) => boolean,
-): Promise<Required<RequestPlace> | undefined> {
+): Promise<Required<NamespaceRef> | undefined> {
   const pause = timeSlices();
   for await (const place of namespacesFrom(transaction, top)) {
     await pause();
@@ -36,7 +36,7 @@ export async function requireInNoNamespace(
 export function requireNotElsewhere(
   { request, requests, caller }: Call,
   kind: "token" | "lease",
-  place: RequestPlace | undefined,
+  place: NamespaceRef | undefined,
 ): void {
   if (!place || place.namespace === request.namespace) return;
   const { namespace, namespacePath = "" } = place;
@@ -44,5 +44,5 @@ export function requireNotElsewhere(
   // The check fails in a locked namespace, even for root.
   if (!caller?.isRoot && !requests.check(there)) return;
   const name = namespacePath ? `the namespace ${namespacePath}` : "the root namespace";
-  refuse(`the ${kind} belongs to ${name}: revoke it there`);
+  throwInvalidRequest(`the ${kind} belongs to ${name}: revoke it there`);
 }

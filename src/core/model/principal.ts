@@ -32,7 +32,7 @@ export interface PrincipalParts {
   /** `acl` without delegated access, which the caller may not pass on. Default: `acl`. */
   readonly ownAcl?: Acl;
   /** Other records that the permissions depend on: policies, entity, the parent of a batch token. */
-  readonly authority: readonly Precondition[];
+  readonly authPreconditions: readonly Precondition[];
 }
 
 /** An ACL with the namespace that its paths are relative to. */
@@ -49,7 +49,7 @@ export class Principal implements PrincipalParts {
   readonly caller: Caller;
   readonly acl: Acl;
   readonly ownAcl: Acl;
-  readonly authority: readonly Precondition[];
+  readonly authPreconditions: readonly Precondition[];
   /** Also makes the type nominal: a copy such as `{ ...principal, acl }` is not a principal. */
   readonly #home: HomeAcl;
 
@@ -61,7 +61,7 @@ export class Principal implements PrincipalParts {
     this.caller = parts.caller;
     this.acl = parts.acl;
     this.ownAcl = parts.ownAcl ?? parts.acl;
-    this.authority = parts.authority;
+    this.authPreconditions = parts.authPreconditions;
     this.#home = home ?? {
       acl: this.acl,
       ownAcl: this.ownAcl,
@@ -100,14 +100,14 @@ export class Principal implements PrincipalParts {
 
   /** The same principal, whose writes also require these records to be unchanged. */
   requiring(more: readonly Precondition[]): Principal {
-    return new Principal({ ...this, authority: [...this.authority, ...more] }, this.#home);
+    return new Principal({ ...this, authPreconditions: [...this.authPreconditions, ...more] }, this.#home);
   }
 
   /**
    * This caller in its own namespace, with the permissions of a delegation instead of its own. Leases and
    * audit entries still belong to the caller.
    */
-  delegatedBy({ acl, authority }: EffectiveAccess): Principal {
+  delegatedBy({ acl, authPreconditions }: EffectiveAccess): Principal {
     const { ownAcl } = this.#home;
     return new Principal({
       ...this,
@@ -116,7 +116,7 @@ export class Principal implements PrincipalParts {
       caller: { ...this.caller, cubbyholeId: undefined, identityValue: () => undefined },
       acl,
       ownAcl,
-      authority: [...this.authority, ...authority],
+      authPreconditions: [...this.authPreconditions, ...authPreconditions],
     });
   }
 }

@@ -2,12 +2,12 @@
 // Unknown ones are ignored with Vault's warnings, or refused if they may restrict something. Messages hold no
 // value.
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import { printableName } from "./printable-name.ts";
-import { isEmpty, refuseBound } from "./unknown-parameter.ts";
+import { isEmpty, rejectBound } from "./unknown-parameter.ts";
 
 interface ReadFields {
   values: Record<string, unknown>;
@@ -46,7 +46,8 @@ export function readFields(given: GivenFields): ReadFields {
   const replaced: string[] = [];
   for (const [written, parameter] of parameters) {
     const name = anyCase ? written.toLowerCase() : written;
-    if (anyCase && Object.hasOwn(values, name)) refuse("a parameter occurs twice in the request");
+    if (anyCase && Object.hasOwn(values, name))
+      throwInvalidRequest("a parameter occurs twice in the request");
     if (captured.has(name)) replaced.push(name);
     else if (!isPatch && isUnset(fields[name], parameter)) continue;
     else if (isTaken(fields, name)) values[name] = parse(fields, name, parameter);
@@ -55,7 +56,7 @@ export function readFields(given: GivenFields): ReadFields {
   const shortened = others.size > 0 ? takeShortened(others, fields, values) : [];
   const unknown = keepsOthers?.(values) ? [] : [...others.keys()];
   limitNames(unknown);
-  if (takesBounds) refuseBounds(unknown, fields);
+  if (takesBounds) rejectBounds(unknown, fields);
   normalizeNames(values, given.printable);
   for (const [name, text] of captured) values[name] = parse(fields, name, text);
   const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
@@ -86,7 +87,9 @@ function takeShortened(
     if (whole === undefined) continue;
     const value = parse(fields, whole, parameter);
     if (values[whole] !== undefined && JSON.stringify(values[whole]) !== JSON.stringify(value))
-      refuse(`${name} and ${whole} are the same setting but have different values: omit ${name}`);
+      throwInvalidRequest(
+        `${name} and ${whole} are the same setting but have different values: omit ${name}`,
+      );
     values[whole] = value;
     others.delete(name);
     warnings.push(`${name} was interpreted as ${whole}`);
@@ -100,14 +103,16 @@ const MAX_UNKNOWN_CHARACTERS = 2 ** 20;
 
 function limitNames(unknown: readonly string[]): void {
   if (unknown.reduce((sum, name) => sum + name.length, 0) > MAX_UNKNOWN_CHARACTERS)
-    refuse(`the names of unknown parameters exceed the limit of ${MAX_UNKNOWN_CHARACTERS} characters`);
+    throwInvalidRequest(
+      `the names of unknown parameters exceed the limit of ${MAX_UNKNOWN_CHARACTERS} characters`,
+    );
 }
 
 /** Those that are declared as ignored are known. */
-function refuseBounds(untaken: readonly string[], fields: Fields): void {
+function rejectBounds(untaken: readonly string[], fields: Fields): void {
   const unknown = untaken.filter((name) => !Object.hasOwn(fields, name));
-  if (unknown.length > MAX_UNKNOWN) refuse(`more than ${MAX_UNKNOWN} unknown parameters`);
-  for (const name of unknown) refuseBound(name, Object.keys(fields));
+  if (unknown.length > MAX_UNKNOWN) throwInvalidRequest(`more than ${MAX_UNKNOWN} unknown parameters`);
+  for (const name of unknown) rejectBound(name, Object.keys(fields));
 }
 
 function isTaken(fields: Fields, name: string): boolean {
@@ -135,7 +140,7 @@ function parse(fields: Fields, name: string, parameter: Parameter): unknown {
     ? "non-blank strings: use an empty list to remove the constraint"
     : field?.expected;
   const reason = isNegative ? "cannot provide negative value" : `expected ${expected}`;
-  refuse(`Field validation failed: error converting input for field "${name}": ${reason}`);
+  throwInvalidRequest(`Field validation failed: error converting input for field "${name}": ${reason}`);
 }
 
 /** `[""]`: a variable of a script or of Terraform has no value. */

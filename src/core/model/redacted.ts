@@ -16,12 +16,12 @@ const MEMBERS: Readonly<Record<keyof Redaction, readonly string[]>> = {
 };
 
 /** The answers about health, leader, seal and replication, without the members that the listener redacts. */
-export function redacted(answer: JsonObject, { redaction }: Pick<Request, "redaction">): JsonObject {
-  if (!redaction) return answer;
+export function redacted(response: JsonObject, { redaction }: Pick<Request, "redaction">): JsonObject {
+  if (!redaction) return response;
   const hidden = Object.entries(MEMBERS).flatMap(([kind, names]) =>
     redaction[kind as keyof Redaction] ? names : [],
   );
-  const kept = Object.entries(answer).filter(
+  const kept = Object.entries(response).filter(
     ([name]) => name !== OMITTED_WHEN_EMPTY || !hidden.includes(name),
   );
   const nothingLike = (value: unknown) => (Array.isArray(value) ? [] : "");

@@ -1,7 +1,7 @@
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { EventNote } from "../state/event-note.ts";
+import type { EventRecord } from "../state/event-record.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -35,7 +35,7 @@ export interface MountRecovery {
   /** Of the caller's token. */
   readonly accessor: string | undefined;
   /** For subscribers, once the mount is back. */
-  readonly event: EventNote;
+  readonly event: EventRecord;
 }
 
 /** The data and the mounts of a loaded snapshot. It has no tokens and decides nothing. */

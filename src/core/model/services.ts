@@ -3,19 +3,19 @@ import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
+import type { Delegator } from "#sdk/logical/delegator.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
-import type { Giver } from "#sdk/logical/giver.ts";
 import type { AuthGrant, SecretGrant } from "#sdk/logical/grants.ts";
-import type { Grantee } from "#sdk/logical/other-paths.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { Answer, GrantedLease, MintedToken, StartedEffect } from "./answer.ts";
-import type { Delegation, GrantHolder, Reach } from "./delegation.ts";
+import type { CoreResponse, GrantedLease, MintedToken, StartedEffect } from "./core-response.ts";
+import type { Delegate, Delegation, Reach } from "./delegation.ts";
 import type { Principal } from "./principal.ts";
 import type { OpenMount, Route } from "./route.ts";
 
@@ -23,21 +23,21 @@ import type { OpenMount, Route } from "./route.ts";
 export type Presented = Pick<Request, "token" | "connection" | "namespacePath">;
 
 /** The namespace of a request or token. */
-export type RequestPlace = Pick<Request, "namespace" | "namespacePath">;
+export type NamespaceRef = Pick<Request, "namespace" | "namespacePath">;
 
 export interface DelegationService {
-  giverOf(principal: Principal): Giver;
+  delegatorOf(principal: Principal): Delegator;
   /** @param delegation relative to the namespace `at` */
   outlivesToken(
     principal: Principal,
     delegation: Pick<Delegation, "gives" | "within">,
-    at: RequestPlace,
+    at: NamespaceRef,
   ): boolean;
-  reachOf(delegation: Delegation, holder: GrantHolder): Reach;
+  reachOf(delegation: Delegation, holder: Delegate): Reach;
   /** Adds the token that a record of version 0.1.0 does not name, if it can be found. */
-  complete(giver: Giver): Promise<Giver>;
+  complete(delegator: Delegator): Promise<Delegator>;
   /** `user`, who may read what the giver may. @throws VaultError permission_denied if the giver is gone */
-  readerFor(user: Principal, giver: Giver, at: RequestPlace): Principal;
+  readerFor(user: Principal, delegator: Delegator, at: NamespaceRef): Principal;
   originOf(principal: Principal): readonly TokenCreator[];
 }
 
@@ -48,12 +48,12 @@ export interface TokenService {
   /** Does not build an ACL. @returns "" for a token without an entity @throws VaultError as `identify` */
   entityOf(request: Presented, nowMs: number): string;
   /** The namespace of a token, for requests about the token itself. `undefined`: there is no such token. */
-  placeOf(token: Request["token"], nowMs: number): RequestPlace | undefined;
+  placeOf(token: Request["token"], nowMs: number): NamespaceRef | undefined;
   /**
    * A caller without a token, whom an engine has authenticated. @param at the
    * namespace of its mount, whose policies a grantee gets @throws VaultError permission_denied
    */
-  identifyGrantee(grantee: Grantee, at: RequestPlace, nowMs: number): Principal;
+  identifyCredential(credential: ClientCredential, at: NamespaceRef, nowMs: number): Principal;
   /** Takes one use of a token with a limit, before anything else is decided. @throws VaultError */
   spendUse(identified: Principal): MaybePromise<Principal>;
   /**
@@ -71,7 +71,7 @@ export interface TokenService {
 export type FactorCodes = ReadonlyMap<string, string>;
 
 /** A refusal is returned after the commit, so that what it recorded, such as a wrong code, is kept. */
-export type IssuedLogin = { readonly minted: MintedToken } | { readonly refusal: VaultError };
+export type IssuedLogin = { readonly minted: MintedToken } | { readonly rejection: VaultError };
 
 export interface LoginOrigin {
   mount: MountEntry;
@@ -129,7 +129,7 @@ export interface AccountLeases extends LeaseService {
     origin: LeaseOrigin,
   ): GrantedLease;
   /** Called once the account exists. @throws VaultError when the lease was revoked in the meantime */
-  settle(transaction: Transaction, namespace: string, id: string): void;
+  commitOutcome(transaction: Transaction, namespace: string, id: string): void;
 }
 
 export interface EffectOrigin extends LeaseOrigin {
@@ -166,6 +166,6 @@ export interface RequestMeter {
   /** Measures `serve`, and returns its result or error. */
   measure<M extends MeteredRequest>(
     metered: M,
-    serve: (metered: M) => MaybePromise<Answer>,
-  ): MaybePromise<Answer>;
+    serve: (metered: M) => MaybePromise<CoreResponse>,
+  ): MaybePromise<CoreResponse>;
 }

@@ -2,7 +2,7 @@
 // is authorized and audited like any request, with the caller's current permissions.
 
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -12,12 +12,12 @@ import { actingPrincipal, authorize } from "./authorize.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Principal } from "./principal.ts";
 import type { DataSource, Route } from "./route.ts";
-import type { RequestPlace } from "./services.ts";
+import type { NamespaceRef } from "./services.ts";
 import { findDeclared } from "./tokenless-access.ts";
 
 export interface LoadedSnapshots {
   /** @throws VaultError if no such snapshot is loaded, or it does not have the namespace */
-  open(id: string, at: RequestPlace): Promise<DataSource>;
+  open(id: string, at: NamespaceRef): Promise<DataSource>;
 }
 
 /** The core's paths that only return stored configuration. `oidc/token` would sign with an old key. */
@@ -79,7 +79,7 @@ export async function openSnapshot(
   parameter: string,
 ): Promise<DataSource> {
   const id = snapshotParameter(request, parameter);
-  return (await snapshots?.open(id, request)) ?? refuse(`there is no loaded snapshot ${id}`);
+  return (await snapshots?.open(id, request)) ?? throwInvalidRequest(`there is no loaded snapshot ${id}`);
 }
 
 /** Tokens and cubbyholes of a snapshot stay hidden, and nothing that writes or calls a plugin runs on it. */
@@ -91,5 +91,5 @@ export function requireReadableInSnapshot(route: Route, request: Pick<Request, "
     ? STORED_BY_CORE.test(request.path) && (access === "token" || access === "sudo")
     : type !== "cubbyhole" && !plugin && access !== "node";
   if (isStored && declared?.writes === false) return;
-  refuse(`${request.path} is not a stored value that a snapshot can show`);
+  throwInvalidRequest(`${request.path} is not a stored value that a snapshot can show`);
 }

@@ -8,15 +8,15 @@ import {
   type ReadCall,
   type WriteCall,
 } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Acl } from "./acl.ts";
-import type { Answer } from "./answer.ts";
-import type { Delegation, GrantHolder, Reach } from "./delegation.ts";
+import type { CoreResponse } from "./core-response.ts";
+import type { Delegate, Delegation, Reach } from "./delegation.ts";
 import type { Requests } from "./dispatcher.ts";
 import type { Route } from "./route.ts";
-import type { RequestPlace } from "./services.ts";
+import type { NamespaceRef } from "./services.ts";
 
 /** What only handlers of the core get. */
 export interface SystemAccess {
@@ -30,17 +30,17 @@ export interface SystemAccess {
   /** Whether the request's path requires `sudo`. */
   readonly needsSudo: boolean;
   /** Puts a new token into the answer. */
-  mint(token: NonNullable<Answer["auth"]>): void;
+  mint(token: NonNullable<CoreResponse["auth"]>): void;
   /** Puts a lease into the answer. */
-  showLease(lease: NonNullable<Answer["lease"]>): void;
+  showLease(lease: NonNullable<CoreResponse["lease"]>): void;
   /** Where a path leads. @param at default: the namespace of the request */
-  findRoute(path: string, at?: RequestPlace): Route | undefined;
+  findRoute(path: string, at?: NamespaceRef): Route | undefined;
   /** How much of an access grant is in force now. */
-  reachOf(grant: Delegation, holder: GrantHolder): Reach;
+  reachOf(grant: Delegation, holder: Delegate): Reach;
   /** Sub-requests as the caller. @throws VaultError permission_denied if there is no caller */
   readonly requests: Requests;
   /** Runs after the commit and before the response is sent. Its reply replaces the handler's. */
-  afterCommit(finish: NonNullable<Answer["afterCommit"]>): void;
+  afterCommit(finish: NonNullable<CoreResponse["afterCommit"]>): void;
 }
 
 export type SystemReadCall<F extends Fields = Fields> = ReadCall<F> & SystemAccess;
@@ -49,14 +49,14 @@ export type SystemWriteCall<F extends Fields = Fields> = WriteCall<F> & SystemAc
 type SystemOptions = Pick<OperationDeclaration<unknown, Fields>, "summary" | "access" | "freesSpace">;
 
 export function systemReads<F extends Fields>(
-  run: (call: SystemReadCall<F>) => MaybePromise<Reply | undefined>,
+  run: (call: SystemReadCall<F>) => MaybePromise<Response | undefined>,
   options: SystemOptions = {},
 ): OperationDeclaration<unknown, F> {
   return { ...options, writes: false, run: (_engine, call) => run(call as SystemReadCall<F>) };
 }
 
 export function systemWrites<F extends Fields>(
-  run: (call: SystemWriteCall<F>) => MaybePromise<Reply | undefined>,
+  run: (call: SystemWriteCall<F>) => MaybePromise<Response | undefined>,
   options: SystemOptions = {},
 ): OperationDeclaration<unknown, F> {
   return { ...options, writes: true, run: (_engine, call) => run(call as SystemWriteCall<F>) };
@@ -64,13 +64,13 @@ export function systemWrites<F extends Fields>(
 
 /** A write that may have to change another server first. */
 export function systemEffect<F extends Fields>(
-  run: (call: SystemWriteCall<F>) => MaybePromise<Effect | Reply | undefined>,
+  run: (call: SystemWriteCall<F>) => MaybePromise<Effect | Response | undefined>,
   options: SystemOptions = {},
 ): OperationDeclaration<unknown, F> {
   return {
     ...options,
     writes: true,
-    isOutside: true,
+    isExternal: true,
     run: (_engine, call) => run(call as SystemWriteCall<F>),
   };
 }

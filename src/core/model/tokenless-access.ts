@@ -51,7 +51,7 @@ export function withCallerToken(request: Request, route: Route | undefined): Req
 
 /** Whether the request's token is looked at, and so must be valid. */
 export function identifiesCaller(route: Route | undefined, request: Request): boolean {
-  const isAskedFor = route?.match?.path.knowsCaller === true && request.token !== undefined;
+  const isAskedFor = route?.match?.path.optionalAuth === true && request.token !== undefined;
   return isAskedFor || accessOf(route, request) !== "none";
 }
 

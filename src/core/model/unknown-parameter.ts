@@ -2,7 +2,7 @@
 // would grant more than intended, so parameters that may be one are refused by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { distance, nearestWord } from "#lib/base/nearest-word.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 const MAX_SHOWN = 64;
 /** Words that occur in the names of restricting parameters in Vault, OpenBao and Coffer. */
@@ -13,12 +13,12 @@ export function mayRestrict(name: string): boolean {
   return BOUNDING.test(name);
 }
 
-export function refuseBound(name: string, known: readonly string[]): void {
+export function rejectBound(name: string, known: readonly string[]): void {
   if (name.length > MAX_SHOWN) return;
   const near = misspelled(name, known);
   if (near === undefined && !BOUNDING.test(name)) return;
   const advice = near === undefined ? "Coffer does not support it" : `did you mean ${near}?`;
-  refuse(
+  throwInvalidRequest(
     `unknown parameter ${JSON.stringify(name)}: nothing was written, since it may be a restriction; ${advice}`,
   );
 }
@@ -34,8 +34,8 @@ export function isEmpty(value: unknown): boolean {
 }
 
 /** For the members of an object that is a parameter. @throws VaultError invalid_request */
-export function refuseBounds(given: JsonObject, known: readonly string[]): void {
+export function rejectBounds(given: JsonObject, known: readonly string[]): void {
   for (const [name, value] of Object.entries(given)) {
-    if (!known.includes(name) && value !== false && !isEmpty(value)) refuseBound(name, known);
+    if (!known.includes(name) && value !== false && !isEmpty(value)) rejectBound(name, known);
   }
 }

@@ -1,9 +1,9 @@
 // sys/internal/inspect/router: all mounts and the storage prefixes of their data, for support.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -30,7 +30,9 @@ export function inspectPaths(mounts: Mounts, isOn: boolean): AnyPath<unknown>[] 
       operations: {
         read: systemReads((call) => {
           if (!isOn)
-            refuse("sys/internal/inspect is disabled: set introspection_endpoint in the configuration");
+            throwInvalidRequest(
+              "sys/internal/inspect is disabled: set introspection_endpoint in the configuration",
+            );
           return inspect(mounts, call);
         }),
       },
@@ -41,10 +43,10 @@ export function inspectPaths(mounts: Mounts, isOn: boolean): AnyPath<unknown>[] 
 async function inspect(
   mounts: Mounts,
   { fields, transaction, request }: SystemReadCall<typeof FIELDS>,
-): Promise<Reply> {
+): Promise<Response> {
   const { tag = "" } = fields;
   const table = Object.hasOwn(TABLES, tag) ? TABLES[tag] : undefined;
-  if (!table) refuse("unknown table: expected root, uuid, accessor or storage");
+  if (!table) throwInvalidRequest("unknown table: expected root, uuid, accessor or storage");
   const entries = await mounts.all(transaction, request.namespace);
   const sorted = entries.toSorted((a, b) => (String(a[table.key]) < String(b[table.key]) ? -1 : 1));
   return { data: { [tag]: sorted.map((entry) => describe(entry, request.namespace, table.hasStorage)) } };

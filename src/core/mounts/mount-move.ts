@@ -3,7 +3,7 @@
 // until its leases are revoked; if a server refuses that or is silent, it goes on where it was.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { MountLeases } from "../model/lease.ts";
@@ -81,7 +81,8 @@ export class MountMove implements JobKind<Move> {
     const moving = { ...entry, isMoving: true };
     let state: Move = { namespace, uuid, path: to };
     if (entry.kind === "secret") {
-      if (entry.isMoving || entry.isClosing) refuse(`"${path}" is already being moved or disabled`);
+      if (entry.isMoving || entry.isClosing)
+        throwInvalidRequest(`"${path}" is already being moved or disabled`);
       await mounts.requireFree(transaction, { ...entry, namespace, path: to });
       mounts.change(transaction, namespace, moving);
       state = { namespace, uuid, path, to, id, leasesAfter: "" };
@@ -121,13 +122,13 @@ export class MountMove implements JobKind<Move> {
   /** @returns the next state; `undefined`: the engine goes on where it was. @throws JobPostponed */
   async #wait(transaction: Transaction, state: Move, postponed: JobPostponed): Promise<Move | undefined> {
     const { namespace, path, waitsFor, waitsSinceMs = 0 } = state;
-    const { id = "", refusal } = (await this.#options.leases.findLeft(transaction, namespace, path)) ?? {};
+    const { id = "", rejection } = (await this.#options.leases.findLeft(transaction, namespace, path)) ?? {};
     const { nowMs } = transaction;
-    if (refusal === undefined) {
+    if (rejection === undefined) {
       if (id !== waitsFor) return { ...state, waitsFor: id, waitsSinceMs: nowMs };
       if (nowMs - waitsSinceMs < SILENCE_MS) throw postponed;
     }
-    const reason = refusal ?? "the external system is not responding";
+    const reason = rejection ?? "the external system is not responding";
     const wayOut = `Fix the cause, or discard the lease with sys/leases/revoke-force/${id}; then retry the move`;
     this.#fail(transaction, state, `the lease ${id} cannot be revoked: ${reason}. ${wayOut}`);
     return undefined;

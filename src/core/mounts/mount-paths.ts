@@ -2,11 +2,11 @@
 // missing mount by Vault's error text.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { object, textMap } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireNoneDenied } from "../model/acl.ts";
 import {
   type SystemReadCall,
@@ -109,7 +109,7 @@ async function listing(
   mounts: Mounts,
   kind: Kind,
   call: { transaction: SystemWriteCall["transaction"]; request: { namespace: string } },
-): Promise<Reply> {
+): Promise<Response> {
   const data: Record<string, JsonObject> = {};
   for (const entry of await mounts.list(call.transaction, call.request.namespace, kind)) {
     data[shownPath(entry)] = mountInfo(entry, mounts.isMountable(kind, entry.type));
@@ -121,14 +121,14 @@ function storedPath(kind: Kind, path: string): string {
   return kind === "auth" ? `auth/${path}` : path;
 }
 
-function readMounts(mounts: Mounts, kind: Kind, call: SystemReadCall<typeof FIELDS>): Reply {
+function readMounts(mounts: Mounts, kind: Kind, call: SystemReadCall<typeof FIELDS>): Response {
   const path = `${withoutLastSlashes(call.fields.path ?? "")}/`;
   const entry = mounts.at(call.request.namespace, storedPath(kind, path));
   // Vault's Go client also reads auth methods at sys/mounts/auth/…, which needs no sudo.
   if (entry?.kind === "auth") requireNoneDenied(call, [`sys/${withoutLastSlashes(entry.path)}`]);
   if (entry) return { data: mountInfo(entry, mounts.isMountable(entry.kind, entry.type)) };
   const what = kind === "auth" ? "No auth engine at" : "No secret engine mount at";
-  refuse(`${what} ${path}`);
+  throwInvalidRequest(`${what} ${path}`);
 }
 
 async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): Promise<undefined> {
@@ -145,7 +145,7 @@ async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): 
   requireAllowedManagedKeys(call, config);
   const problem =
     (plugin ? undefined : mounts.optionsProblem(kind, type, given ?? {})) ?? mounts.ttlsProblem(config);
-  if (problem !== undefined) refuse(problem);
+  if (problem !== undefined) throwInvalidRequest(problem);
   mounts.requireIdentityKey(transaction, request.namespace, config);
   await mounts.add(transaction, request.namespace, {
     namespacePath: request.namespacePath,
@@ -162,14 +162,14 @@ async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): 
       externalEntropyAccess: fields.external_entropy_access,
     }),
   });
-  call.announce(eventOfMount(kind, "enable"), { metadata: { mount_path: path, type } });
+  call.emitEvent(eventOfMount(kind, "enable"), { metadata: { mount_path: path, type } });
   return undefined;
 }
 
 /** With the type `plugin`, `plugin_name` is the type. */
 function typeName(fields: EnableCall["fields"]): string {
   const named = fields.type === PLUGIN_TYPE ? fields.plugin_name : fields.type;
-  return named ? named : refuse("backend type must be specified as a string");
+  return named ? named : throwInvalidRequest("backend type must be specified as a string");
 }
 
 /** A registered plugin comes before a built-in engine of the same name, except for `kv`, as in Vault. */
@@ -204,7 +204,7 @@ function requestedType(
   const named = typeName(fields);
   const versioned = kind === "secret" && /^kv-v([12])$/.exec(named);
   if (!versioned && kind === "secret" && named !== "kv" && fields.options?.version) {
-    refuse(`secrets engine "${named}" does not allow setting a version`);
+    throwInvalidRequest(`secrets engine "${named}" does not allow setting a version`);
   }
   if (!versioned) return { type: named, options: fields.options };
   return { type: "kv", options: { ...fields.options, version: versioned[1] ?? "1" } };
@@ -223,8 +223,10 @@ const AS_PLUGINS: Readonly<Record<Kind, string>> = {
 
 function requireMountable(mounts: Mounts, kind: Kind, type: string): void {
   if (mounts.isMountable(kind, type)) return;
-  if (kind === "auth" && type === "token") refuse("token credential backend cannot be instantiated");
-  if (["system", "cubbyhole", "identity"].includes(type)) refuse(`mount type of "${type}" is not mountable`);
+  if (kind === "auth" && type === "token")
+    throwInvalidRequest("token credential backend cannot be instantiated");
+  if (["system", "cubbyhole", "identity"].includes(type))
+    throwInvalidRequest(`mount type of "${type}" is not mountable`);
   const knows = (names: string) => names.split(" ").includes(type);
   const plugin = `vault-plugin-${kind === "auth" ? "auth" : "secrets"}-${type}`;
   const hint = knows(NOT_YET[kind])
@@ -232,13 +234,15 @@ function requireMountable(mounts: Mounts, kind: Kind, type: string): void {
     : knows(AS_PLUGINS[kind])
       ? `: register HashiCorp's ${plugin} first (vault plugin register)`
       : "";
-  refuse(`plugin not found in the catalog: ${type}${hint}`);
+  throwInvalidRequest(`plugin not found in the catalog: ${type}${hint}`);
 }
 
 function requireLeases({ mounts, withoutLeases }: MountPathOptions, kind: Kind, type: string): void {
   const names = mounts.engineOf(kind, type)?.secrets?.length ? (withoutLeases?.() ?? []) : [];
   if (names.length === 0) return;
-  refuse(`${type} issues leases, which these nodes cannot revoke: ${names.join(", ")}. Upgrade them first`);
+  throwInvalidRequest(
+    `${type} issues leases, which these nodes cannot revoke: ${names.join(", ")}. Upgrade them first`,
+  );
 }
 
 const WAITS_FOR_LEASES =
@@ -251,12 +255,13 @@ const STILL_DELETES =
 function disable({ mounts, removal }: MountPathOptions, kind: Kind, call: EnableCall): undefined {
   const path = mountPath(call.fields.path ?? "");
   if (kind === "secret") requireFreeName(path, "unmount");
-  if (kind === "auth" && path === "token/") refuse("token credential backend cannot be disabled");
+  if (kind === "auth" && path === "token/")
+    throwInvalidRequest("token credential backend cannot be disabled");
   const { namespace } = call.request;
   const entry = mounts.at(namespace, storedPath(kind, path));
   if (!entry) return undefined;
   const job = removal.begin(call.transaction, namespace, entry);
-  call.announce(eventOfMount(kind, "disable"), { metadata: { mount_path: path, type: entry.type } });
+  call.emitEvent(eventOfMount(kind, "disable"), { metadata: { mount_path: path, type: entry.type } });
   call.afterCommit(async () => {
     const isDone = await removal.finished(job);
     return isDone ? undefined : { warnings: [mounts.hasLeases(entry) ? WAITS_FOR_LEASES : STILL_DELETES] };

@@ -1,6 +1,6 @@
 // The mount table: enables, tunes, moves and finds mounts. A mount is stored by path and its data by UUID, so
 // a move changes one record. It writes a guard for each path above it, which prevents overlapping mounts.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { EngineCatalog } from "../model/engine-catalog.ts";
@@ -18,12 +18,12 @@ import type { StateCache } from "../state/state-cache.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { pathAndAbove } from "./mount-names.ts";
 import {
-  bumpMountsGuard,
-  guardBelow,
+  bumpGenerationsAbove,
+  bumpMountsGeneration,
+  generationKeyBelow,
   mountAccessorKey,
   mountAccessorRecord,
   type NewMount,
-  writeGuardsAbove,
   writeMount,
   writeMountAccessor,
   writeNewMount,
@@ -105,7 +105,7 @@ export class Mounts {
   async requireGone(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     await this.requireFree(transaction, { ...entry, namespace });
     const present = this.pathOfAccessor(transaction, namespace, entry.accessor);
-    if (present !== undefined) refuse(`this mount is at ${present} today`);
+    if (present !== undefined) throwInvalidRequest(`this mount is at ${present} today`);
   }
 
   /** A mount that was removed, and whose data are there again. @throws as `requireGone` */
@@ -132,7 +132,7 @@ export class Mounts {
     transaction.delete(mountKey(namespace, entry.path));
     transaction.write(mountRecord, mountKey(namespace, to), moved);
     writeMountAccessor(transaction, namespace, moved);
-    bumpMountsGuard(transaction);
+    bumpMountsGeneration(transaction);
     this.#options.pathUsers.moved(transaction, pathFromRoot(entry), pathFromRoot(moved));
     return moved;
   }
@@ -142,7 +142,7 @@ export class Mounts {
     this.#requireAsSeen(transaction, namespace, entry.path);
     transaction.delete(mountKey(namespace, entry.path));
     transaction.delete(mountAccessorKey(namespace, entry.accessor));
-    bumpMountsGuard(transaction);
+    bumpMountsGeneration(transaction);
     this.#options.pathUsers.removed(transaction, pathFromRoot(entry));
   }
 
@@ -230,7 +230,7 @@ export class Mounts {
     { identityTokenKey: name }: MountEntry["config"],
   ): void {
     if (!name || this.#options.hasIdentityKey?.(transaction, namespace, name) !== false) return;
-    refuse(`key ${JSON.stringify(name)} does not exist`);
+    throwInvalidRequest(`key ${JSON.stringify(name)} does not exist`);
   }
 
   /** The caller then uses the path. @throws VaultError when a mount or namespace is there, above or below */
@@ -239,18 +239,18 @@ export class Mounts {
     { namespace, namespacePath = "", path }: Pick<NewMount, "namespacePath" | "path"> & { namespace: string },
   ): Promise<void> {
     // Read before the keys below, which are no conditions.
-    transaction.requireUnchanged(guardBelow(namespace, path));
+    transaction.requireUnchanged(generationKeyBelow(namespace, path));
     if (namespacePath !== "") transaction.requireUnchanged(namespaceKey(namespacePath));
-    writeGuardsAbove(transaction, namespace, path);
+    bumpGenerationsAbove(transaction, namespace, path);
     const above = pathAndAbove(path).find((prefix) => transaction.has(mountKey(namespace, prefix)));
     const [below] = await transaction.keys(mountKey(namespace, path), 1);
     const taken = above ?? below?.slice(mountKey(namespace, "").length);
     const isNamespace = pathAndAbove(path).some((one) => transaction.has(namespaceKey(namespacePath + one)));
     if (isNamespace || (await transaction.keys(namespaceKey(namespacePath + path), 1)).length > 0) {
-      refuse(`path is already in use by a namespace: ${namespacePath}${path}`);
+      throwInvalidRequest(`path is already in use by a namespace: ${namespacePath}${path}`);
     }
     if (taken !== undefined) {
-      refuse(`path is already in use at ${taken.replace(/^auth\//, "")}`);
+      throwInvalidRequest(`path is already in use at ${taken.replace(/^auth\//, "")}`);
     }
   }
 }

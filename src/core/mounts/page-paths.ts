@@ -1,20 +1,20 @@
 // Paths that Vault's web UI, and programs modelled on it, read around a login. Custom messages and feature
 // flags exist only in other editions of Vault, so the answers are empty.
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { namespaceKey } from "../state/namespace-record.ts";
 
-function openPath(pattern: string, summary: string, reply: Reply): AnyPath<unknown> {
+function openPath(pattern: string, summary: string, response: Response): AnyPath<unknown> {
   return systemPath({
     pattern,
     access: "none",
     summary,
-    operations: { read: systemReads(() => reply) },
+    operations: { read: systemReads(() => response) },
   });
 }
 
-async function usableNamespaces({ transaction, request, requests }: SystemReadCall): Promise<Reply> {
+async function usableNamespaces({ transaction, request, requests }: SystemReadCall): Promise<Response> {
   const folder = namespaceKey(request.namespacePath ?? "");
   // The namespace itself, as in Vault.
   const keys = [""];
@@ -39,7 +39,7 @@ export function pagePaths(): AnyPath<unknown>[] {
     systemPath({
       pattern: "internal/ui/namespaces",
       access: "none",
-      knowsCaller: true,
+      optionalAuth: true,
       summary: "The current namespace and the descendants that the caller can access.",
       operations: { read: systemReads(usableNamespaces) },
     }),

@@ -1,12 +1,12 @@
 // sys/remount. The data of a mount is stored by its UUID, so a move is one write. It may have to wait until
 // the tokens and leases of the old path are revoked, so clients poll the status.
 import { assert } from "#lib/base/assert.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireNoneDenied } from "../model/acl.ts";
 import { findNamespace } from "../model/other-namespaces.ts";
 import {
@@ -16,7 +16,7 @@ import {
   systemReads,
   systemWrites,
 } from "../model/system-path.ts";
-import { eventOfRequest } from "../state/event-note.ts";
+import { eventOfRequest } from "../state/event-record.ts";
 import { requireNamespaceUnlocked } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { eventOfMount } from "./mount-info.ts";
@@ -65,21 +65,21 @@ export function remountPaths(options: RemountPathOptions): AnyPath<unknown>[] {
 async function remount(
   { mounts, move, placeOf }: RemountPathOptions,
   call: SystemWriteCall<typeof MOVE>,
-): Promise<Reply> {
+): Promise<Response> {
   const { transaction, request } = call;
   const source = placeOf(request, `${call.fields.from ?? ""}/`);
   const target = placeOf(request, `${call.fields.to ?? ""}/`);
   const { namespace } = source;
-  if (namespace !== target.namespace) refuse("mounts cannot be moved to another namespace");
+  if (namespace !== target.namespace) throwInvalidRequest("mounts cannot be moved to another namespace");
   const below = source.namespacePath.slice(request.namespacePath?.length ?? 0);
   requireNoneDenied(call, [below + request.path]);
   requireNamespaceUnlocked(transaction, source.namespacePath);
   const from = movable(source.path);
   const to = movable(target.path);
   const entry = mounts.at(namespace, from);
-  if (!entry) refuse(`no matching mount at "${from}"`);
+  if (!entry) throwInvalidRequest(`no matching mount at "${from}"`);
   if (from.startsWith("auth/") !== to.startsWith("auth/")) {
-    refuse(`cannot remount to destination ${to}`);
+    throwInvalidRequest(`cannot remount to destination ${to}`);
   }
   const id = randomUuid();
   if (entry.kind === "auth" || mounts.hasLeases(entry))
@@ -92,7 +92,9 @@ async function remount(
   // The event belongs to the mount's namespace, which may be below the request's.
   const system = mounts.at(namespace, "sys/");
   assert(system, "every namespace has a system mount");
-  transaction.announce(eventOfRequest(request, system, { type: eventOfMount(entry.kind, "move"), metadata }));
+  transaction.emitEvent(
+    eventOfRequest(request, system, { type: eventOfMount(entry.kind, "move"), metadata }),
+  );
   return { data: { migration_id: id }, warnings: [QUEUED] };
 }
 
@@ -106,16 +108,16 @@ async function forgetOldMoves(move: MountMove, transaction: Transaction, namespa
 }
 
 function movable(given: string | undefined): string {
-  if (!given) refuse("both 'from' and 'to' path must be specified as a string");
+  if (!given) throwInvalidRequest("both 'from' and 'to' path must be specified as a string");
   const isAuth = given.replace(/^\/+/, "").startsWith("auth/");
   const path = mountPath(given.replace(/^\/*(auth\/)?/, ""));
-  if (isAuth && path === "token/") refuse(`cannot remount "auth/${path}"`);
+  if (isAuth && path === "token/") throwInvalidRequest(`cannot remount "auth/${path}"`);
   if (!isAuth) requireFreeName(path, "remount");
   return isAuth ? `auth/${path}` : path;
 }
 
 /** A move that was requested in a parent namespace is stored in the namespace of its mount. */
-async function statusOf(move: MountMove, call: SystemReadCall<typeof STATUS>): Promise<Reply | undefined> {
+async function statusOf(move: MountMove, call: SystemReadCall<typeof STATUS>): Promise<Response | undefined> {
   const { transaction, request } = call;
   const id = call.fields.id ?? "";
   const place = await findNamespace(transaction, request, (one) => transaction.has(migrationKey(one, id)));

@@ -2,13 +2,13 @@
 // One request covers any number of small mounts; `after` continues after its last name.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { SearchedNames } from "#sdk/logical/searched-names.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Requests } from "../model/dispatcher.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -44,7 +44,7 @@ export function secretNamesPath(mounts: Mounts, cipher: CursorCipher): AnyPath<u
   });
 }
 
-async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Promise<Reply> {
+async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Promise<Response> {
   const { limit = 0, names_only: areOnlyNames = false } = call.fields;
   const { requests, transaction, request } = call;
   const after = decodeCursor(cipher, call.fields.after ?? "");
@@ -54,7 +54,7 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
   let toShow = limit > 0 ? Math.min(limit, most) : most;
   let toCheck = MAX_NAMES;
   const found: Record<string, JsonObject> = Object.create(null);
-  const continuedAt = (position: string): Reply => ({
+  const continuedAt = (position: string): Response => ({
     data: { mounts: found, next: encodeCursor(cipher, position) },
   });
   for (const entry of await mounts.all(transaction, request.namespace)) {
@@ -79,8 +79,8 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
 function periodOf({ changed_since: since, changed_before: before }: Call["fields"]): Period | undefined {
   if (since === undefined && before === undefined) return undefined;
   const [fromMs, toMs] = [since, before].map((time) => time && parseRfc3339(time));
-  if (since !== undefined && !fromMs) refuse("changed_since: expected a time");
-  if (before !== undefined && !toMs) refuse("changed_before: expected a time");
+  if (since !== undefined && !fromMs) throwInvalidRequest("changed_since: expected a time");
+  if (before !== undefined && !toMs) throwInvalidRequest("changed_before: expected a time");
   return { fromMs: Number(fromMs ?? 0), toMs: Number(toMs ?? Number.POSITIVE_INFINITY) };
 }
 
@@ -95,7 +95,7 @@ export function searchedNamesOf(
 
 interface SearchedMount {
   readonly names: SearchedNames;
-  readonly storage: ReadView;
+  readonly storage: ReadStorageView;
   readonly rights: FolderRights;
 }
 

@@ -2,12 +2,12 @@
 
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, type Field, narrowing } from "#sdk/logical/fields/field.ts";
 import { ignored, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireNoneDenied, requireStoredPath } from "../model/acl.ts";
 import type { SystemReadCall, SystemWriteCall } from "../model/system-path.ts";
 import type { MountConfig, MountEntry } from "../state/mount-entry.ts";
@@ -57,9 +57,9 @@ function setting(description: string): Field<JsonValue> {
   return { type: "any", description, expected: "a value", parse: jsonOf };
 }
 
-export function readTuning(mounts: Mounts, call: SystemReadCall, path: string): Reply {
+export function readTuning(mounts: Mounts, call: SystemReadCall, path: string): Response {
   const entry = mountAround(mounts, call.request.namespace, path);
-  if (!entry) refuse(`cannot fetch sysview for path "${path}"`);
+  if (!entry) throwInvalidRequest(`cannot fetch sysview for path "${path}"`);
   requireOwnPath(call, path, entry);
   return { data: tuneInfo(entry, mounts.setTtlsOf(entry)) };
 }
@@ -89,9 +89,9 @@ export function writeTuning(
   { mounts, upgrade, plugins }: { mounts: Mounts; upgrade: MountUpgrade; plugins?: PluginRegistry },
   call: SystemWriteCall,
   path: string,
-): Reply | undefined {
+): Response | undefined {
   const entry = mountAround(mounts, call.request.namespace, path);
-  if (!entry) refuse(`tune of path "${path}" failed: no mount entry found`);
+  if (!entry) throwInvalidRequest(`tune of path "${path}" failed: no mount entry found`);
   requireOwnPath(call, path, entry);
   const settings = settingsOf(call.request.parameters);
   const changed: MountEntry = {
@@ -113,7 +113,7 @@ export function writeTuning(
   const metadata = { mount_path: shownPath(entry), type: entry.type };
   // Several paths tune a mount. The rules of its own path decide who receives the event.
   const dataPath = `${entry.kind === "auth" ? "" : "mounts/"}${entry.path}tune`;
-  call.announce(eventOfMount(entry.kind, "tune"), { dataPath, metadata });
+  call.emitEvent(eventOfMount(entry.kind, "tune"), { dataPath, metadata });
   return warning === undefined ? undefined : { warnings: [warning] };
 }
 
@@ -124,7 +124,7 @@ function optionsOfBuiltIn(
 ): string | undefined {
   const { kind, type, options } = change.after;
   const problem = mounts.optionsProblem(kind, type, options ?? {});
-  if (problem !== undefined) refuse(problem);
+  if (problem !== undefined) throwInvalidRequest(problem);
   return upgrade.apply(transaction, request.namespace, change);
 }
 
@@ -146,18 +146,18 @@ function tunedConfig(
   hasLockout: boolean,
 ): MountConfig {
   if (kind !== "auth" && settings.token_type !== undefined) {
-    refuse("'token_type' can only be modified on auth mounts");
+    throwInvalidRequest("'token_type' can only be modified on auth mounts");
   }
   if (!plugin) requireBuiltinVersion({ kind, type }, settings.plugin_version);
   // Vault's Go client sends `force_no_cache: false` whenever it tunes a mount, so the value is ignored.
   const tuned = { ...withSettings(config, settings), forceNoCache: config.forceNoCache };
   if (tuned.userLockout !== config.userLockout && !hasLockout) {
-    refuse(`tuning of user lockout configuration for auth type "${type}" not allowed`);
+    throwInvalidRequest(`tuning of user lockout configuration for auth type "${type}" not allowed`);
   }
   const { defaultTtlSeconds, maxTtlSeconds } = tuned;
   // As in Vault, a default above the system's maximum is accepted, and the maximum still applies.
   if (maxTtlSeconds > 0 && defaultTtlSeconds > maxTtlSeconds) {
-    refuse(
+    throwInvalidRequest(
       `backend max lease TTL of ${maxTtlSeconds} would be less than backend default lease TTL of ${defaultTtlSeconds}`,
     );
   }
@@ -176,7 +176,7 @@ function mergedOptions(entry: MountEntry, given: Parameter | undefined): MountEn
   const isMap = typeof value === "object" && !Array.isArray(value);
   const members = isMap ? value : OPTIONS.parse(given);
   if (!members || Object.values(members).some((option) => typeof option === "object" && option !== null)) {
-    refuse(`options: expected ${OPTIONS.expected}`);
+    throwInvalidRequest(`options: expected ${OPTIONS.expected}`);
   }
   const options: Record<string, string> = { ...entry.options };
   for (const [name, value] of Object.entries(members)) {

@@ -6,7 +6,7 @@ import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { aclIn } from "../model/acl-of-other-namespace.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { type MountEntry, pathFromRoot } from "../state/mount-entry.ts";
@@ -43,7 +43,7 @@ export function uiMountsPaths(mounts: Mounts, needs: UiMountDependencies): AnyPa
     systemPath({
       pattern: "internal/ui/mounts",
       access: "none",
-      knowsCaller: true,
+      optionalAuth: true,
       summary: "The mounts that the caller can access.",
       operations: { read: systemReads((call) => visible(mounts, call)) },
     }),
@@ -51,7 +51,7 @@ export function uiMountsPaths(mounts: Mounts, needs: UiMountDependencies): AnyPa
       pattern: "internal/ui/mounts/:path*",
       runsOn: "any",
       access: "none",
-      knowsCaller: true,
+      optionalAuth: true,
       summary: "The mount that contains a path.",
       operations: {
         read: systemReads((call) => preflight(mounts, needs, call)),
@@ -60,7 +60,7 @@ export function uiMountsPaths(mounts: Mounts, needs: UiMountDependencies): AnyPa
   ];
 }
 
-async function visible(mounts: Mounts, call: SystemReadCall): Promise<Reply> {
+async function visible(mounts: Mounts, call: SystemReadCall): Promise<Response> {
   const shown = { auth: {} as Record<string, JsonObject>, secret: {} as Record<string, JsonObject> };
   for (const { entry, isReachable } of await shownMounts(mounts, call)) {
     const { kind, type } = entry;
@@ -71,7 +71,11 @@ async function visible(mounts: Mounts, call: SystemReadCall): Promise<Reply> {
   return { data: shown };
 }
 
-function preflight(mounts: Mounts, needs: UiMountDependencies, call: SystemReadCall<typeof FIELDS>): Reply {
+function preflight(
+  mounts: Mounts,
+  needs: UiMountDependencies,
+  call: SystemReadCall<typeof FIELDS>,
+): Response {
   const path = withoutLastSlashes(call.fields.path ?? "");
   const { place, entry } = needs.mountOf(call.request, `${path}/`);
   const { namespacePath = "" } = call.request;

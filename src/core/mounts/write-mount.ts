@@ -6,7 +6,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
 import {
   DEFAULT_MOUNT_CONFIG,
-  MOUNTS_GUARD,
+  MOUNTS_GENERATION_KEY,
   type MountEntry,
   mountKey,
   mountRecord,
@@ -15,7 +15,7 @@ import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { pathAndAbove } from "./mount-names.ts";
 
-const guardRecord = jsonRecord<{ changedAtMs: number }>("mounts-guard", 1);
+const generationRecord = jsonRecord<{ changedAtMs: number }>("mounts-guard", 1);
 export const mountAccessorRecord = jsonRecord<{ path: string }>("mount-accessor", 1);
 
 export interface NewMount {
@@ -42,7 +42,7 @@ export function writeNewMount(transaction: Transaction, namespace: string, wante
 export function writeMount(transaction: Transaction, namespace: string, entry: MountEntry): MountEntry {
   transaction.write(mountRecord, mountKey(namespace, entry.path), entry);
   writeMountAccessor(transaction, namespace, entry);
-  bumpMountsGuard(transaction);
+  bumpMountsGeneration(transaction);
   return entry;
 }
 
@@ -56,22 +56,24 @@ export function mountAccessorKey(namespace: string, accessor: string): string {
 }
 
 /** Changes whenever something is mounted below `path`. */
-export function guardBelow(namespace: string, path: string): string {
+export function generationKeyBelow(namespace: string, path: string): string {
   return clusterKey("guard", `below-mount/${namespace}/${path.slice(0, -1)}`);
 }
 
 /** Only paths of which one begins with the other conflict, so that most mounts can be made side by side. */
-export function writeGuardsAbove(transaction: Transaction, namespace: string, path: string): void {
+export function bumpGenerationsAbove(transaction: Transaction, namespace: string, path: string): void {
   for (const above of pathAndAbove(path).slice(0, -1)) {
     // Nothing can be mounted there.
     if (above === "auth/") continue;
-    transaction.write(guardRecord, guardBelow(namespace, above), { changedAtMs: transaction.nowMs });
+    transaction.write(generationRecord, generationKeyBelow(namespace, above), {
+      changedAtMs: transaction.nowMs,
+    });
   }
 }
 
 /** Says that the set of mounts has changed, by which earlier releases prevent overlapping mounts, too. */
-export function bumpMountsGuard(transaction: Transaction): void {
-  transaction.write(guardRecord, MOUNTS_GUARD, { changedAtMs: transaction.nowMs });
+export function bumpMountsGeneration(transaction: Transaction): void {
+  transaction.write(generationRecord, MOUNTS_GENERATION_KEY, { changedAtMs: transaction.nowMs });
 }
 
 function newEntry(namespace: string, wanted: NewMount): MountEntry {

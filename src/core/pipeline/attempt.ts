@@ -4,14 +4,14 @@ import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
-import type { Answer, GrantedLease, SettleEffect } from "../model/answer.ts";
 import { actingPrincipal } from "../model/authorize.ts";
+import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
 import { codesOfHeader } from "../model/factor-codes.ts";
-import { requireGivable } from "../model/given-policies.ts";
+import { checkNoEscalation } from "../model/given-policies.ts";
 import { noteDeletion } from "../model/login-records.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
@@ -28,10 +28,10 @@ import { isCoreMount } from "../state/mount-entry.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { Transaction } from "../state/transaction.ts";
 import type { ResponseWrapping } from "../wrapping/response-wrapping.ts";
-import { type Decision, decide } from "./decide.ts";
+import { type AuthorizedRequest, authorizeRequest } from "./authorize-request.ts";
 import { CoreCall, HandlerCall, type HandlerCallParts } from "./handler-call.ts";
-import { LoginGuard } from "./login-guard.ts";
-import { replyOfEngine } from "./passed-headers.ts";
+import { LoginLockout } from "./login-lockout.ts";
+import { responseOfEngine } from "./passed-headers.ts";
 import { callParts, type RoutedRequest, requireAuthority, routedAgain } from "./routed-request.ts";
 
 export interface AttemptDependencies {
@@ -59,10 +59,10 @@ export interface AttemptDependencies {
 interface PreviousAttempt {
   readonly store: KvReader;
   /** Runs in place of the handler, after the request has acted on another server. */
-  readonly settle: SettleEffect | undefined;
+  readonly commitOutcome: CommitOutcome | undefined;
   /** Warnings of that handler. */
   readonly warnings: readonly string[];
-  readonly login: LoginGuard | undefined;
+  readonly login: LoginLockout | undefined;
   /** Whether the target existed before the act, which may have created it. `undefined`: no act yet. */
   readonly existed?: boolean | undefined;
 }
@@ -78,11 +78,11 @@ export class Attempt {
   readonly #startedAt: number;
   /** Warnings of this attempt's handler. */
   readonly #warnings: string[] = [];
-  #login: LoginGuard | undefined;
-  #decision: Decision | undefined;
+  #login: LoginLockout | undefined;
+  #authorized: AuthorizedRequest | undefined;
   #givesToken = false;
   #callParts: HandlerCallParts | undefined;
-  #answering: MaybePromise<Answer> | undefined;
+  #responding: MaybePromise<CoreResponse> | undefined;
 
   constructor(dependencies: AttemptDependencies, pending: RoutedRequest, previous?: PreviousAttempt) {
     const { request, principal } = pending;
@@ -103,15 +103,21 @@ export class Attempt {
 
   /** The same request on the current state. @throws VaultError when its token is no longer valid */
   retry(store: KvReader = this.#dependencies.store): Attempt {
-    const { settle, warnings = NO_WARNINGS, existed } = this.#previous ?? {};
-    return this.#another({ store, settle, warnings, login: this.#login, existed });
+    const { commitOutcome, warnings = NO_WARNINGS, existed } = this.#previous ?? {};
+    return this.#another({ store, commitOutcome, warnings, login: this.#login, existed });
   }
 
   /** The same request, to commit the outcome of its act on another server. @throws VaultError as `retry` */
-  retryToSettle(settle: SettleEffect): Attempt {
+  retryCommitOutcome(commitOutcome: CommitOutcome): Attempt {
     const warnings = [...(this.#previous?.warnings ?? NO_WARNINGS), ...this.#warnings];
     const existed = this.operation !== "create";
-    return this.#another({ store: this.#dependencies.store, settle, warnings, login: this.#login, existed });
+    return this.#another({
+      store: this.#dependencies.store,
+      commitOutcome,
+      warnings,
+      login: this.#login,
+      existed,
+    });
   }
 
   #another(previous: PreviousAttempt): Attempt {
@@ -126,13 +132,13 @@ export class Attempt {
   }
 
   /** For a login by name. All attempts of the request share it. */
-  get login(): LoginGuard | undefined {
+  get login(): LoginLockout | undefined {
     return this.#login;
   }
 
   /** The decided operation: an update of something that does not exist is a create. */
   get operation(): Operation {
-    return this.#decision?.operation ?? this.request.operation;
+    return this.#authorized?.operation ?? this.request.operation;
   }
 
   /** Whether the operation is declared as one that writes nothing. */
@@ -143,7 +149,7 @@ export class Attempt {
 
   /** Whether it is also served while disks are nearly full: it frees space, or returns a token. */
   get isServedWhenFull(): boolean {
-    const freesSpace = this.#decision?.declaration.freesSpace === true;
+    const freesSpace = this.#authorized?.declaration.freesSpace === true;
     return this.operation === "delete" || freesSpace || this.#givesToken;
   }
 
@@ -153,8 +159,8 @@ export class Attempt {
   }
 
   /** Decides, and runs the handler. @throws VaultError */
-  async answer(): Promise<Answer> {
-    this.decide(await this.exists());
+  async respond(): Promise<CoreResponse> {
+    this.authorizeRequest(await this.exists());
     return this.run();
   }
 
@@ -169,153 +175,159 @@ export class Attempt {
     return path.exists(route.mount.instance, this.#callWith(route.mount, values));
   }
 
-  decide(exists: boolean): void {
+  authorizeRequest(exists: boolean): void {
     const { isSealed, lockout } = this.#dependencies;
-    const { request, route, principal, guards } = this.#routed;
-    const decision = decide({ request, route, principal, isSealed: isSealed(), exists });
-    guards?.beforeHandler?.(decision.route, request);
-    this.#decision = decision;
+    const { request, route, principal, restrictions } = this.#routed;
+    const authorized = authorizeRequest({ request, route, principal, isSealed: isSealed(), exists });
+    restrictions?.beforeHandler?.(authorized.route, request);
+    this.#authorized = authorized;
     if (principal?.hasGrants) {
-      const acting = actingPrincipal({ request, route, principal, operation: decision.operation });
-      this.#callParts = this.#partsFor({ ...this.#routed, principal: acting }, decision.route.mount);
+      const acting = actingPrincipal({ request, route, principal, operation: authorized.operation });
+      this.#callParts = this.#partsFor({ ...this.#routed, principal: acting }, authorized.route.mount);
     }
-    const name = decision.path.lockoutName?.(decision.fields);
+    const name = authorized.path.lockoutName?.(authorized.fields);
     if (name === undefined) return;
-    this.#login ??= new LoginGuard(lockout, { mount: decision.route.mount.entry, name });
+    this.#login ??= new LoginLockout(lockout, { mount: authorized.route.mount.entry, name });
   }
 
   /** Runs the handler. @returns the answer if it needs no promise, commit or follow-up. @throws VaultError */
-  runAtOnce(): Answer | undefined {
+  runAtOnce(): CoreResponse | undefined {
     if (this.#login) return undefined;
     try {
-      this.#answering = this.#handle();
+      this.#responding = this.#handle();
     } catch (error) {
       if (!this.mayBeInconsistent) throw error;
       return undefined;
     }
-    const answer = this.#answering;
-    if (isPromise(answer) || this.transaction.hasWrites || this.mayBeInconsistent) return undefined;
-    return answer.begun || answer.afterCommit ? undefined : answer;
+    const result = this.#responding;
+    if (isPromise(result) || this.transaction.hasWrites || this.mayBeInconsistent) return undefined;
+    return result.begun || result.afterCommit ? undefined : result;
   }
 
   /** Runs the handler, unless `runAtOnce` did. Its writes stay in the transaction. @throws VaultError */
-  run(): MaybePromise<Answer> {
-    if (this.#answering) return this.#answering;
+  run(): MaybePromise<CoreResponse> {
+    if (this.#responding) return this.#responding;
     return this.#login ? this.#login.counting(() => this.#handle()) : this.#handle();
   }
 
-  #handle(): MaybePromise<Answer> {
+  #handle(): MaybePromise<CoreResponse> {
     const { route, path, declaration, fields } = this.#decided;
     const call = this.#callWith(route.mount, fields);
-    if (declaration.writes) requireGivable(path, route.mount.instance, call, this.#routed.principal);
+    if (declaration.writes) checkNoEscalation(path, route.mount.instance, call, this.#routed.principal);
     if (declaration.writes && this.operation === "delete") noteDeletion(this.transaction, route);
-    if (this.#previous?.settle) return this.#settle(call, this.#previous.settle);
+    if (this.#previous?.commitOutcome) return this.#commitOutcome(call, this.#previous.commitOutcome);
     const returned = declaration.run(route.mount.instance, call);
     return isPromise(returned)
-      ? returned.then((value) => this.#answer(call, value))
-      : this.#answer(call, returned);
+      ? returned.then((value) => this.#respond(call, value))
+      : this.#respond(call, returned);
   }
 
-  async #settle(call: HandlerCall, settle: SettleEffect): Promise<Answer> {
-    const { reply, lease } = await settle(call, this.transaction);
-    return this.#complete(call, reply, lease);
+  async #commitOutcome(call: HandlerCall, commitOutcome: CommitOutcome): Promise<CoreResponse> {
+    const { response, lease } = await commitOutcome(call, this.transaction);
+    return this.#complete(call, response, lease);
   }
 
-  #answer(call: HandlerCall, returned: Effect | Reply | undefined): MaybePromise<Answer> {
+  #respond(call: HandlerCall, returned: Effect | Response | undefined): MaybePromise<CoreResponse> {
     return returned !== undefined && "intent" in returned
       ? this.#begin(call, returned)
       : this.#complete(call, returned);
   }
 
-  /** The handler wants a change on another server. This commits the intent, `retryToSettle` the outcome. */
-  #begin(call: HandlerCall, effect: Effect): Answer {
-    this.#routed.guards?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: true });
-    const answer = this.#newAnswer(call, undefined);
-    answer.begun = this.#dependencies.effects.begin(this.transaction, effect, {
+  /** The handler wants a change on another server. This commits the intent, `retryCommitOutcome` the outcome. */
+  #begin(call: HandlerCall, effect: Effect): CoreResponse {
+    this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: true });
+    const result = this.#newResponse(call, undefined);
+    result.begun = this.#dependencies.effects.begin(this.transaction, effect, {
       ...this.#origin,
       openMount: this.#decided.route.mount,
       clientWaitsMs: this.request.remainingMs ?? (() => Number.POSITIVE_INFINITY),
     });
-    this.#requireAuthority(answer);
-    return answer;
+    this.#requireAuthority(result);
+    return result;
   }
 
   /** @param made lease of the account that was created on another server */
-  #complete(call: HandlerCall, returned: Reply | undefined, made?: GrantedLease): MaybePromise<Answer> {
-    this.#routed.guards?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
-    const reply = this.#replyOf(returned?.data?.key_info ? this.#allowedDetails(call, returned) : returned);
-    const answer = this.#newAnswer(call, reply);
-    if (!reply?.auth) return this.#finish(answer, made);
-    const issuing = this.#dependencies.tokens.issueLogin(this.transaction, reply.auth, this.#loginOrigin);
+  #complete(
+    call: HandlerCall,
+    returned: Response | undefined,
+    made?: GrantedLease,
+  ): MaybePromise<CoreResponse> {
+    this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
+    const response = this.#responseOf(
+      returned?.data?.key_info ? this.#allowedDetails(call, returned) : returned,
+    );
+    const result = this.#newResponse(call, response);
+    if (!response?.auth) return this.#finish(result, made);
+    const issuing = this.#dependencies.tokens.issueLogin(this.transaction, response.auth, this.#loginOrigin);
     return andThen(issuing, (issued) => {
-      if ("minted" in issued) answer.auth = issued.minted;
-      else answer.afterCommit = () => Promise.reject(issued.refusal);
-      return this.#finish(answer, made);
+      if ("minted" in issued) result.auth = issued.minted;
+      else result.afterCommit = () => Promise.reject(issued.rejection);
+      return this.#finish(result, made);
     });
   }
 
-  #finish(answer: Answer, made: GrantedLease | undefined): MaybePromise<Answer> {
+  #finish(result: CoreResponse, made: GrantedLease | undefined): MaybePromise<CoreResponse> {
     const { leases } = this.#dependencies;
-    const { reply } = answer;
-    const lease = reply?.secret ? leases.grant(this.transaction, reply.secret, this.#origin) : made;
+    const { response } = result;
+    const lease = response?.secret ? leases.grant(this.transaction, response.secret, this.#origin) : made;
     if (lease) {
-      answer.lease = lease;
-      answer.newLease = lease;
+      result.lease = lease;
+      result.newLease = lease;
     }
-    answer.warnings = this.#warningsOf(answer, lease);
-    this.#givesToken = answer.auth !== undefined;
-    if (this.#isWrapped(answer)) return this.#wrap(answer);
-    this.#requireAuthority(answer);
-    return answer;
+    result.warnings = this.#warningsOf(result, lease);
+    this.#givesToken = result.auth !== undefined;
+    if (this.#isWrapped(result)) return this.#wrap(result);
+    this.#requireAuthority(result);
+    return result;
   }
 
   /**
    * As in Vault, help is never wrapped, and neither are paths that a sealed node serves. Work after the
    * commit may refuse the request, as for a wrong second factor, and has no content to wrap otherwise.
    */
-  #isWrapped({ reply, afterCommit }: Answer): boolean {
-    if (this.request.wrapTtlSeconds === undefined && reply?.wrap === undefined) return false;
+  #isWrapped({ response, afterCommit }: CoreResponse): boolean {
+    if (this.request.wrapTtlSeconds === undefined && response?.wrap === undefined) return false;
     if (afterCommit) return false;
     const { path, operation } = this.#decided;
     return path.whenSealed !== "serve" && operation !== "help";
   }
 
-  async #wrap(answer: Answer): Promise<Answer> {
+  async #wrap(result: CoreResponse): Promise<CoreResponse> {
     const { wrapping } = this.#dependencies;
     const caller = this.#routed.principal?.entry.displayName;
-    const wrapped = await wrapping.wrap(this.transaction, answer, this.request, caller);
-    wrapped.newLease = answer.newLease;
-    this.#requireAuthority(answer);
+    const wrapped = await wrapping.wrap(this.transaction, result, this.request, caller);
+    wrapped.newLease = result.newLease;
+    this.#requireAuthority(result);
     return wrapped;
   }
 
-  #allowedDetails(call: HandlerCall, reply: Reply): Reply {
-    if (!this.#routed.principal || !isListOperation(this.operation)) return reply;
+  #allowedDetails(call: HandlerCall, response: Response): Response {
+    if (!this.#routed.principal || !isListOperation(this.operation)) return response;
     const { namespace, path } = this.request;
     const { route } = this.#decided;
     const findRoute = (one: string) => (route.snapshot ?? this.#dependencies).findRoute(namespace, one);
-    return withoutDeniedDetails(reply, { path, route, caller: call.otherPaths(), findRoute });
+    return withoutDeniedDetails(response, { path, route, caller: call.subRequests(), findRoute });
   }
 
   /** The reply as the client may see it. */
-  #replyOf(returned: Reply | undefined): Reply | undefined {
+  #responseOf(returned: Response | undefined): Response | undefined {
     const { route, path, operation, hasUnknownParameters } = this.#decided;
     const { kind, type, config } = route.mount.entry;
     if (returned)
-      return isCoreMount(kind, type) ? returned : replyOfEngine(returned, config, path.answerHeaders);
+      return isCoreMount(kind, type) ? returned : responseOfEngine(returned, config, path.responseHeaders);
     // Warnings need a body, which an empty 204 does not have.
     const hasWarned = this.#warnings.length > 0 || (this.#previous?.warnings ?? NO_WARNINGS).length > 0;
     return !isReadOperation(operation) && (hasUnknownParameters || hasWarned) ? {} : undefined;
   }
 
   /** All properties are set from the start, so that every answer has the same shape for V8. */
-  #newAnswer(call: HandlerCall, reply: Reply | undefined): Answer {
+  #newResponse(call: HandlerCall, response: Response | undefined): CoreResponse {
     const { route, path, operation } = this.#decided;
-    this.transaction.note?.handled(this.#decided, reply);
+    this.transaction.note?.handled(this.#decided, response);
     const ofCore = call instanceof CoreCall ? call : undefined;
     return {
       requestId: this.request.id,
-      reply,
+      response,
       operation,
       auth: ofCore?.minted,
       lease: ofCore?.lease,
@@ -330,20 +342,20 @@ export class Attempt {
     };
   }
 
-  #warningsOf({ auth, reply }: Answer, lease: GrantedLease | undefined): readonly string[] {
-    const lists = [auth, reply, this.#previous, this.#decided, { warnings: this.#warnings }, lease];
+  #warningsOf({ auth, response }: CoreResponse, lease: GrantedLease | undefined): readonly string[] {
+    const lists = [auth, response, this.#previous, this.#decided, { warnings: this.#warnings }, lease];
     return lists.some((list) => list?.warnings?.length)
       ? lists.flatMap((list) => list?.warnings ?? [])
       : NO_WARNINGS;
   }
 
-  #requireAuthority(answer: Answer): void {
-    if (this.transaction.hasWrites) requireAuthority(this.transaction, this.#routed, answer);
+  #requireAuthority(result: CoreResponse): void {
+    if (this.transaction.hasWrites) requireAuthority(this.transaction, this.#routed, result);
   }
 
-  get #decided(): Decision {
-    if (!this.#decision) throw new TypeError("run() was called before decide()");
-    return this.#decision;
+  get #decided(): AuthorizedRequest {
+    if (!this.#authorized) throw new TypeError("run() was called before decide()");
+    return this.#authorized;
   }
 
   get #origin(): LeaseOrigin {

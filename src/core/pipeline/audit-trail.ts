@@ -1,14 +1,14 @@
 // The audit entries of one request: the request as it was decided, then its response or error.
 import type { Operation } from "#sdk/logical/operation.ts";
-import type { Answer } from "../model/answer.ts";
 import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
+import type { CoreResponse } from "../model/core-response.ts";
 import type { RoutedRequest } from "./routed-request.ts";
 
 export class AuditTrail {
   readonly #audit: AuditLog;
   readonly #routed: RoutedRequest;
   #subject: AuditSubject | undefined;
-  #isRefused = false;
+  #isRejected = false;
 
   /** @param routed its principal and route may be set later */
   constructor(audit: AuditLog, routed: RoutedRequest) {
@@ -20,14 +20,14 @@ export class AuditTrail {
     return this.#begin(operation, {});
   }
 
-  async answer(answer: Answer): Promise<void> {
-    this.#subject ??= subjectOf(this.#routed, answer.operation as Operation);
-    await this.#audit.response(this.#subject, { answer });
+  async respond(result: CoreResponse): Promise<void> {
+    this.#subject ??= subjectOf(this.#routed, result.operation as Operation);
+    await this.#audit.response(this.#subject, { response: result });
   }
 
-  async refusal(error: unknown): Promise<void> {
+  async rejection(error: unknown): Promise<void> {
     // If the request could not be recorded, its error is not recorded either.
-    if (this.#isRefused) return;
+    if (this.#isRejected) return;
     if (!this.#subject) await this.#begin(this.#routed.request.operation, { error });
     await this.#audit.response(this.#subject as AuditSubject, { error });
   }
@@ -37,7 +37,7 @@ export class AuditTrail {
     try {
       await this.#audit.request(this.#subject, outcome);
     } catch (error) {
-      this.#isRefused = true;
+      this.#isRejected = true;
       throw error;
     }
   }

@@ -1,5 +1,5 @@
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
-import type { Answer } from "../model/answer.ts";
+import type { CoreResponse } from "../model/core-response.ts";
 import type { Proposer, Try } from "../state/proposer.ts";
 import type { Attempt } from "./attempt.ts";
 
@@ -10,19 +10,19 @@ import type { Attempt } from "./attempt.ts";
 export async function commitAttempt(
   proposer: Proposer,
   first: Attempt,
-  firstAnswer: Answer,
-): Promise<Answer> {
+  firstResponse: CoreResponse,
+): Promise<CoreResponse> {
   const { request } = first;
   requireAwaited(request);
   let attempt = first;
-  const again = async (): Promise<Try<Answer>> => {
+  const again = async (): Promise<Try<CoreResponse>> => {
     attempt = attempt.retry();
-    const result = await attempt.answer();
+    const result = await attempt.respond();
     requireAwaited(request);
     return { transaction: attempt.transaction, result };
   };
   const committed = await proposer.commitTries(
-    { transaction: first.transaction, result: firstAnswer },
+    { transaction: first.transaction, result: firstResponse },
     again,
   );
   committed.result.isCommitted = committed.version !== undefined;

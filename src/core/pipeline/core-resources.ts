@@ -51,9 +51,9 @@ export interface ThreadDependencies {
   rootKeyLost(): void;
 }
 
-export type ThreadResources = ReturnType<typeof makeThreadResources>;
+export type CoreResources = ReturnType<typeof createCoreResources>;
 
-export function makeThreadResources(dependencies: ThreadDependencies) {
+export function createCoreResources(dependencies: ThreadDependencies) {
   const { memory, store, clock, consensus, logger, origin } = dependencies;
   const status = new NodeStatus(memory.status);
   const encryptions = new EncryptionCounter(memory.encryptions);

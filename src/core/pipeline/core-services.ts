@@ -37,7 +37,7 @@ export interface CoreServices {
   lockout: Lockout;
   plugins: PluginRegistry;
   managedKeys: ManagedKeys;
-  outside: { readonly effects: Effects; readonly effectsOwner: EffectsOwner };
+  effectServices: { readonly effects: Effects; readonly effectsOwner: EffectsOwner };
   pipeline: Pipeline;
   /** The paths that each node serves itself. */
   nodeRoutes: NodeRoutes;

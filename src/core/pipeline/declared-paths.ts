@@ -57,8 +57,8 @@ export class DeclaredPaths {
     return this.of(request)?.isRepeatable === true;
   }
 
-  answersHead(requested: RequestedPath): boolean {
-    return this.of(requested)?.answersHead === true;
+  supportsHead(requested: RequestedPath): boolean {
+    return this.of(requested)?.supportsHead === true;
   }
 
   endsWithBase64(requested: RequestedPath): boolean {

@@ -3,24 +3,24 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
-import type { Grantee, Holder, OtherPaths } from "#sdk/logical/other-paths.ts";
 import type { EventDetails, LoginAttempt, ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import type { Caller, Request } from "#sdk/logical/request.ts";
-import type { MountViews, View } from "#sdk/logical/view.ts";
+import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
+import type { Bearer, ClientCredential, SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Acl } from "../model/acl.ts";
-import type { Answer } from "../model/answer.ts";
-import type { Delegation, GrantHolder, Reach } from "../model/delegation.ts";
+import type { CoreResponse } from "../model/core-response.ts";
+import type { Delegate, Delegation, Reach } from "../model/delegation.ts";
 import type { Dispatcher, Requester, Requests } from "../model/dispatcher.ts";
 import type { Principal } from "../model/principal.ts";
 import type { DataSource, OpenMount, Route } from "../model/route.ts";
-import type { RequestPlace } from "../model/services.ts";
+import type { NamespaceRef } from "../model/services.ts";
 import type { SystemAccess } from "../model/system-path.ts";
 import { accessOf } from "../model/tokenless-access.ts";
-import { eventOfRequest } from "../state/event-note.ts";
+import { eventOfRequest } from "../state/event-record.ts";
 import { beginMountJob } from "../state/mount-job.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type ParentRequest, SubRequests } from "./sub-requests.ts";
+import { type ParentRequest, SubRequestDispatcher } from "./sub-requests.ts";
 
 export interface HandlerCallParts {
   /** Without the token and headers that the handler may not see. */
@@ -50,13 +50,13 @@ export class HandlerCall implements ReadCall, WriteCall {
   readonly fields: Record<string, never>;
   readonly caller: Caller | undefined;
   readonly nowMs: number;
-  readonly storage: View;
-  readonly settings: View;
+  readonly storage: StorageView;
+  readonly cachedStorage: StorageView;
   readonly credentials: Credentials;
   readonly login: LoginAttempt | undefined;
   // Functions and not methods, because handlers take them out of the call and pass them on.
   readonly warn: (warning: string) => void;
-  readonly announce: (type: string, details?: EventDetails) => void;
+  readonly emitEvent: (type: string, details?: EventDetails) => void;
 
   constructor(
     parts: HandlerCallParts,
@@ -72,14 +72,14 @@ export class HandlerCall implements ReadCall, WriteCall {
     this.caller = principal?.caller;
     this.nowMs = transaction.nowMs;
     this.storage = views.storage;
-    this.settings = views.settings;
+    this.cachedStorage = views.cachedStorage;
     this.credentials = parts.credentials;
     this.login = login;
     this.warn = (warning) => {
       warnings.push(warning);
     };
-    this.announce = (type, details) =>
-      transaction.announce(
+    this.emitEvent = (type, details) =>
+      transaction.emitEvent(
         eventOfRequest(request, mount.entry, {
           type,
           ...(storedPath && { dataPath: storedPath }),
@@ -88,12 +88,12 @@ export class HandlerCall implements ReadCall, WriteCall {
       );
   }
 
-  otherPaths(): OtherPaths {
-    return SubRequests.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
+  subRequests(): SubRequests {
+    return SubRequestDispatcher.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
   }
 
-  async otherPathsOf(client: Grantee | Holder): Promise<OtherPaths> {
-    return await SubRequests.ofClient(parentOf(this.#parts), client);
+  async subRequestsOf(client: ClientCredential | Bearer): Promise<SubRequests> {
+    return await SubRequestDispatcher.ofClient(parentOf(this.#parts), client);
   }
 
   beginJob(name: string, state: JsonObject = {}): boolean {
@@ -109,9 +109,9 @@ export class CoreCall extends HandlerCall implements SystemAccess {
   readonly transaction: Transaction;
   readonly token: TokenEntry | undefined;
   readonly acl: Acl | undefined;
-  minted: Answer["auth"];
-  lease: Answer["lease"];
-  finish: Answer["afterCommit"];
+  minted: CoreResponse["auth"];
+  lease: CoreResponse["lease"];
+  finish: CoreResponse["afterCommit"];
 
   constructor(
     parts: HandlerCallParts,
@@ -134,27 +134,27 @@ export class CoreCall extends HandlerCall implements SystemAccess {
     return this.#parts.principal?.ownAcl;
   }
 
-  findRoute(path: string, { namespace }: RequestPlace = this.request): Route | undefined {
+  findRoute(path: string, { namespace }: NamespaceRef = this.request): Route | undefined {
     return this.#parts.dispatcher?.findRoute(namespace, path);
   }
 
-  reachOf(grant: Delegation, holder: GrantHolder): Reach {
+  reachOf(grant: Delegation, holder: Delegate): Reach {
     return parentOf(this.#parts).dispatcher.delegations.reachOf(grant, holder);
   }
 
   get requests(): Requests {
-    return SubRequests.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
+    return SubRequestDispatcher.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
   }
 
-  mint(token: NonNullable<Answer["auth"]>): void {
+  mint(token: NonNullable<CoreResponse["auth"]>): void {
     this.minted = token;
   }
 
-  showLease(lease: NonNullable<Answer["lease"]>): void {
+  showLease(lease: NonNullable<CoreResponse["lease"]>): void {
     this.lease = lease;
   }
 
-  afterCommit(finish: NonNullable<Answer["afterCommit"]>): void {
+  afterCommit(finish: NonNullable<CoreResponse["afterCommit"]>): void {
     this.finish = finish;
   }
 }

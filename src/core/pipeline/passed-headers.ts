@@ -1,6 +1,7 @@
 // Headers between a client and an engine: those that the mount's settings allow, and never the token.
-import type { Reply } from "#sdk/logical/reply.ts";
+
 import type { Request, RequestHeaders } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { MountConfig } from "../state/mount-entry.ts";
 
 const NO_HEADERS: RequestHeaders = { get: () => undefined, names: () => [] };
@@ -25,13 +26,13 @@ function pass({ headers }: Request, names: readonly string[]): RequestHeaders {
 }
 
 /** The engine's reply without the headers that the mount's settings do not allow. */
-export function replyOfEngine(
-  reply: Reply | undefined,
+export function responseOfEngine(
+  response: Response | undefined,
   config: MountConfig,
   ofPath: readonly string[] = [],
-): Reply | undefined {
-  if (!reply?.headers) return reply;
+): Response | undefined {
+  if (!response?.headers) return response;
   const allowed = new Set([...config.allowedResponseHeaders, ...ofPath].map((name) => name.toLowerCase()));
-  const headers = Object.entries(reply.headers).filter(([name]) => allowed.has(name.toLowerCase()));
-  return { ...reply, headers: Object.fromEntries(headers) };
+  const headers = Object.entries(response.headers).filter(([name]) => allowed.has(name.toLowerCase()));
+  return { ...response, headers: Object.fromEntries(headers) };
 }

@@ -5,11 +5,11 @@ import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
-import { type Answer, endStream, type SettleEffect } from "../model/answer.ts";
 import type { AuditLog } from "../model/audit-log.ts";
 import { isAuthorized } from "../model/authorize.ts";
 import { ChangeUnderWay } from "../model/change-under-way.ts";
-import type { Dispatcher, Guards, Requester } from "../model/dispatcher.ts";
+import { type CommitOutcome, type CoreResponse, endStream } from "../model/core-response.ts";
+import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
 import type { RequestMeter } from "../model/services.ts";
@@ -22,8 +22,8 @@ import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
 import { commitAttempt } from "./commit-attempt.ts";
 import { type CallerRecorders, callerIfValid, identifyCaller } from "./identify-caller.ts";
-import { isLocked, type PlacingDependencies, placedRequest, withOwnToken } from "./placed-request.ts";
 import { routeOfRecovery } from "./recover.ts";
+import { isLocked, type PlacingDependencies, resolveNamespace, withOwnToken } from "./resolve-namespace.ts";
 import { tokenAgain } from "./routed-request.ts";
 import { requireSpace, type SpaceForWrites } from "./space-for-writes.ts";
 
@@ -60,10 +60,10 @@ interface PendingRequest {
   /** An existence check that is still running. */
   checked?: { readonly attempt: Attempt; readonly exists: Promise<boolean> };
   /** Set if the request is already refused, because of a rate limit or its body. It is still audited. */
-  readonly refusal: VaultError | undefined;
+  readonly rejection: VaultError | undefined;
   readonly dispatcher: Dispatcher;
   readonly requester?: Requester | undefined;
-  readonly guards?: Guards | undefined;
+  readonly restrictions?: RequestRestrictions | undefined;
 }
 
 export class Pipeline {
@@ -74,9 +74,9 @@ export class Pipeline {
     this.#dependencies = dependencies;
     const { cache, tokens, logTimeMs, findRoute, leases } = dependencies;
     this.#dispatcher = {
-      dispatch: async (request, requester, guards) => {
+      dispatch: async (request, requester, restrictions) => {
         dependencies.requireUnlocked?.(request.namespacePath ?? "");
-        return await this.dispatch(request, requester, guards);
+        return await this.dispatch(request, requester, restrictions);
       },
       check(request, principal) {
         if (isLocked(dependencies, request)) return false;
@@ -89,7 +89,7 @@ export class Pipeline {
         return tokens.identify(presented, logTimeMs());
       },
       identifyAgain: (principal, presented) => tokenAgain(dependencies, principal, presented),
-      identifyGrantee: (grantee, at) => tokens.identifyGrantee(grantee, at, logTimeMs()),
+      identifyCredential: (credential, at) => tokens.identifyCredential(credential, at, logTimeMs()),
       delegations: tokens.delegations,
       isLive: (namespace, leaseId) => leases.isLive(namespace, leaseId),
       findRoute,
@@ -97,29 +97,33 @@ export class Pipeline {
   }
 
   /** Serves a request whose namespace is resolved: see `Dispatcher`. @throws VaultError */
-  dispatch(request: Request, requester: Requester | undefined, guards?: Guards): Promise<Answer> {
+  dispatch(
+    request: Request,
+    requester: Requester | undefined,
+    restrictions?: RequestRestrictions,
+  ): Promise<CoreResponse> {
     const route = this.#dependencies.findRoute(request.namespace, request.path);
     const pending = this.#pending(request, route);
-    return this.#handleLater({ ...pending, principal: requester?.principal, requester, guards });
+    return this.#handleLater({ ...pending, principal: requester?.principal, requester, restrictions });
   }
 
-  #pending(request: Request, route: Route | undefined, refusal?: VaultError): PendingRequest {
-    return { request, route, principal: undefined, refusal, dispatcher: this.#dispatcher };
+  #pending(request: Request, route: Route | undefined, rejection?: VaultError): PendingRequest {
+    return { request, route, principal: undefined, rejection, dispatcher: this.#dispatcher };
   }
 
-  handle(asked: Request): MaybePromise<Answer> {
+  handle(asked: Request): MaybePromise<CoreResponse> {
     const { isSealed, cache, findRoute, rateLimits, meter } = this.#dependencies;
-    if (isSealed()) return this.answerSealed(asked);
+    if (isSealed()) return this.respondSealed(asked);
     requireAwaited(asked);
     cache.refresh();
-    const located = placedRequest(this.#dependencies, asked);
+    const located = resolveNamespace(this.#dependencies, asked);
     const route = findRoute(located.namespace, located.path);
     const request = withCallerToken(located, route);
     const admission = rateLimits?.admit(request, route);
-    if (admission?.refusal && !admission.isAudited) throw admission.refusal;
-    const pending = this.#pending(request, route, admission?.refusal);
-    const answer = meter ? meter.measure(pending, this.#handleAtOnce) : this.#handleAtOnce(pending);
-    return admission ? withHeaders(answer, admission.headers) : answer;
+    if (admission?.rejection && !admission.isAudited) throw admission.rejection;
+    const pending = this.#pending(request, route, admission?.rejection);
+    const result = meter ? meter.measure(pending, this.#handleAtOnce) : this.#handleAtOnce(pending);
+    return admission ? withHeaders(result, admission.headers) : result;
   }
 
   /**
@@ -127,7 +131,7 @@ export class Pipeline {
    * serve it, since it would write, use up its token, count towards a rate limit, or be refused here. @throws
    * VaultError
    */
-  async readAsFollower(asked: Request): Promise<Answer | undefined> {
+  async readAsFollower(asked: Request): Promise<CoreResponse | undefined> {
     const { isSealed, cache, findRoute, rateLimits, meter, locate } = this.#dependencies;
     if (isSealed()) return undefined;
     cache.refresh();
@@ -141,7 +145,7 @@ export class Pipeline {
     const pending = this.#pending(request, route);
     const attempt = await this.#decideReading(pending);
     if (!attempt) return undefined;
-    const serve = (): MaybePromise<Answer> =>
+    const serve = (): MaybePromise<CoreResponse> =>
       (this.#isAudited(pending) ? undefined : attempt.runAtOnce()) ?? this.#handleLater(pending, attempt);
     return meter ? meter.measure(pending, serve) : serve();
   }
@@ -153,7 +157,7 @@ export class Pipeline {
       if (principal && principal.entry.usesLeft !== 0) return undefined;
       pending.principal = principal;
       const attempt = new Attempt(this.#dependencies, pending);
-      attempt.decide(await attempt.exists());
+      attempt.authorizeRequest(await attempt.exists());
       return attempt.onlyReads ? attempt : undefined;
     } catch (error) {
       if (error instanceof VaultError) return undefined;
@@ -164,26 +168,26 @@ export class Pipeline {
   /** The request as its namespace sees it. @throws VaultError if there is no such namespace */
   place(asked: Request): Request {
     this.#dependencies.cache.refresh();
-    return placedRequest(this.#dependencies, asked);
+    return resolveNamespace(this.#dependencies, asked);
   }
 
   /** Records a request that is refused before its body is read. @throws VaultError, always */
-  async refuse(asked: Request, refusal: VaultError): Promise<never> {
+  async reject(asked: Request, rejection: VaultError): Promise<never> {
     const request = this.place(asked);
     const route = this.#dependencies.findRoute(request.namespace, request.path);
-    await this.#handleLater(this.#pending(request, route, refusal));
-    throw refusal;
+    await this.#handleLater(this.#pending(request, route, rejection));
+    throw rejection;
   }
 
   /** Most reads find their values in memory, and need no promise. All others take the steps below. */
-  readonly #handleAtOnce = (pending: PendingRequest): MaybePromise<Answer> => {
+  readonly #handleAtOnce = (pending: PendingRequest): MaybePromise<CoreResponse> => {
     const attempt = this.#decideAtOnce(pending);
     return attempt?.runAtOnce() ?? this.#handleLater(pending, attempt);
   };
 
   /** `undefined`: an audit entry or a use of the token must be written, or large policies loaded, first. */
   #decideAtOnce(pending: PendingRequest): Attempt | undefined {
-    if (pending.refusal || this.#isAudited(pending) || concernsSnapshot(pending.request)) return undefined;
+    if (pending.rejection || this.#isAudited(pending) || concernsSnapshot(pending.request)) return undefined;
     const principal = identifyCaller(this.#dependencies, pending);
     if (typeof principal === "function" || (principal && principal.entry.usesLeft !== 0)) return undefined;
     pending.principal = principal;
@@ -193,25 +197,25 @@ export class Pipeline {
       pending.checked = { attempt, exists };
       return undefined;
     }
-    attempt.decide(exists);
+    attempt.authorizeRequest(exists);
     return attempt;
   }
 
   /** @param decided set if the request could already be decided */
-  async #handleLater(pending: PendingRequest, decided?: Attempt): Promise<Answer> {
+  async #handleLater(pending: PendingRequest, decided?: Attempt): Promise<CoreResponse> {
     const { audit, tokens } = this.#dependencies;
     const trail = this.#isAudited(pending) ? new AuditTrail(audit, pending) : undefined;
-    let answer: Answer | undefined;
+    let result: CoreResponse | undefined;
     try {
-      const attempt = decided ?? (await this.#decide(pending));
+      const attempt = decided ?? (await this.#authorizeRequest(pending));
       await trail?.request(attempt.operation);
-      answer = await this.#perform(attempt);
-      await this.#recordAnswer(pending, answer, trail);
-      this.#noteLogin(answer, pending.request);
-      return answer;
+      result = await this.#perform(attempt);
+      await this.#recordResponse(pending, result, trail);
+      this.#noteLogin(result, pending.request);
+      return result;
     } catch (error) {
-      if (answer) await this.#withhold(answer, pending.request);
-      else await trail?.refusal(error);
+      if (result) await this.#withhold(result, pending.request);
+      else await trail?.rejection(error);
       throw pending.isCharged ? afterChargedUse(error) : error;
     } finally {
       // After its last use a token is revoked, whatever the outcome of the request.
@@ -220,21 +224,21 @@ export class Pipeline {
   }
 
   /** At login and renewal, since later reads may be served by standbys, which do not count clients. */
-  #noteLogin({ auth }: Answer, { namespace }: Request): void {
+  #noteLogin({ auth }: CoreResponse, { namespace }: Request): void {
     // Without a token, the login still waits for its second factor.
     if (auth?.clientToken)
       this.#dependencies.clients?.note({ entityId: auth.entityId, policies: auth.tokenPolicies, namespace });
   }
 
   /** Identifies the caller, takes a use of a token whose uses are limited, and decides. */
-  async #decide(pending: PendingRequest): Promise<Attempt> {
-    if (pending.refusal) {
+  async #authorizeRequest(pending: PendingRequest): Promise<Attempt> {
+    if (pending.rejection) {
       pending.principal = await callerIfValid(this.#dependencies, pending);
-      throw pending.refusal;
+      throw pending.rejection;
     }
     if (pending.checked) {
       const { attempt, exists } = pending.checked;
-      attempt.decide(await exists);
+      attempt.authorizeRequest(await exists);
       return attempt;
     }
     const { request, route } = pending;
@@ -251,23 +255,24 @@ export class Pipeline {
         pending,
       );
     const attempt = new Attempt(this.#dependencies, pending);
-    attempt.decide(await attempt.exists());
+    attempt.authorizeRequest(await attempt.exists());
     return attempt;
   }
 
   /** Runs the handler and commits its writes. Then follow changes on other servers, and work to wait for. */
-  async #perform(attempt: Attempt): Promise<Answer> {
+  async #perform(attempt: Attempt): Promise<CoreResponse> {
     const { login } = attempt;
-    const answer = await (login ? login.around(() => this.#runAndCommit(attempt)) : this.#runInTurn(attempt));
-    if (answer.begun) return answer.begun.perform((settle) => this.#settle(attempt, settle));
-    if (!answer.afterCommit) return answer;
-    const reply = await answer.afterCommit();
-    const warnings = [...answer.warnings, ...(reply?.warnings ?? [])];
-    return { ...answer, reply, warnings, afterCommit: undefined };
+    const result = await (login ? login.around(() => this.#runAndCommit(attempt)) : this.#runInTurn(attempt));
+    if (result.begun)
+      return result.begun.perform((commitOutcome) => this.#commitOutcome(attempt, commitOutcome));
+    if (!result.afterCommit) return result;
+    const response = await result.afterCommit();
+    const warnings = [...result.warnings, ...(response?.warnings ?? [])];
+    return { ...result, response, warnings, afterCommit: undefined };
   }
 
   /** Runs the handler again after a change that is in its way. */
-  async #runInTurn(first: Attempt): Promise<Answer> {
+  async #runInTurn(first: Attempt): Promise<CoreResponse> {
     for (let attempt = first; ; ) {
       try {
         return await this.#runAndCommit(attempt);
@@ -275,63 +280,67 @@ export class Pipeline {
         if (!(error instanceof ChangeUnderWay)) throw error;
         await error.ended();
         attempt = attempt.retry();
-        attempt.decide(await attempt.exists());
+        attempt.authorizeRequest(await attempt.exists());
       }
     }
   }
 
-  async #runAndCommit(attempt: Attempt): Promise<Answer> {
-    let answer: Answer | undefined;
+  async #runAndCommit(attempt: Attempt): Promise<CoreResponse> {
+    let result: CoreResponse | undefined;
     try {
-      answer = await attempt.run();
+      result = await attempt.run();
     } catch (error) {
       if (!attempt.mayBeInconsistent) throw error;
     }
-    if (answer && attempt.transaction.hasWrites) return this.#commit(attempt, answer);
-    return answer && !attempt.mayBeInconsistent ? answer : this.#runOnSnapshot(attempt);
+    if (result && attempt.transaction.hasWrites) return this.#commit(attempt, result);
+    return result && !attempt.mayBeInconsistent ? result : this.#runOnSnapshot(attempt);
   }
 
   /** All reads must see one applied state. If it changed in between, the request runs on a snapshot. */
-  async #runOnSnapshot(inconsistent: Attempt): Promise<Answer> {
+  async #runOnSnapshot(inconsistent: Attempt): Promise<CoreResponse> {
     await using snapshot = this.#dependencies.store.snapshot();
     const attempt = inconsistent.retry(snapshot);
-    const answer = await attempt.answer();
-    return attempt.transaction.hasWrites ? this.#commit(attempt, answer) : answer;
+    const result = await attempt.respond();
+    return attempt.transaction.hasWrites ? this.#commit(attempt, result) : result;
   }
 
-  #commit(attempt: Attempt, answer: Answer): Promise<Answer> {
+  #commit(attempt: Attempt, result: CoreResponse): Promise<CoreResponse> {
     const { proposer, spaceForWrites } = this.#dependencies;
     if (spaceForWrites) requireSpace(spaceForWrites(), attempt.isServedWhenFull);
-    return commitAttempt(proposer, attempt, answer);
+    return commitAttempt(proposer, attempt, result);
   }
 
   /** Decides the request again, and commits the outcome of its act on another server. */
-  async #settle(begun: Attempt, settle: SettleEffect): Promise<Answer> {
-    const attempt = begun.retryToSettle(settle);
-    const answer = await attempt.answer();
+  async #commitOutcome(begun: Attempt, commitOutcome: CommitOutcome): Promise<CoreResponse> {
+    const attempt = begun.retryCommitOutcome(commitOutcome);
+    const result = await attempt.respond();
     return attempt.transaction.hasWrites
-      ? commitAttempt(this.#dependencies.proposer, attempt, answer)
-      : answer;
+      ? commitAttempt(this.#dependencies.proposer, attempt, result)
+      : result;
   }
 
   /** No response is sent before an audit device has recorded it. */
-  async #recordAnswer(pending: PendingRequest, answer: Answer, trail: AuditTrail | undefined): Promise<void> {
+  async #recordResponse(
+    pending: PendingRequest,
+    result: CoreResponse,
+    trail: AuditTrail | undefined,
+  ): Promise<void> {
     const { audit, cache, isSealed } = this.#dependencies;
     const path = pending.route?.match?.path;
     // Sealing has closed the audit devices. The request is recorded, and its answer is empty.
     if (path?.seals && isSealed()) return;
-    if (trail) await trail.answer(answer);
+    if (trail) await trail.respond(result);
     if (trail || !path?.enablesAudit) return;
     // The request that enables the first audit device is itself audited.
     cache.refresh();
-    if (audit.isEnabled) await new AuditTrail(audit, pending).answer(answer);
+    if (audit.isEnabled) await new AuditTrail(audit, pending).respond(result);
   }
 
   /** No audit device has recorded the response, so the client does not get it, and its lease is revoked. */
-  async #withhold(answer: Answer, { namespace }: Request): Promise<void> {
+  async #withhold(result: CoreResponse, { namespace }: Request): Promise<void> {
     const { leases, logger } = this.#dependencies;
-    const { newLease } = answer;
-    endStream(answer);
+    const { newLease } = result;
+    endStream(result);
     if (!newLease) return;
     await leases.abandon(namespace, newLease.id).catch((error: unknown) => {
       logger.warn("cannot revoke the lease of a response that was not sent: it will expire", {
@@ -351,12 +360,12 @@ export class Pipeline {
   }
 
   /** While sealed, no token is checked and nothing is audited: only paths that need neither are served. */
-  async answerSealed(request: Request): Promise<Answer> {
+  async respondSealed(request: Request): Promise<CoreResponse> {
     requireAwaited(request);
     const route = this.#dependencies.findNodeRoute(request.path);
     if (route?.match?.path.whenSealed !== "serve") throw new VaultError("sealed", "Vault is sealed");
     const attempt = new Attempt(this.#dependencies, { request, route, principal: undefined });
-    attempt.decide(await attempt.exists());
+    attempt.authorizeRequest(await attempt.exists());
     return this.#perform(attempt);
   }
 
@@ -373,16 +382,16 @@ export class Pipeline {
     if (kind !== "secret" || type === undefined || isCoreMount(kind, type) || plugin) return;
     const principal = tokens.identify(request, logTimeMs());
     const attempt = new Attempt(this.#dependencies, { request, route, principal });
-    await attempt.answer();
+    await attempt.respond();
     if (attempt.transaction.hasWrites) proposer.warmUp(attempt.transaction);
   }
 }
 
 async function withHeaders(
-  answering: MaybePromise<Answer>,
+  responding: MaybePromise<CoreResponse>,
   headers: Readonly<Record<string, string>>,
-): Promise<Answer> {
-  return { ...(await answering), headers };
+): Promise<CoreResponse> {
+  return { ...(await responding), headers };
 }
 
 /** "Not executed" would make the request be sent again, but the token's use is gone. */

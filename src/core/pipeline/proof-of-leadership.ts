@@ -6,7 +6,7 @@ import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { Answer } from "../model/answer.ts";
+import type { CoreResponse } from "../model/core-response.ts";
 import { isEnginePath } from "../state/mount-entry.ts";
 
 /** This node's knowledge of its own leadership. */
@@ -29,8 +29,8 @@ const OF_COMMITTING: ReadonlySet<ErrorCode> = new Set([
 export function serveWithProofOfLeadership(
   leadership: Leadership,
   request: Request,
-  serve: (request: Request) => MaybePromise<Answer>,
-): MaybePromise<Answer> {
+  serve: (request: Request) => MaybePromise<CoreResponse>,
+): MaybePromise<CoreResponse> {
   return isWriteOfAnEngine(request)
     ? serveThenProve(leadership, () => serve(request))
     : andThen(leadership.readGate(), (isOpen) => {
@@ -44,7 +44,10 @@ function isWriteOfAnEngine({ operation, path }: Request): boolean {
   return WRITES.has(operation) && isEnginePath(path);
 }
 
-function serveThenProve(leadership: Leadership, serve: () => MaybePromise<Answer>): MaybePromise<Answer> {
+function serveThenProve(
+  leadership: Leadership,
+  serve: () => MaybePromise<CoreResponse>,
+): MaybePromise<CoreResponse> {
   const term = leadership.openTerm();
   requireLeading(term !== undefined);
   const prove = (): MaybePromise<void> =>
@@ -55,7 +58,7 @@ function serveThenProve(leadership: Leadership, serve: () => MaybePromise<Answer
       throw error;
     });
   });
-  return andThen(served, (answer) => (answer.isCommitted ? answer : andThen(prove(), () => answer)));
+  return andThen(served, (result) => (result.isCommitted ? result : andThen(prove(), () => result)));
 }
 
 function requireLeading(isLeading: boolean): void {

@@ -4,20 +4,20 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { type AnyPath, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { SNAPSHOT_PARAMETERS, snapshotParameter } from "#sdk/logical/snapshot-requests.ts";
 import { authorize } from "../model/authorize.ts";
-import type { Dispatcher, Guards, Requester } from "../model/dispatcher.ts";
+import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
 import { requireExactRecovery } from "../model/exact-recovery.ts";
 import type { Principal } from "../model/principal.ts";
 import type { DataSource, Route } from "../model/route.ts";
 import { type LoadedSnapshots, openSnapshot } from "../model/snapshot-reads.ts";
 import { requireAllowedManagedKeys } from "../mounts/managed-key-rules.ts";
 import { eventOfMount } from "../mounts/mount-info.ts";
-import { eventOfRequest } from "../state/event-note.ts";
+import { eventOfRequest } from "../state/event-record.ts";
 import { isCoreMount, type MountEntry } from "../state/mount-entry.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import { subRequest } from "./sub-requests.ts";
@@ -44,11 +44,13 @@ export async function routeOfRecovery(
 ): Promise<Route> {
   const { request, route, principal, dispatcher } = pending;
   authorize({ request, route, principal, operation: "recover" });
-  if (request.path.endsWith("/")) refuse("cannot write to a path ending in '/'");
+  if (request.path.endsWith("/")) throwInvalidRequest("cannot write to a path ending in '/'");
   const snapshot = await openSnapshot(snapshots, request, SNAPSHOT_PARAMETERS.recover);
   if (!route)
-    refuse(`nothing is mounted at ${request.path}: recover its mount first, at sys/mounts/ or sys/auth/`);
-  if (!isMatched(route)) refuse(`${request.path} is not a stored value that can be recovered`);
+    throwInvalidRequest(
+      `nothing is mounted at ${request.path}: recover its mount first, at sys/mounts/ or sys/auth/`,
+    );
+  if (!isMatched(route)) throwInvalidRequest(`${request.path} is not a stored value that can be recovered`);
   const requester = principal && {
     principal,
     identifyAgain: () => dispatcher.identifyAgain(principal, request),
@@ -69,20 +71,22 @@ function isMatched(route: Route | undefined): route is MatchedRoute {
   return route?.match !== undefined;
 }
 
-async function recover(recovery: Recovery): Promise<Reply | undefined> {
+async function recover(recovery: Recovery): Promise<Response | undefined> {
   const { request, route, snapshot } = recovery;
   const { path, captured } = route.match;
   const from = sourceOf(recovery);
   const isCopy = from !== request.path;
   if (isCopy && !path.recover)
-    refuse(`${request.path} can only be recovered from its own path: only KV secrets can be copied`);
+    throwInvalidRequest(
+      `${request.path} can only be recovered from its own path: only KV secrets can be copied`,
+    );
   if (path.enablesMount) return await recoverMount(recovery, path.enablesMount, captured.get("path") ?? "");
   if (!isCopy) requireSamePlace(recovery);
   // A copy discloses the source, so the caller must be allowed to read it.
   const found = await readSource(recovery, from, isCopy);
   const source = snapshot.findRoute(request.namespace, from);
   if (!isMatched(source) || !isSameKind(route, source))
-    refuse(`the snapshot has nothing at ${from} that is of the same kind as ${request.path}`);
+    throwInvalidRequest(`the snapshot has nothing at ${from} that is of the same kind as ${request.path}`);
   if (!path.recover) return await rewrite(recovery, source, found);
   const { storage } = viewsOfMount(snapshot.transaction(), { ...source.mount.entry, ...request });
   const name = source.match.captured.get("path") ?? "";
@@ -94,7 +98,7 @@ async function recover(recovery: Recovery): Promise<Reply | undefined> {
   // The engine copies stored bytes, so the target's parameter constraints are checked here.
   const parameters = writableParameters(route.match, found);
   authorize({ request: { ...write, parameters }, route, principal, operation: "recover" });
-  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester)).reply;
+  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester)).response;
 }
 
 /** A namespace prefix in the target's path may be in the source's too. */
@@ -113,15 +117,18 @@ function requireSamePlace({ request, snapshot }: Recovery): void {
   const old = snapshot.findRoute(request.namespace, request.path)?.mount.entry;
   const live = old && snapshot.liveEntryOf(request.namespace, old);
   if (old && live && live.path !== old.path)
-    refuse(`the snapshot's mount at ${old.path} has moved: copy KV secrets to their current path with -from`);
+    throwInvalidRequest(
+      `the snapshot's mount at ${old.path} has moved: copy KV secrets to their current path with -from`,
+    );
 }
 
-async function readSource(recovery: Recovery, path: string, isCopy: boolean): Promise<Reply | undefined> {
+async function readSource(recovery: Recovery, path: string, isCopy: boolean): Promise<Response | undefined> {
   const { request, requester, dispatcher, snapshot } = recovery;
   const read = subRequest(request, { operation: "read", path, snapshotId: snapshot.id });
   const own: Request = { ...read, recovery: {}, isWithoutBody: true };
-  if (!isCopy && !snapshot.findRoute(request.namespace, path)) refuse(`the snapshot has no mount at ${path}`);
-  return (await dispatcher.dispatch(isCopy ? read : own, requester)).reply;
+  if (!isCopy && !snapshot.findRoute(request.namespace, path))
+    throwInvalidRequest(`the snapshot has no mount at ${path}`);
+  return (await dispatcher.dispatch(isCopy ? read : own, requester)).response;
 }
 
 function isSameKind({ mount, match }: MatchedRoute, source: MatchedRoute): boolean {
@@ -135,23 +142,24 @@ function isSameKind({ mount, match }: MatchedRoute, source: MatchedRoute): boole
 async function rewrite(
   { request, route, requester, dispatcher, snapshot }: Recovery,
   source: MatchedRoute,
-  found: Reply | undefined,
-): Promise<Reply | undefined> {
+  found: Response | undefined,
+): Promise<Response | undefined> {
   const { path } = route.match;
-  if (!path.operations.update?.writes) refuse(`${request.path} is not a stored value that can be recovered`);
+  if (!path.operations.update?.writes)
+    throwInvalidRequest(`${request.path} is not a stored value that can be recovered`);
   const parameters = writableParameters(route.match, found);
-  if (parameters.size === 0) refuse("no data in the snapshot");
+  if (parameters.size === 0) throwInvalidRequest("no data in the snapshot");
   const write = subRequest(request, { operation: "update", path: request.path, parameters });
   const mounts = { request, live: route.mount.entry, old: source.mount.entry, snapshot };
-  const guards: Guards = path.recoversAsNewVersion
+  const restrictions: RequestRestrictions = path.recoversAsNewVersion
     ? {}
     : { beforeCommit: (outcome) => requireExactRecovery(mounts, outcome) };
   try {
-    return (await dispatcher.dispatch({ ...write, recovery: {} }, requester, guards)).reply;
+    return (await dispatcher.dispatch({ ...write, recovery: {} }, requester, restrictions)).response;
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "invalid_request") throw error;
     const whole = isCoreMount(mounts.live.kind, mounts.live.type) ? "" : ", or recover the whole mount";
-    refuse(
+    throwInvalidRequest(
       `${request.path} cannot be recovered exactly (${error.message}). Nothing was changed. Read it with -snapshot-id and write what you need${whole}`,
     );
   }
@@ -160,9 +168,9 @@ async function rewrite(
 /** A read also returns computed fields, which a write does not accept. */
 function writableParameters(
   { path, captured }: MatchedRoute["match"],
-  reply: Reply | undefined,
+  response: Response | undefined,
 ): ReadonlyMap<string, Parameter> {
-  const { data = {}, rawData } = reply ?? {};
+  const { data = {}, rawData } = response ?? {};
   const members = rawData
     ? Object.entries(parseKeepingNumbers(rawData.bytes) as object).map(
         ([name, value]) => [name, new RawJson(utf8(JSON.stringify(value)))] as const,
@@ -177,12 +185,14 @@ async function recoverMount(
   recovery: Recovery,
   kind: MountEntry["kind"],
   name: string,
-): Promise<Reply | undefined> {
+): Promise<Response | undefined> {
   const { request, route, principal, snapshot } = recovery;
   const path = `${kind === "auth" ? "auth/" : ""}${name}/`;
   const entry = snapshot.findRoute(request.namespace, path)?.mount.entry;
   if (entry?.path !== path || entry.kind !== kind)
-    refuse(`the snapshot has no ${kind === "auth" ? "auth method" : "secrets engine"} at ${path}`);
+    throwInvalidRequest(
+      `the snapshot has no ${kind === "auth" ? "auth method" : "secrets engine"} at ${path}`,
+    );
   const enable: Request = { ...request, parameters: new Map([["type", entry.type]]), recovery: {} };
   authorize({ request: enable, route, principal, operation: "recover" });
   requireAllowedManagedKeys(

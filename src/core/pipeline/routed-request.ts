@@ -2,8 +2,8 @@
 import { invalidToken } from "#lib/base/permission-denied.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
-import type { Answer } from "../model/answer.ts";
-import type { Dispatcher, Guards, Requester } from "../model/dispatcher.ts";
+import type { CoreResponse } from "../model/core-response.ts";
+import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
 import type { EffectService, Presented, TokenService } from "../model/services.ts";
@@ -24,7 +24,7 @@ export interface RoutedRequest {
   readonly dispatcher?: Dispatcher | undefined;
   /** A sub-request: its parent has identified the principal, and was charged the token's use. */
   readonly requester?: Requester | undefined;
-  readonly guards?: Guards | undefined;
+  readonly restrictions?: RequestRestrictions | undefined;
 }
 
 interface Services {
@@ -62,19 +62,19 @@ export function tokenAgain(
 export function requireAuthority(
   transaction: Transaction,
   { route, principal }: RoutedRequest,
-  answer: Answer,
+  result: CoreResponse,
 ): void {
   const mount = route?.snapshot ? undefined : route?.mount.stored;
   if (mount) transaction.require(mount.key, mount.version);
   if (!principal) return;
-  const { stored, entry, authority } = principal;
+  const { stored, entry, authPreconditions } = principal;
   if (stored) transaction.require(stored.key, stored.version);
-  else if (entry.type === "service" && belongsToToken(route, answer)) throw invalidToken("it was used up");
-  for (const { key, version } of authority) transaction.require(key, version);
+  else if (entry.type === "service" && belongsToToken(route, result)) throw invalidToken("it was used up");
+  for (const { key, version } of authPreconditions) transaction.require(key, version);
 }
 
 /** Such writes are removed with their token, so they must not be committed after it is gone. */
-function belongsToToken(route: Route | undefined, { newLease, begun, auth }: Answer): boolean {
+function belongsToToken(route: Route | undefined, { newLease, begun, auth }: CoreResponse): boolean {
   return Boolean(newLease || begun || auth) || route?.mount.entry.type === "cubbyhole";
 }
 

@@ -1,22 +1,22 @@
 // Requests that a handler makes to other paths, as its caller or as a principal that it names.
 import { deniedByPolicy, permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { Giver } from "#sdk/logical/giver.ts";
+import type { Delegator } from "#sdk/logical/delegator.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
-import type {
-  EntitlingUpdate,
-  Grantee,
-  Holder,
-  Obtained,
-  OtherPaths,
-  PathMount,
-} from "#sdk/logical/other-paths.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Caller, Parameter, Request, RequestHeaders } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
+import type {
+  Bearer,
+  ClientCredential,
+  EntitlingUpdate,
+  Obtained,
+  PathMount,
+  SubRequests,
+} from "#sdk/logical/sub-requests.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
-import type { Answer } from "../model/answer.ts";
+import type { CoreResponse } from "../model/core-response.ts";
 import type { Delegation } from "../model/delegation.ts";
 import type { Dispatcher, Requester, Requests, Target } from "../model/dispatcher.ts";
 import { withPoliciesLoaded } from "../model/policies-loading.ts";
@@ -39,7 +39,7 @@ export interface ParentRequest {
 const MAX_DEPTH = 4;
 const NO_HEADERS: RequestHeaders = { get: () => undefined, names: () => [] };
 
-export class SubRequests implements Requests, OtherPaths {
+export class SubRequestDispatcher implements Requests, SubRequests {
   readonly #parent: ParentRequest;
   readonly #requester: Requester;
   readonly #principal: Principal;
@@ -53,17 +53,20 @@ export class SubRequests implements Requests, OtherPaths {
   }
 
   /** @throws VaultError permission_denied if there is no caller */
-  static ofCaller(parent: ParentRequest, caller: Requester | undefined): SubRequests {
+  static ofCaller(parent: ParentRequest, caller: Requester | undefined): SubRequestDispatcher {
     if (!caller) throw permissionDenied("no token");
-    return new SubRequests(parent, caller);
+    return new SubRequestDispatcher(parent, caller);
   }
 
   /** For a client that the handler has authenticated, or whose token it passes on. @throws VaultError */
-  static async ofClient(parent: ParentRequest, client: Grantee | Holder): Promise<SubRequests> {
+  static async ofClient(
+    parent: ParentRequest,
+    client: ClientCredential | Bearer,
+  ): Promise<SubRequestDispatcher> {
     const { dispatcher, request } = requireLive(parent);
     if (!("token" in client)) {
-      const identify = (): Principal => dispatcher.identifyGrantee(client, request);
-      return new SubRequests(parent, {
+      const identify = (): Principal => dispatcher.identifyCredential(client, request);
+      return new SubRequestDispatcher(parent, {
         principal: await withPoliciesLoaded(identify),
         identifyAgain: identify,
       });
@@ -73,15 +76,15 @@ export class SubRequests implements Requests, OtherPaths {
     const bearer = { token: client.token, connection, ...(namespacePath !== undefined && { namespacePath }) };
     const principal = await withPoliciesLoaded(() => dispatcher.identify(bearer));
     const identifyAgain = (): Principal => dispatcher.identifyAgain(principal, bearer);
-    return new SubRequests(parent, { principal, identifyAgain }, bearer);
+    return new SubRequestDispatcher(parent, { principal, identifyAgain }, bearer);
   }
 
   get caller(): Caller {
     return this.#principal.caller;
   }
 
-  giver(): Giver {
-    return this.#parent.dispatcher.delegations.giverOf(this.#principal);
+  delegator(): Delegator {
+    return this.#parent.dispatcher.delegations.delegatorOf(this.#principal);
   }
 
   outlivesToken(delegation: Pick<Delegation, "gives" | "within">): boolean {
@@ -89,7 +92,7 @@ export class SubRequests implements Requests, OtherPaths {
     return dispatcher.delegations.outlivesToken(this.#principal, delegation, request);
   }
 
-  dispatch(target: Target): Promise<Answer> {
+  dispatch(target: Target): Promise<CoreResponse> {
     return this.#parent.dispatcher.dispatch(this.#request(target), {
       principal: placed(this.#principal, target),
       identifyAgain: () => placed(this.#identifyAgain(), target),
@@ -133,15 +136,15 @@ export class SubRequests implements Requests, OtherPaths {
     return this.#principal.ownAcl.allows({ ...question, wrapTtlSeconds: undefined, needsSudo: false });
   }
 
-  async read(path: string, parameters = NO_PARAMETERS): Promise<Reply | undefined> {
+  async read(path: string, parameters = NO_PARAMETERS): Promise<Response | undefined> {
     const request = this.#request({ operation: "read", path, parameters });
-    const guards = { beforeHandler: requireStoredValue };
-    return (await this.#parent.dispatcher.dispatch(request, this.#requester, guards)).reply;
+    const restrictions = { beforeHandler: requireStoredValue };
+    return (await this.#parent.dispatcher.dispatch(request, this.#requester, restrictions)).response;
   }
 
   async obtain(path: string): Promise<Obtained> {
-    const { reply, newLease: lease } = await this.dispatch({ operation: "read", path });
-    return { reply, lease };
+    const { response, newLease: lease } = await this.dispatch({ operation: "read", path });
+    return { response, lease };
   }
 
   holds(leaseId: string): Promise<boolean> {
@@ -149,23 +152,23 @@ export class SubRequests implements Requests, OtherPaths {
     return dispatcher.isLive(request.namespace, leaseId);
   }
 
-  async update(path: string, parameters: ReadonlyMap<string, Parameter>): Promise<Reply | undefined> {
+  async update(path: string, parameters: ReadonlyMap<string, Parameter>): Promise<Response | undefined> {
     const target = { operation: "update", path, parameters } as const;
-    if (!this.#bearer) return (await this.dispatch(target)).reply;
+    if (!this.#bearer) return (await this.dispatch(target)).response;
     const request = { ...this.#request(target), ...this.#bearer };
-    return (await this.#parent.dispatcher.dispatch(request, undefined)).reply;
+    return (await this.#parent.dispatcher.dispatch(request, undefined)).response;
   }
 
-  async onBehalfOf(giver: Giver, use: EntitlingUpdate): Promise<SubRequests> {
+  async onBehalfOf(delegator: Delegator, use: EntitlingUpdate): Promise<SubRequestDispatcher> {
     const { dispatcher, request } = requireLive(this.#parent);
     const update = this.#request({ operation: "update", ...use });
-    const by = await dispatcher.delegations.complete(giver);
+    const by = await dispatcher.delegations.complete(delegator);
     const readerFor = (client: Principal): Principal => {
       const user = client.actingIn(request.namespacePath ?? "", (own) => dispatcher.check(update, own));
       if (!dispatcher.check(update, user)) throw deniedByPolicy(`no update on ${use.path}`);
       return dispatcher.delegations.readerFor(user, by, request);
     };
-    return new SubRequests(this.#parent, {
+    return new SubRequestDispatcher(this.#parent, {
       principal: await withPoliciesLoaded(() => readerFor(this.#principal)),
       identifyAgain: () => readerFor(this.#identifyAgain()),
     });
@@ -202,8 +205,9 @@ export function subRequest(parent: Request, target: Target): Request {
   const { connection, remainingMs, depth = 0 } = parent;
   const { operation, path, parameters = NO_PARAMETERS, snapshotId } = target;
   const { namespace, namespacePath = "" } = target.namespace ?? parent;
-  if (depth >= MAX_DEPTH) refuse(`more than ${MAX_DEPTH} paths refer to one another: check them for a cycle`);
-  if (snapshotId !== undefined && !isReadOperation(operation)) refuse("a snapshot is read-only");
+  if (depth >= MAX_DEPTH)
+    throwInvalidRequest(`more than ${MAX_DEPTH} paths refer to one another: check them for a cycle`);
+  if (snapshotId !== undefined && !isReadOperation(operation)) throwInvalidRequest("a snapshot is read-only");
   return {
     id: randomUuid(),
     parentId: parent.id,
@@ -223,7 +227,8 @@ export function subRequest(parent: Request, target: Target): Request {
 
 /** Credentials and delegations in a snapshot may have been revoked since, so they authorize nothing. */
 function requireLive(parent: ParentRequest): ParentRequest {
-  if (parent.snapshot) refuse(`${parent.request.path} is not a stored value that a snapshot can show`);
+  if (parent.snapshot)
+    throwInvalidRequest(`${parent.request.path} is not a stored value that a snapshot can show`);
   return parent;
 }
 
@@ -231,5 +236,5 @@ function requireLive(parent: ParentRequest): ParentRequest {
 function requireStoredValue(route: Route, request: Request): void {
   const { kind, type } = route.mount.entry;
   if (kind === "secret" && !isCoreMount(kind, type) && !findDeclared(route, request)?.writes) return;
-  refuse(`${request.path} is not a stored value, so nothing can refer to it`);
+  throwInvalidRequest(`${request.path} is not a stored value, so nothing can refer to it`);
 }

@@ -26,7 +26,7 @@ export const SUBSCRIBE: CapabilitySet = CAPABILITY_BITS.subscribe;
 export const SHOWS_NAME: CapabilitySet = CAPABILITY_BITS.list | CAPABILITY_BITS.read;
 
 /** The order in which sys/capabilities answers. */
-const ANSWER_ORDER = [
+const RESPONSE_ORDER = [
   "sudo",
   "read",
   "list",
@@ -82,5 +82,5 @@ export function grantsSomething(bits: CapabilitySet): boolean {
 /** In the order of sys/capabilities; `["deny"]` when nothing is granted. */
 export function wordsOf(bits: CapabilitySet): Capability[] {
   if (!grantsSomething(bits)) return ["deny"];
-  return ANSWER_ORDER.filter((word) => (bits & CAPABILITY_BITS[word]) !== 0);
+  return RESPONSE_ORDER.filter((word) => (bits & CAPABILITY_BITS[word]) !== 0);
 }

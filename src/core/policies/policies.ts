@@ -1,13 +1,13 @@
 // The policies of one thread: compiles a caller's ACL, and names what permitted writes depend on.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
-import type { GivenPaths, Scope } from "#sdk/logical/giver.ts";
+import type { GivenPaths, Scope } from "#sdk/logical/delegator.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { Acl } from "../model/acl.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import { canWaitForPolicies, PoliciesLoading } from "../model/policies-loading.ts";
-import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
@@ -28,7 +28,7 @@ export interface PoliciesOptions extends LibraryOptions {
 
 interface Compiled extends CachedAcl {
   /** Of its policies. */
-  readonly authority: readonly Check[];
+  readonly authPreconditions: readonly Check[];
   readonly isTemplated: boolean;
   /** The same policies with templates filled in for one identity. Compiled again only after a change. */
   readonly forIdentities: WeakMap<TemplateContext, Acl>;
@@ -44,7 +44,7 @@ export class Policies {
   readonly #library: PolicyLibrary;
   readonly #sets = new AclCache<Compiled>();
   readonly #scopes = new WeakMap<GivenPaths, CompiledAcl>();
-  #authority = NO_CHECKS;
+  #authPreconditions = NO_CHECKS;
   #changes = 0;
   /** Loads run one at a time: the slices of concurrent loads would add up in each turn. */
   #loads: Promise<unknown> = Promise.resolve();
@@ -63,17 +63,17 @@ export class Policies {
    * @throws VaultError sealed; PoliciesLoading inside `withoutBlocking`
    */
   aclFor(namespace: string, names: readonly string[], templates?: TemplateContext): Acl {
-    this.#authority = NO_CHECKS;
+    this.#authPreconditions = NO_CHECKS;
     if (names.includes(ROOT_POLICY)) return this.#rootAcl(names);
     const set = this.#cached(namespace, names) ?? this.#compileAndKeep(namespace, names);
-    this.#authority = set.authority;
+    this.#authPreconditions = set.authPreconditions;
     return templates && set.isTemplated
       ? this.#forIdentity(set, { namespace, policies: names, templates })
       : set.acl;
   }
 
   /** Caches the ACL of large policies in slices, so that `aclFor` is fast. @throws VaultError sealed */
-  async load({ namespace, policies: names }: Pick<PolicyHolder, "namespace" | "policies">): Promise<void> {
+  async load({ namespace, policies: names }: Pick<PolicySubject, "namespace" | "policies">): Promise<void> {
     if (this.#cached(namespace, names) || !this.#library.areLargerThan(BYTES_AT_ONCE, namespace, names))
       return;
     const loaded = this.#loads.then(() => this.#loadInSlices(namespace, names));
@@ -106,15 +106,15 @@ export class Policies {
   }
 
   /** The same as `aclFor`, with the holder's access grants. @throws VaultError sealed */
-  aclOf({ namespace, policies, templates, grants = [] }: PolicyHolder): Acl {
+  aclOf({ namespace, policies, templates, grants = [] }: PolicySubject): Acl {
     const own = this.aclFor(namespace, policies, templates);
     return grants.length > 0 && own instanceof CompiledAcl ? new AclWithGrants(own, grants) : own;
   }
 
   /** The most that a delegation can allow its recipient. @throws VaultError sealed */
-  aclOfScope(scope: Scope, { namespace, templates }: Pick<PolicyHolder, "namespace" | "templates">): Acl {
+  aclOfScope(scope: Scope, { namespace, templates }: Pick<PolicySubject, "namespace" | "templates">): Acl {
     if ("policies" in scope) return this.aclFor(namespace, scope.policies, templates);
-    this.#authority = NO_CHECKS;
+    this.#authPreconditions = NO_CHECKS;
     const known = this.#scopes.get(scope);
     if (known) return known;
     const made = compileAcl(compiledRules(scope), undefined);
@@ -122,7 +122,7 @@ export class Policies {
     return made;
   }
 
-  #forIdentity(set: Compiled, holder: PolicyHolder & { templates: TemplateContext }): Acl {
+  #forIdentity(set: Compiled, holder: PolicySubject & { templates: TemplateContext }): Acl {
     const { templates } = holder;
     const known = set.forIdentities.get(templates);
     if (known) return known;
@@ -132,7 +132,7 @@ export class Policies {
   }
 
   /** The rules that determine what `aclFor` allows at a path. @returns none: nothing is allowed */
-  reasonsFor(holder: PolicyHolder, path: string): Reason[] {
+  reasonsFor(holder: PolicySubject, path: string): Reason[] {
     const acl = this.aclOf(holder);
     if (acl instanceof AclWithGrants) {
       const { grants: _, ...own } = holder;
@@ -145,7 +145,7 @@ export class Policies {
   }
 
   /** All rules of the holder's policies, including those that a more specific rule overrides. */
-  rulesOf(holder: PolicyHolder): Reason[] {
+  rulesOf(holder: PolicySubject): Reason[] {
     const { namespace, policies, templates } = holder;
     if (policies.includes(ROOT_POLICY)) return this.reasonsFor({ namespace, policies: [ROOT_POLICY] }, "");
     const acl = this.aclOf(holder);
@@ -164,7 +164,7 @@ export class Policies {
     ];
   }
 
-  #reasonsIn({ namespace, policies, templates }: PolicyHolder, deciding: Deciding["deciding"]): Reason[] {
+  #reasonsIn({ namespace, policies, templates }: PolicySubject, deciding: Deciding["deciding"]): Reason[] {
     return policies.flatMap((policy) => {
       const entry = this.#library.find(namespace, policy);
       const isValid = entry?.parsed && this.#options.logTimeMs() < entry.expiresAtMs;
@@ -173,8 +173,8 @@ export class Policies {
   }
 
   /** The conditions for writes that the last `aclFor` permitted. Call both without an `await` in between. */
-  authority(): readonly Check[] {
-    return this.#authority;
+  authPreconditions(): readonly Check[] {
+    return this.#authPreconditions;
   }
 
   /** Whether a policy of that name exists and has not expired. @param name normalized */
@@ -212,7 +212,7 @@ export class Policies {
     return set;
   }
 
-  #compile({ namespace, policies, templates }: PolicyHolder): Compiled {
+  #compile({ namespace, policies, templates }: PolicySubject): Compiled {
     const set = new PolicySet(namespace, this.#options.logTimeMs());
     for (const policy of policies) {
       set.add(policy, this.#library.find(namespace, policy));
@@ -222,8 +222,8 @@ export class Policies {
   }
 
   #compiled(set: PolicySet, rules: AclRules, templates: TemplateContext | undefined): Compiled {
-    const { authority, expiresAtMs, ruleCount, isTemplated, problem } = set;
-    const common = { authority, expiresAtMs, forIdentities: new WeakMap<TemplateContext, Acl>() };
+    const { authPreconditions, expiresAtMs, ruleCount, isTemplated, problem } = set;
+    const common = { authPreconditions, expiresAtMs, forIdentities: new WeakMap<TemplateContext, Acl>() };
     if (problem === undefined)
       return {
         ...common,

@@ -29,6 +29,6 @@ export function policyKey(namespace: string, name: string): string {
 }
 
 /** Changes with every policy. */
-export const POLICIES_GUARD = clusterKey("guard", "policies");
+export const POLICIES_GENERATION_KEY = clusterKey("guard", "policies");
 /** Only its version matters. */
-export const policiesGuardRecord = jsonRecord<Record<string, never>>("policies-guard", 1);
+export const policiesGenerationRecord = jsonRecord<Record<string, never>>("policies-guard", 1);

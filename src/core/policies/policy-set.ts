@@ -13,7 +13,7 @@ const { maxRulesOfSet, maxBytesOfSet } = POLICY_LIMITS;
 
 export class PolicySet {
   /** Also for names without a policy, which may get one. */
-  readonly authority: Check[] = [];
+  readonly authPreconditions: Check[] = [];
   expiresAtMs = Number.POSITIVE_INFINITY;
   isTemplated = false;
   ruleCount = 0;
@@ -31,7 +31,7 @@ export class PolicySet {
 
   add(name: string, entry: LibraryEntry | undefined): void {
     if (fixedPolicy(name) === undefined)
-      this.authority.push({ key: policyKey(this.#namespace, name), version: entry?.version ?? 0 });
+      this.authPreconditions.push({ key: policyKey(this.#namespace, name), version: entry?.version ?? 0 });
     if (!entry || this.#nowMs >= entry.expiresAtMs) return;
     const { rules = [], isTemplated = false } = entry.parsed ?? {};
     this.#policies.push({ name, rules });

@@ -6,9 +6,9 @@ import type { Transactor } from "../state/transactor.ts";
 import { DEFAULT_POLICY_TEXT } from "./built-in-policies.ts";
 import type { Policies } from "./policies.ts";
 import {
-  POLICIES_GUARD,
+  POLICIES_GENERATION_KEY,
   type PolicyRecord,
-  policiesGuardRecord,
+  policiesGenerationRecord,
   policyKey,
   policyPrefix,
   policyRecord,
@@ -26,14 +26,14 @@ export function readForChange(
 
 export function writePolicy(transaction: Transaction, namespace: string, record: PolicyRecord): void {
   transaction.write(policyRecord, policyKey(namespace, record.name), record);
-  bumpGuard(transaction);
+  bumpGeneration(transaction);
 }
 
 export function deletePolicy(transaction: Transaction, namespace: string, name: string): void {
   const key = policyKey(namespace, name);
   if (!transaction.get(key)) return;
   transaction.delete(key);
-  bumpGuard(transaction);
+  bumpGeneration(transaction);
 }
 
 /** Called when a cluster is initialized. */
@@ -87,8 +87,8 @@ function isExpired(record: PolicyRecord, nowMs: number): boolean {
 }
 
 /** Nodes of earlier releases, when they lead, accept a write only while this is unchanged. */
-function bumpGuard(transaction: Transaction): void {
-  transaction.write(policiesGuardRecord, POLICIES_GUARD, {});
+function bumpGeneration(transaction: Transaction): void {
+  transaction.write(policiesGenerationRecord, POLICIES_GENERATION_KEY, {});
 }
 
 const BATCH = 100;

@@ -1,13 +1,13 @@
 // sys/quotas: rate limits for clients.
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, number, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -108,7 +108,7 @@ export function quotaPaths(findMount: FindMount): AnyPath<unknown>[] {
   ];
 }
 
-function showSettings(transaction: Transaction): Reply {
+function showSettings(transaction: Transaction): Response {
   const settings = transaction.read(quotaSettingsRecord, QUOTA_SETTINGS_KEY) ?? DEFAULT_QUOTA_SETTINGS;
   return {
     data: {
@@ -134,7 +134,7 @@ function limitsOf(transaction: Pick<Transaction, "read">): readonly RateLimit[] 
   return transaction.read(rateLimitsRecord, RATE_LIMITS_KEY) ?? [];
 }
 
-function showLimit({ fields, transaction }: SystemReadCall<typeof LIMIT>): Reply | undefined {
+function showLimit({ fields, transaction }: SystemReadCall<typeof LIMIT>): Response | undefined {
   const limit = limitsOf(transaction).find(({ name }) => name === fields.name);
   if (!limit) return undefined;
   return {
@@ -156,8 +156,8 @@ function showLimit({ fields, transaction }: SystemReadCall<typeof LIMIT>): Reply
 function saveLimit(call: LimitCall, findMount: FindMount): undefined {
   const { fields, transaction } = call;
   const { name = "", rate = 0, role = "" } = fields;
-  if (rate <= 0) refuse("'rate' is invalid: it must be greater than 0");
-  if (rate > MAX_REQUESTS) refuse(`rate: must be at most ${MAX_REQUESTS} requests per interval`);
+  if (rate <= 0) throwInvalidRequest("'rate' is invalid: it must be greater than 0");
+  if (rate > MAX_REQUESTS) throwInvalidRequest(`rate: must be at most ${MAX_REQUESTS} requests per interval`);
   const place = placeOf({ path: fields.path ?? "", role }, findMount);
   const all = limitsOf(transaction);
   const before = all.find((limit) => limit.name === name);
@@ -169,8 +169,10 @@ function saveLimit(call: LimitCall, findMount: FindMount): undefined {
       (one.role ?? "").toLowerCase() === role.toLowerCase(),
   );
   if (duplicate)
-    refuse(`quota rule with similar properties exists under the name ${JSON.stringify(duplicate.name)}`);
-  if (others.length >= MAX_LIMITS) refuse(`name: at most ${MAX_LIMITS} limits can be set`);
+    throwInvalidRequest(
+      `quota rule with similar properties exists under the name ${JSON.stringify(duplicate.name)}`,
+    );
+  if (others.length >= MAX_LIMITS) throwInvalidRequest(`name: at most ${MAX_LIMITS} limits can be set`);
   const limit: RateLimit = {
     name,
     ...place,
@@ -195,8 +197,9 @@ function inheritableOf(
 ): boolean {
   if (isOfNamespace) return given === true;
   const isGlobal = mount === "";
-  if (given === true && !isGlobal) refuse("only namespace quotas can be configured as inheritable");
-  if (given === false && isGlobal) refuse("all global quotas must be inheritable");
+  if (given === true && !isGlobal)
+    throwInvalidRequest("only namespace quotas can be configured as inheritable");
+  if (given === false && isGlobal) throwInvalidRequest("all global quotas must be inheritable");
   return isGlobal;
 }
 
@@ -205,12 +208,13 @@ function groupingOf({
   secondary_rate: secondaryRate = 0,
 }: LimitCall["fields"]): Pick<RateLimit, "groupBy" | "secondaryRate"> {
   const groupBy = GROUPINGS.find((known) => known === (given || "ip"));
-  if (!groupBy) refuse(`invalid grouping mode ${JSON.stringify(given)}: expected ${GROUPINGS.join(", ")}`);
+  if (!groupBy)
+    throwInvalidRequest(`invalid grouping mode ${JSON.stringify(given)}: expected ${GROUPINGS.join(", ")}`);
   if (secondaryRate < 0 || secondaryRate > MAX_REQUESTS) {
-    refuse(`secondary_rate: expected 0 to ${MAX_REQUESTS} requests`);
+    throwInvalidRequest(`secondary_rate: expected 0 to ${MAX_REQUESTS} requests`);
   }
   if (secondaryRate > 0 && !groupBy.startsWith("entity")) {
-    refuse("secondary rate is only valid when using entity-based grouping");
+    throwInvalidRequest("secondary rate is only valid when using entity-based grouping");
   }
   return { ...(groupBy !== "ip" && { groupBy }), ...(secondaryRate > 0 && { secondaryRate }) };
 }
@@ -221,9 +225,9 @@ function placeOf(
 ): Pick<RateLimit, "mount" | "below" | "role" | "isOfNamespace"> {
   const path = withoutSlashes(given);
   const found = path === "" ? undefined : findMount(`${path}/`);
-  if (path !== "" && !found) refuse(`invalid mount path ${JSON.stringify(`${path}/`)}`);
+  if (path !== "" && !found) throwInvalidRequest(`invalid mount path ${JSON.stringify(`${path}/`)}`);
   if (found && !("entry" in found)) {
-    if (role !== "") refuse("role: a role-based quota requires path to be an auth mount");
+    if (role !== "") throwInvalidRequest("role: a role-based quota requires path to be an auth mount");
     return { mount: found.namespacePath, below: "", isOfNamespace: true };
   }
   const mount = found ? pathFromRoot(found.entry) : "";
@@ -235,18 +239,20 @@ function placeOf(
 
 function requireRoles({ mount, below }: Pick<RateLimit, "mount" | "below">, found?: LimitedMount): void {
   if (below !== "")
-    refuse(
+    throwInvalidRequest(
       "Quotas cannot contain both a path suffix and a role. If a role is provided, path must be a valid auth mount with a concept of roles",
     );
   const name = `Mount path ${JSON.stringify(mount)}`;
   if (!found?.entry.path.startsWith("auth/"))
-    refuse(`${name} is not a valid auth method and therefore unsuitable for use with role-based quotas`);
+    throwInvalidRequest(
+      `${name} is not a valid auth method and therefore unsuitable for use with role-based quotas`,
+    );
   if (!found?.engine.paths.some(({ loginRole }) => loginRole))
-    refuse(`${name} does not support use with role-based quotas`);
+    throwInvalidRequest(`${name} does not support use with role-based quotas`);
 }
 
 function inRange(field: string, value = 0): number {
-  if (value < 0 || value > MAX_SECONDS) refuse(`${field}: expected 0 to ${MAX_SECONDS} seconds`);
+  if (value < 0 || value > MAX_SECONDS) throwInvalidRequest(`${field}: expected 0 to ${MAX_SECONDS} seconds`);
   return value;
 }
 

@@ -1,7 +1,7 @@
 // Rate limits for clients. If several limits match a request, only the most specific one applies. Each node
 // counts the requests that it serves.
 
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -76,7 +76,7 @@ export const QUOTA_SETTINGS_KEY = clusterKey("core", "quota-settings");
 
 /** The result of counting a request. */
 export interface Admission {
-  readonly refusal: VaultError | undefined;
+  readonly rejection: VaultError | undefined;
   readonly isAudited: boolean;
   /** For the response. */
   readonly headers: Readonly<Record<string, string>>;
@@ -107,7 +107,7 @@ export class RateLimits {
     const headers = headersOf(counted, rate, settings.showsHeaders);
     const message = `request path ${JSON.stringify(path)}: rate limit quota exceeded`;
     return {
-      refusal: counted.isAdmitted ? undefined : new VaultError("too_many_requests", message, { headers }),
+      rejection: counted.isAdmitted ? undefined : new VaultError("too_many_requests", message, { headers }),
       isAudited: settings.auditsRefusals,
       headers,
     };
@@ -196,7 +196,9 @@ export function recoverLimits(snapshot: Transaction, live: Transaction, entry: M
     (limit) => limit.mount !== mount,
   );
   if (others.length + old.length > MAX_LIMITS)
-    refuse(`the mount's rate limit quotas would exceed the limit of ${MAX_LIMITS}: delete some first`);
+    throwInvalidRequest(
+      `the mount's rate limit quotas would exceed the limit of ${MAX_LIMITS}: delete some first`,
+    );
   const taken = new Set(others.map(({ name }) => name));
   const recovered = old.map((limit) => {
     let { name } = limit;

@@ -86,7 +86,7 @@ export class Router {
     const open = this.#open.get(key);
     if (!open) return;
     this.#open.delete(key);
-    open.context.outside.close();
+    open.context.egress.close();
   }
 
   #matcherOf(engine: Engine): PathMatcher<unknown> {

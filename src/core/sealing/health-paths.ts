@@ -5,7 +5,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { redacted } from "../model/redacted.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { clusterSealConfig, type LeaderView, type NodePort } from "./node-port.ts";
@@ -44,7 +44,7 @@ export function healthPaths(node: NodePort): AnyPath<unknown>[] {
   return [
     systemPath(HEALTH, {
       ...NODE,
-      answersHead: true,
+      supportsHead: true,
       pattern: "health",
       summary: "Health of the node, as an HTTP status.",
       operations: { read: systemReads((call) => health(node, call)) },
@@ -69,7 +69,7 @@ interface Known {
   readonly isRemoved: boolean;
 }
 
-async function health(node: NodePort, call: HealthCall): Promise<Reply> {
+async function health(node: NodePort, call: HealthCall): Promise<Response> {
   const known = {
     isInitialized: (await clusterSealConfig(node)) !== undefined,
     isRemoved: await node.removedFromCluster(),
@@ -91,7 +91,7 @@ function healthStatus(node: NodePort, fields: HealthCall["fields"], known: Known
   if (node.isReplaced()) return fields.drsecondarycode ?? 472;
   const view = node.leader();
   if (view.isSelf) return active;
-  if (!isReachable(view) && !node.answersWithoutLeader()) return fields.haunhealthycode ?? 474;
+  if (!isReachable(view) && !node.respondsWithoutLeader()) return fields.haunhealthycode ?? 474;
   if (node.siteRole() === "following") return followingStatus(fields);
   return fields.standbyok ? active : (fields.standbycode ?? 429);
 }

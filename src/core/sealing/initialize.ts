@@ -52,8 +52,8 @@ export async function initialize(options: InitializeOptions): Promise<Initializa
   try {
     const guarding = { ...request, holderKeys };
     const guarded = seal
-      ? await guardBySeal(seal, rootKey, guarding)
-      : await guardByShares(rootKey, guarding);
+      ? await protectWithSeal(seal, rootKey, guarding)
+      : await protectWithShares(rootKey, guarding);
     const copy = request.recoveryUnseals && guarded.recoveryKey;
     const copies = copy ? [await recoveryCopy(rootKey, copy)] : [];
     const made = writesOf(options, rootKey, { ...guarded, sealType: seal?.type ?? "shamir" });
@@ -65,19 +65,22 @@ export async function initialize(options: InitializeOptions): Promise<Initializa
   }
 }
 
-interface Guarded {
+interface ProtectedRootKey {
   wrappedRootKey: Uint8Array;
   shares: ShareTexts;
   /** The recovery key, which is stored encrypted. */
   recoveryKey?: Uint8Array;
 }
 
-interface Guarding extends ShareCounts {
+interface ProtectionSettings extends ShareCounts {
   /** Empty, or one for each share. */
   holderKeys: readonly PgpKey[];
 }
 
-async function guardByShares(rootKey: Secret, { holderKeys, shares, threshold }: Guarding): Promise<Guarded> {
+async function protectWithShares(
+  rootKey: Secret,
+  { holderKeys, shares, threshold }: ProtectionSettings,
+): Promise<ProtectedRootKey> {
   const made = createShamirSeal({ shares, threshold });
   try {
     const outcome = await made.seal.wrap(rootKey, "root-key");
@@ -89,7 +92,11 @@ async function guardByShares(rootKey: Secret, { holderKeys, shares, threshold }:
   }
 }
 
-async function guardBySeal(seal: Seal, rootKey: Secret, guarding: Guarding): Promise<Guarded> {
+async function protectWithSeal(
+  seal: Seal,
+  rootKey: Secret,
+  guarding: ProtectionSettings,
+): Promise<ProtectedRootKey> {
   const outcome = await seal.wrap(rootKey, "root-key");
   if (outcome.kind !== "wrapped")
     throw new VaultError(
@@ -103,7 +110,7 @@ async function guardBySeal(seal: Seal, rootKey: Secret, guarding: Guarding): Pro
 async function recoveryShares({
   holderKeys,
   ...counts
-}: Guarding): Promise<Pick<Guarded, "shares" | "recoveryKey">> {
+}: ProtectionSettings): Promise<Pick<ProtectedRootKey, "shares" | "recoveryKey">> {
   const recoveryKey = randomBytes(32);
   const shares = splitKey(recoveryKey, { shares: counts.shares, threshold: counts.threshold });
   try {
@@ -116,7 +123,7 @@ async function recoveryShares({
 function writesOf(
   options: InitializeOptions,
   rootKey: Secret,
-  guarded: Guarded & { sealType: string },
+  guarded: ProtectedRootKey & { sealType: string },
 ): Initialization {
   const keyring = new Keyring([{ term: 1, installedAtMs: options.nowMs, key: randomBytes(32) }]);
   const { keys, barrier } = privateBarrier(rootKey, keyring.encode(), NOTHING_STORED);

@@ -58,7 +58,7 @@ export interface NodePort {
   removedFromCluster(): MaybePromise<boolean>;
   siteRole(): SiteRole;
   /** Its site is cut off, and may answer reads for a while yet. */
-  answersWithoutLeader(): boolean;
+  respondsWithoutLeader(): boolean;
   /** Another site has taken over, and this node does not follow it yet. */
   isReplaced(): boolean;
 }

@@ -27,7 +27,7 @@ export interface RootKeyDependencies extends Pick<CoreThread, "store" | "barrier
 }
 
 /** The new seal of the root key. */
-export interface NewGuard {
+export interface RootKeyProtection {
   seal: Seal;
   config: SealConfig;
   /** Further writes of the same proposal. */
@@ -40,7 +40,10 @@ const SETTLE_MS = 10_000;
 const CHECK_INTERVAL_MS = 50;
 
 /** @throws VaultError: nothing was changed, or (outcome_unknown) the outcome is unknown */
-export async function changeRootKey(dependencies: RootKeyDependencies, guard: NewGuard): Promise<void> {
+export async function changeRootKey(
+  dependencies: RootKeyDependencies,
+  guard: RootKeyProtection,
+): Promise<void> {
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     const { proposal, blob } = await propose(dependencies, guard);
     let outcome = await dependencies.commit(proposal);
@@ -58,7 +61,7 @@ export async function changeRootKey(dependencies: RootKeyDependencies, guard: Ne
 
 async function propose(
   dependencies: RootKeyDependencies,
-  guard: NewGuard,
+  guard: RootKeyProtection,
 ): Promise<{ proposal: SealedProposal; blob: Uint8Array }> {
   const { store, keys, barrier } = dependencies;
   const epoch = barrier.epoch;

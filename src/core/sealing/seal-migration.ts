@@ -2,7 +2,7 @@
 // new seal in its configuration, which unseals it. The stored records change in one proposal, once such a
 // node leads. So nodes can be restarted one by one, and nothing changes before that proposal.
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { Seal } from "#seals/seal.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import { joinShares, SHAMIR, withShamirSeal } from "#seals/shamir-seal.ts";
@@ -101,7 +101,9 @@ export class SealMigration {
   recover(shares: readonly Secret[], config: SealConfig): Promise<Secret> {
     return this.#withKey(shares, async (key, stored) => {
       if (config.type === SHAMIR.type)
-        refuse("this cluster has unseal keys, not recovery keys: enter them without the recovery option");
+        throwInvalidRequest(
+          "this cluster has unseal keys, not recovery keys: enter them without the recovery option",
+        );
       const { store, logger } = this.#options;
       const rootKey = await openRecoveryCopy(store, key);
       if (!rootKey) throw this.#wrongKeys("recovery key does not match submitted values");
@@ -170,14 +172,14 @@ export class SealMigration {
     }
     const { previousSeal, store } = this.#options;
     if (!previousSeal || !mayOpen(previousSeal, blob)) {
-      refuse(
+      throwInvalidRequest(
         `the root key is encrypted by a ${config.type} seal: keep its block in the configuration, with disabled = true`,
       );
     }
     const outcome = await previousSeal.unwrap(blob, "root-key");
     if (outcome.kind === "unreachable") throw unusable(previousSeal, outcome.reason);
     if (outcome.kind !== "unwrapped")
-      refuse(`the disabled seal cannot decrypt the root key: ${describeUnwrapFailure(outcome)}`);
+      throwInvalidRequest(`the disabled seal cannot decrypt the root key: ${describeUnwrapFailure(outcome)}`);
     if (withStoredKeyring(store, outcome.secret, (barrier) => isRecoveryKey(store, barrier, key))) {
       return outcome.secret;
     }

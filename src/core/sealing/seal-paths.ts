@@ -1,11 +1,11 @@
 // sys/init, sys/seal-status, sys/unseal and sys/seal: bare bodies, served by sealed nodes, too.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { redacted } from "../model/redacted.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { initRequest } from "./init-request.ts";
@@ -73,11 +73,11 @@ export function sealPaths(node: NodePort): AnyPath<unknown>[] {
   ];
 }
 
-function bare(data: JsonObject): Reply {
+function bare(data: JsonObject): Response {
   return { data, bare: true };
 }
 
-async function init(node: NodePort, call: SystemReadCall<typeof INIT>): Promise<Reply> {
+async function init(node: NodePort, call: SystemReadCall<typeof INIT>): Promise<Response> {
   if (node.sealConfig()) throw alreadyInitialized();
   const { unsealsItself, sealType: type } = node.facts;
   const made = await node.prepareInit(initRequest(call.fields, { unsealsItself, type }));
@@ -95,13 +95,13 @@ export function alreadyInitialized(): VaultError {
   return new VaultError("invalid_request", "Vault is already initialized");
 }
 
-async function unseal(node: NodePort, call: SystemReadCall<typeof UNSEAL>): Promise<Reply> {
+async function unseal(node: NodePort, call: SystemReadCall<typeof UNSEAL>): Promise<Response> {
   const { key, reset, migrate, recovery } = call.fields;
   if (reset) await node.resetUnseal();
   else if (key) await node.submitKey(key, recovery ? "recover" : migrate ? "migrate" : "unseal");
   else {
     const message = "'key' must be specified in request body as JSON, or 'reset' set to true";
-    refuse(message);
+    throwInvalidRequest(message);
   }
   return bare(redacted(await sealStatus(node), call.request));
 }

@@ -123,7 +123,7 @@ export function engineKey({ kind, type, plugin }: Pick<MountEntry, "kind" | "typ
 export const mountRecord = jsonRecord<MountEntry>("mount", 1);
 
 /** Written with each change of the set of mounts. */
-export const MOUNTS_GUARD = clusterKey("guard", "mounts");
+export const MOUNTS_GENERATION_KEY = clusterKey("guard", "mounts");
 
 /** Of the mounts of all namespaces. */
 export const MOUNTS_PREFIX = "mount/" satisfies `${KeyArea}/`;

@@ -1,6 +1,6 @@
 // An engine's view of the storage: every key lies under the prefix of its mount.
 import type { RecordKind } from "#sdk/logical/record.ts";
-import type { ListOptions, MountViews, View } from "#sdk/logical/view.ts";
+import type { ListOptions, MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StateCache } from "./state-cache.ts";
 import type { Transaction } from "./transaction.ts";
@@ -9,7 +9,7 @@ import type { Transaction } from "./transaction.ts";
 const LIST_PAGE = 10_000;
 
 /** A view whose reads go to storage. */
-export class TransactionView implements View {
+export class TransactionView implements StorageView {
   protected readonly transaction: Transaction;
   protected readonly prefix: string;
 
@@ -72,7 +72,7 @@ export class TransactionView implements View {
     return keys.map((key) => key.slice(folder.length));
   }
 
-  below(prefix: string): View {
+  below(prefix: string): StorageView {
     return new TransactionView(this.transaction, this.prefix + prefix);
   }
 }
@@ -94,7 +94,7 @@ export class CachedView extends TransactionView {
     return value;
   }
 
-  override below(prefix: string): View {
+  override below(prefix: string): StorageView {
     return new CachedView(this.transaction, this.prefix + prefix, this.#cache);
   }
 }
@@ -108,7 +108,7 @@ export function viewsOfMount(
   const settings = storageKey("settings", namespace, `${uuid}/`);
   return {
     storage: new TransactionView(transaction, storageKey("logical", namespace, `${uuid}/`)),
-    settings: cache
+    cachedStorage: cache
       ? new CachedView(transaction, settings, cache)
       : new TransactionView(transaction, settings),
     nowMs: transaction.nowMs,

@@ -1,6 +1,6 @@
 // Commits data that is too large for one log entry in several parts, as long as its mount exists.
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { MountViews } from "#sdk/logical/view.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
 import type { CoreThread } from "./core-thread.ts";
 import { type MountEntry, mountKey, mountRecord } from "./mount-entry.ts";
 import { viewsOfMount } from "./mount-view.ts";

@@ -54,7 +54,7 @@ export class Proposer {
         throw withAdvice(error, attempt.transaction.sizeAdvice);
       }
       if (outcome.kind === "committed") return { result: attempt.result, version: outcome.version };
-      if (outcome.kind !== "conflict") throw refusalOf(outcome);
+      if (outcome.kind !== "conflict") throw rejectionOf(outcome);
       if (tries >= MAX_TRIES || this.#options.monotonicMs() > deadlineMs) {
         throw tooManyConflicts(tries, outcome.key);
       }
@@ -69,7 +69,7 @@ function withAdvice(error: unknown, advice: string | undefined): unknown {
   return applies ? new VaultError("too_large", `${error.message}: ${advice}`) : error;
 }
 
-function refusalOf(outcome: Exclude<Outcome, { kind: "committed" | "conflict" }>): VaultError {
+function rejectionOf(outcome: Exclude<Outcome, { kind: "committed" | "conflict" }>): VaultError {
   switch (outcome.kind) {
     case "not-leader":
       return new VaultError("standby", "not executed: this node is no longer the leader");

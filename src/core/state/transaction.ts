@@ -7,7 +7,7 @@ import type { RecordKind } from "#sdk/logical/record.ts";
 import type { Check, Proposal, ProposalId } from "#storage/consensus.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";
-import { type EventNote, encodeEvents } from "./event-note.ts";
+import { type EventRecord, encodeEvents } from "./event-record.ts";
 import { REQUEST_NOTE, WriteNote, type WriteOrigin } from "./write-note.ts";
 
 export interface TransactionOptions {
@@ -41,7 +41,7 @@ export class Transaction {
   #writes: Map<string, Uint8Array | undefined> | undefined;
   /** Writes that are not encrypted here: plain ones, and those under the root key. */
   #sealed: Map<string, Uint8Array> | undefined;
-  #events: EventNote[] | undefined;
+  #events: EventRecord[] | undefined;
   #reads = 0;
   /** The record that was read last, because an existence check and its handler read the same one. */
   #lastKey: string | undefined;
@@ -168,7 +168,7 @@ export class Transaction {
   }
 
   /** Sends an event to subscribers once the writes are committed. Without writes it is dropped. */
-  announce(event: EventNote): void {
+  emitEvent(event: EventRecord): void {
     this.#events ??= [];
     this.#events.push(event);
   }

@@ -1,8 +1,8 @@
 // What a log entry records about its origin while the cluster has a DR secondary. After a failover, the list
 // of lost writes is built from these notes, so that an operator can repeat revocations. No secret values.
 import type { Fields } from "#sdk/logical/fields/field.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "./token-entry.ts";
 
@@ -88,12 +88,12 @@ export class WriteNote {
   }
 
   /** Takes the identifiers from the response, or else from the request. */
-  handled(request: HandledRequest, reply: Reply | undefined): void {
+  handled(request: HandledRequest, response: Response | undefined): void {
     this.#operation = request.operation;
     for (const type of IDENTIFIERS) {
       const isParameter = isTargetParameter(request, type);
       if (!isParameter && !ISSUED.includes(type)) continue;
-      const value = reply?.data?.[type] ?? (isParameter ? request.fields[type] : undefined);
+      const value = response?.data?.[type] ?? (isParameter ? request.fields[type] : undefined);
       for (const id of [value].flat())
         if (typeof id === "string" || typeof id === "number") this.add(type, String(id));
     }

@@ -1,10 +1,10 @@
 // Metrics, logs and state of a node, for operators. The node that is asked answers itself. Every path needs a
 // token, unless a listener allows metrics or in-flight requests without one.
 import type { LogFormat } from "#lib/base/log-line.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { loggerPaths, logLevelOf } from "./log-paths.ts";
 import { profilePaths } from "./profile-paths.ts";
@@ -71,11 +71,11 @@ function monitorPath(telemetry: TelemetryService): AnyPath<unknown> {
 async function monitor(
   telemetry: TelemetryService,
   { fields }: SystemReadCall<typeof FIELDS>,
-): Promise<Reply> {
+): Promise<Response> {
   const word = fields.log_level ?? "";
   const level = logLevelOf(word);
   // As in Vault, sys/monitor does not accept "notice".
-  if (level === undefined || word.toLowerCase().trim() === "notice") refuse("unknown log level");
+  if (level === undefined || word.toLowerCase().trim() === "notice") throwInvalidRequest("unknown log level");
   const body = await telemetry.monitor(level, requireFormat(fields.log_format));
   return { raw: { contentType: "text/plain; charset=utf-8", body } };
 }
@@ -83,5 +83,5 @@ async function monitor(
 function requireFormat(word: string | undefined): LogFormat {
   if (word === undefined || word === "" || word === "standard") return "standard";
   if (word === "json") return "json";
-  refuse("unknown log format");
+  throwInvalidRequest("unknown log format");
 }

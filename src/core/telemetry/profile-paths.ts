@@ -1,9 +1,9 @@
 // sys/pprof: profiles of this node. Those that exist only in Go are refused with a list of the others.
 import { utf8 } from "#lib/base/bytes.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { systemPath, systemReads } from "../model/system-path.ts";
 import type { ProfileKind, TelemetryService } from "./telemetry-service.ts";
 
@@ -68,7 +68,7 @@ export function profilePaths(telemetry: TelemetryService): AnyPath<unknown>[] {
         operations: {
           read: systemReads(async ({ fields }) => {
             const requestedSeconds = fields.seconds || defaultSeconds;
-            if (requestedSeconds > MAX_SECONDS) refuse(`seconds must be at most ${MAX_SECONDS}`);
+            if (requestedSeconds > MAX_SECONDS) throwInvalidRequest(`seconds must be at most ${MAX_SECONDS}`);
             const body = await telemetry.profile(kind, requestedSeconds);
             return { raw: { contentType: "application/octet-stream", body } };
           }),
@@ -102,6 +102,6 @@ function overview(): string {
   return `${["cmdline  The command that started this node.", ...lines].join("\n")}\n`;
 }
 
-function plain(body: string): Reply {
+function plain(body: string): Response {
   return { raw: { contentType: "text/plain; charset=utf-8", body: utf8(body) } };
 }

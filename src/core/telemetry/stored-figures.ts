@@ -3,7 +3,7 @@
 import type { KvReader } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { JOB_PREFIX } from "../state/job-record.ts";
-import { MAX_MOUNTS, MOUNTS_GUARD, MOUNTS_PREFIX, mountRecord } from "../state/mount-entry.ts";
+import { MAX_MOUNTS, MOUNTS_GENERATION_KEY, MOUNTS_PREFIX, mountRecord } from "../state/mount-entry.ts";
 
 export interface MountFigure {
   readonly kind: "auth" | "logical";
@@ -31,7 +31,7 @@ export class MountFigures {
 
   async refresh(): Promise<void> {
     const { store, barrier, cache } = this.#options;
-    const at = `${store.get(MOUNTS_GUARD)?.version ?? 0}/${barrier.isSealed}`;
+    const at = `${store.get(MOUNTS_GENERATION_KEY)?.version ?? 0}/${barrier.isSealed}`;
     if (at === this.#countedAt) return;
     cache.refresh();
     this.#figures = await this.#count();

@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogFormat } from "#lib/base/log-line.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 /** The format in which a client wants metrics. */
 export interface MetricsRequest {
@@ -25,7 +25,7 @@ export interface LoggerService {
 export type ProfileKind = "cpu" | "heap" | "allocs";
 
 export interface TelemetryService {
-  metrics(request: MetricsRequest): Promise<Reply>;
+  metrics(request: MetricsRequest): Promise<Response>;
   /** Requests that any thread is serving, by id. */
   inFlight(): Promise<JsonObject>;
   hostInfo(): Promise<JsonObject>;

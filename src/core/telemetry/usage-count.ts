@@ -4,7 +4,7 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EXPIRY_PREFIX, storageKey } from "#storage/key-areas.ts";
 import type { CoreThread } from "../state/core-thread.ts";
-import { eventNamespace } from "../state/event-note.ts";
+import { eventNamespace } from "../state/event-record.ts";
 import { parseExpiryKey } from "../state/expiry.ts";
 import { type MountEntry, pathFromRoot, storedAt, storedMounts } from "../state/mount-entry.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";

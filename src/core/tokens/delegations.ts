@@ -4,7 +4,7 @@
 // restrict the result.
 
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { Giver, GiverToken } from "#sdk/logical/giver.ts";
+import type { Delegator, DelegatorToken } from "#sdk/logical/delegator.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { LiveGrant } from "../model/access-grant.ts";
@@ -12,16 +12,16 @@ import type { Acl } from "../model/acl.ts";
 import { aclIn } from "../model/acl-of-other-namespace.ts";
 import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
 import {
+  type Delegate,
   DelegatedAcl,
   type Delegation,
   type EffectiveAccess,
-  type GrantHolder,
   mayWritePolicies,
   type Reach,
 } from "../model/delegation.ts";
 import { LimitedAcl } from "../model/limited-acl.ts";
 import { type LoginRecords, wasDeletedSince } from "../model/login-records.ts";
-import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { PolicySubject } from "../model/policy-subject.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -42,7 +42,7 @@ export interface DelegationsOptions {
 }
 
 /** The caller who uses a delegation. `acl` has no delegations, and is relative to this namespace. */
-export interface Recipient extends Pick<PolicyHolder, "namespace" | "namespacePath" | "templates"> {
+export interface Recipient extends Pick<PolicySubject, "namespace" | "namespacePath" | "templates"> {
   readonly acl: Acl;
 }
 
@@ -50,7 +50,7 @@ export interface Recipient extends Pick<PolicyHolder, "namespace" | "namespacePa
 interface Held {
   readonly acl: Acl;
   readonly names: readonly string[];
-  readonly authority: readonly Check[];
+  readonly authPreconditions: readonly Check[];
 }
 
 /** Bounds the search for the login behind a token. */
@@ -64,19 +64,19 @@ export class Delegations {
   }
 
   /** Names the holder of a valid token in a new delegation. @throws VaultError if the token is outdated */
-  giverOf(token: TokenEntry): Giver {
-    const giver = this.describe(token);
+  delegatorOf(token: TokenEntry): Delegator {
+    const delegator = this.describe(token);
     // The token has authorized this request, even if that was its last use.
-    const held = this.#heldBy(giver, this.#options.read(), true);
+    const held = this.#heldBy(delegator, this.#options.read(), true);
     if (!held) deny("the user, role or entity alias of this token was deleted, so it cannot delegate");
     const removed = token.policies.find((name) => !held.names.includes(name));
     if (removed !== undefined)
       deny(`the policy ${JSON.stringify(removed)} was removed after this login: log in again to delegate`);
-    return giver;
+    return delegator;
   }
 
   /** The sources of a token's permissions, whether or not they still count. */
-  describe(token: TokenEntry): Giver {
+  describe(token: TokenEntry): Delegator {
     const { displayName: name, policies, entityId, namespace, namespacePath = "", identityLimit } = token;
     const { createdAtMs } = token;
     const transaction = this.#options.read();
@@ -114,16 +114,19 @@ export class Delegations {
     if (!held) return undefined;
     const { policies } = this.#options;
     const scope = policies.aclOfScope(gives, recipient);
-    const giver = aclIn(held.acl, by.namespacePath, namespacePath);
-    const acl = new DelegatedAcl({ scope, giver, recipient: recipient.acl, within });
-    return { acl, authority: [...policies.authority(), ...held.authority, ...transaction.checks] };
+    const delegator = aclIn(held.acl, by.namespacePath, namespacePath);
+    const acl = new DelegatedAcl({ scope, delegator, recipient: recipient.acl, within });
+    return {
+      acl,
+      authPreconditions: [...policies.authPreconditions(), ...held.authPreconditions, ...transaction.checks],
+    };
   }
 
   /** The grants of an entity that are in force. */
   grantsOf(
     { grants = [] }: CallerIdentity,
     recipient: Recipient,
-  ): readonly (LiveGrant & Pick<EffectiveAccess, "authority">)[] {
+  ): readonly (LiveGrant & Pick<EffectiveAccess, "authPreconditions">)[] {
     return grants.flatMap((grant) => {
       const access = this.effectiveAcl(grant, recipient);
       return access ? { grant, ...access } : [];
@@ -131,7 +134,7 @@ export class Delegations {
   }
 
   /** Below a wildcard it compares only prefixes, so it may report more than requests are allowed. */
-  reachOf(delegation: Delegation, holder: GrantHolder): Reach {
+  reachOf(delegation: Delegation, holder: Delegate): Reach {
     const { policies, identities } = this.#options;
     const templates = identities.find(holder.namespace, holder.entityId)?.templates;
     const recipient = { ...holder, templates, acl: policies.aclFor(holder.namespace, []) };
@@ -162,42 +165,47 @@ export class Delegations {
   }
 
   #heldBy(
-    giver: Giver,
+    delegator: Delegator,
     transaction: Transaction,
-    isValid = this.#isValid(giver, transaction),
+    isValid = this.#isValid(delegator, transaction),
   ): Held | undefined {
     const { policies, identities, logins } = this.#options;
-    const { namespace, entityId, login } = giver;
-    if (!isOpen(transaction, namespace, giver.namespacePath)) return undefined;
+    const { namespace, entityId, login } = delegator;
+    if (!isOpen(transaction, namespace, delegator.namespacePath)) return undefined;
     const identity = entityId === "" ? undefined : identities.find(namespace, entityId);
     if (entityId !== "" && (!identity || identity.isDisabled)) return undefined;
-    const current = logins.current(transaction, giver, identity);
+    const current = logins.current(transaction, delegator, identity);
     if ((login || identity) && current.length === 0) return undefined;
-    if (isTokenRoleDeleted(giver, transaction) || this.#hasLostAncestor(giver, transaction)) return undefined;
+    if (isTokenRoleDeleted(delegator, transaction) || this.#hasLostAncestor(delegator, transaction))
+      return undefined;
     // Version 0.1.0 stored no token. Any other giver without a login depends on the token.
-    const lasting = login || !giver.token ? current.filter(({ isConfirmed }) => isConfirmed) : [];
+    const lasting = login || !delegator.token ? current.filter(({ isConfirmed }) => isConfirmed) : [];
     if (!isValid && lasting.length === 0) return undefined;
     const ofLogin = current.flatMap((one) => one.policies);
     const isKept = (name: string) => !login?.policies.includes(name) || ofLogin.includes(name);
-    const ofToken = isValid ? giver.policies.filter(isKept) : [];
+    const ofToken = isValid ? delegator.policies.filter(isKept) : [];
     const isUsable = (name: string) =>
-      login ? login.isWhole : !giver.token && giver.policies.includes(name);
+      login ? login.isWhole : !delegator.token && delegator.policies.includes(name);
     const ofUser = current.flatMap((one) => one.ofUser).filter(isUsable);
     const ofIdentity = identity?.policies ?? [];
-    const names = withIdentityPolicies(ofToken, [...ofUser, ...inheritedPolicies(giver, ofIdentity)]);
+    const names = withIdentityPolicies(ofToken, [...ofUser, ...inheritedPolicies(delegator, ofIdentity)]);
     const acl = policies.aclFor(namespace, names, identity?.templates);
-    const authority = [...policies.authority(), ...(identity?.authority ?? [])];
-    if (giver.policies.includes(ROOT_POLICY)) return { acl, names, authority };
+    const authPreconditions = [...policies.authPreconditions(), ...(identity?.authPreconditions ?? [])];
+    if (delegator.policies.includes(ROOT_POLICY)) return { acl, names, authPreconditions };
     // A policy that no longer counts may have had a deny rule, and losing it must not widen the delegation.
     const ofGroups = current.flatMap((one) => one.ofExternalGroups);
-    const all = withIdentityPolicies(giver.policies, [...ofLogin, ...ofGroups, ...ofIdentity]);
+    const all = withIdentityPolicies(delegator.policies, [...ofLogin, ...ofGroups, ...ofIdentity]);
     const bound = policies.aclFor(namespace, all, identity?.templates);
     const limited = bound === acl ? acl : new LimitedAcl(acl, bound);
-    return { acl: limited, names, authority: [...authority, ...policies.authority()] };
+    return {
+      acl: limited,
+      names,
+      authPreconditions: [...authPreconditions, ...policies.authPreconditions()],
+    };
   }
 
   /** Whether the login of a parent token in another namespace no longer counts. */
-  #hasLostAncestor({ token, namespace, namespacePath }: Giver, transaction: Transaction): boolean {
+  #hasLostAncestor({ token, namespace, namespacePath }: Delegator, transaction: Transaction): boolean {
     if (!token || namespacePath === "") return false;
     const find = (name: string) => transaction.peek(tokenRecord, tokenKey(name));
     const parent = "name" in token ? find(token.name)?.parent : token.parent;
@@ -205,7 +213,7 @@ export class Delegations {
     return nearest !== undefined && !this.#heldBy(this.describe(nearest), transaction, true);
   }
 
-  #isValid({ token, namespace }: Giver, transaction: Transaction): boolean {
+  #isValid({ token, namespace }: Delegator, transaction: Transaction): boolean {
     if (!token) return false;
     const { nowMs } = transaction;
     const { lineage } = this.#options;
@@ -224,18 +232,18 @@ function deny(reason: string): never {
   throw new VaultError("permission_denied", `permission denied: ${reason}`);
 }
 
-function roleOf({ role, createdAtMs }: TokenEntry): Giver["tokenRole"] {
+function roleOf({ role, createdAtMs }: TokenEntry): Delegator["tokenRole"] {
   return role ? { name: role, atMs: createdAtMs } : undefined;
 }
 
-function isTokenRoleDeleted({ tokenRole, namespace }: Giver, transaction: Transaction): boolean {
+function isTokenRoleDeleted({ tokenRole, namespace }: Delegator, transaction: Transaction): boolean {
   if (!tokenRole) return false;
   const { name, atMs } = tokenRole;
   if (!transaction.has(tokenRoleKey(namespace, name))) return true;
   return wasDeletedSince(transaction, { namespace, path: "auth/token/" }, `roles/${name}`, atMs);
 }
 
-function referenceTo(token: TokenEntry): GiverToken {
+function referenceTo(token: TokenEntry): DelegatorToken {
   if (token.type === "service") return { name: token.name, accessor: token.accessor };
   const { path, createdAtMs, expiresAtMs, revocationStamp, parent, parentAccessor } = token;
   return {

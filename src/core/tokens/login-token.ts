@@ -1,7 +1,7 @@
 // The token for a successful login: what the auth method grants, within the limits of its mount.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { isWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import type { AuthGrant, TokenSettings } from "#sdk/logical/grants.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
@@ -10,9 +10,9 @@ import {
   type GrantablePolicyNames,
   holdsRoot,
   normalizePolicyNames,
-  refuseRoot,
+  rejectRoot,
 } from "#sdk/logical/policy-names.ts";
-import type { MintedToken } from "../model/answer.ts";
+import type { MintedToken } from "../model/core-response.ts";
 import type { LoginOrigin } from "../model/services.ts";
 import { decideTtl } from "../model/ttl.ts";
 import type { TokenSpec } from "./token-issuer.ts";
@@ -59,8 +59,8 @@ const COUNTED_USES =
 
 function policiesOf({ policies, noDefaultPolicy }: TokenSettings): GrantablePolicyNames {
   const names = normalizePolicyNames(noDefaultPolicy ? policies : [...policies, DEFAULT_POLICY]);
-  if (holdsRoot(names)) refuse("auth methods cannot create root tokens");
-  return refuseRoot(names);
+  if (holdsRoot(names)) throwInvalidRequest("auth methods cannot create root tokens");
+  return rejectRoot(names);
 }
 
 /** A role or user can override a mount's `default-…` type, but not `service` and `batch`. */
@@ -85,7 +85,7 @@ function ttlOf(
     periodSeconds: settings.periodSeconds,
     explicitMaxSeconds: settings.explicitMaxTtlSeconds,
   });
-  if (ttl.kind === "past-max") refuse("the granted TTL is less than a second");
+  if (ttl.kind === "past-max") throwInvalidRequest("the granted TTL is less than a second");
   return ttl;
 }
 

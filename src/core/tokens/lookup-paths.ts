@@ -6,7 +6,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import { secondsLeft } from "../model/lease.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
@@ -18,7 +18,12 @@ import type { TokenFinder } from "./token-finder.ts";
 import { accessorKey, accessorRecord } from "./token-records.ts";
 
 /** The answer of auth/token/lookup. @param id "" when the client knows the token only by its accessor */
-function lookupAnswer(identities: IdentityService, entry: TokenEntry, id: string, nowMs: number): JsonObject {
+function lookupResponse(
+  identities: IdentityService,
+  entry: TokenEntry,
+  id: string,
+  nowMs: number,
+): JsonObject {
   const { boundCidrs, periodSeconds, role, lastRenewalAtMs } = entry;
   // A token that never expires has no lease: no issue time, and no renewal.
   const hasLease = entry.expiresAtMs !== 0;
@@ -58,7 +63,7 @@ const TOKEN_FIELDS = { token: secretText("Token to look up. Default: the caller'
 const ACCESSOR_FIELDS = { accessor: text("Accessor of the token to look up.") };
 
 export function lookupPaths(finder: TokenFinder, identities: IdentityService): AnyPath<unknown>[] {
-  const show: Show = (...token) => ({ data: lookupAnswer(identities, ...token) });
+  const show: Show = (...token) => ({ data: lookupResponse(identities, ...token) });
   const byToken = systemReads((call: SystemReadCall<typeof TOKEN_FIELDS>) => lookUp(finder, call, show));
   const self = systemReads((call) => lookUpSelf(call, show));
   return [
@@ -85,9 +90,9 @@ export function lookupPaths(finder: TokenFinder, identities: IdentityService): A
   ];
 }
 
-type Show = (entry: TokenEntry, id: string, nowMs: number) => Reply;
+type Show = (entry: TokenEntry, id: string, nowMs: number) => Response;
 
-function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, show: Show): Reply {
+function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, show: Show): Response {
   const id = call.fields.token;
   if (!id) return lookUpSelf(call, show);
   const entry = finder.byId(call.transaction, id, call.request);
@@ -95,7 +100,7 @@ function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, 
   return show(entry, id, call.nowMs);
 }
 
-function lookUpSelf(call: SystemReadCall, show: Show): Reply {
+function lookUpSelf(call: SystemReadCall, show: Show): Response {
   const { token, request } = call;
   if (!token || !request.token) throw permissionDenied("no token");
   return show(token, new TextDecoder().decode(request.token.reveal()), call.nowMs);
@@ -105,7 +110,7 @@ function lookUpByAccessor(
   finder: TokenFinder,
   call: SystemReadCall<typeof ACCESSOR_FIELDS>,
   show: Show,
-): Reply {
+): Response {
   const { accessor } = call.fields;
   if (!accessor) throw badAccessor("missing accessor");
   const entry = finder.byAccessor(call.transaction, call.request.namespace, accessor);
@@ -137,7 +142,7 @@ function accessorsPath(finder: TokenFinder): AnyPath<unknown> {
 async function list(
   finder: TokenFinder,
   { transaction, request, fields, requests }: SystemReadCall<typeof FIELDS>,
-): Promise<Reply> {
+): Promise<Response> {
   if (fields.detailed && !requests.check({ operation: "update", path: "auth/token/lookup-accessor" }))
     throw new VaultError(
       "permission_denied",

@@ -2,11 +2,11 @@
 // The answer comes when its descendants are revoked too, or after a minute, while the revocation continues.
 
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { revocationWait } from "../model/lease.ts";
 import { requireInNoNamespace, requireNotElsewhere } from "../model/other-namespaces.ts";
 import type { JobService } from "../model/services.ts";
@@ -88,11 +88,11 @@ class RevokeHandlers {
     const entry = this.#find(call, call.fields.token);
     // Orphaning the children of an invalid token would make them valid again. Its last use may be this one.
     if (!entry || !this.#options.finder.isValid({ ...entry, isLastUse: false }, call.nowMs))
-      refuse("token to revoke not found");
+      throwInvalidRequest("token to revoke not found");
     await this.#revoke(call, entry, "orphans");
   }
 
-  async byAccessor(call: RevokeByAccessor): Promise<Reply | undefined> {
+  async byAccessor(call: RevokeByAccessor): Promise<Response | undefined> {
     const { accessor } = call.fields;
     if (!accessor) throw badAccessor("missing accessor");
     const { transaction, request } = call;
@@ -108,8 +108,8 @@ class RevokeHandlers {
   }
 
   #find(call: SystemAccess & { request: Request }, id: string | undefined): TokenEntry | undefined {
-    if (!id) refuse("missing token ID");
-    if (isBatchId(id)) refuse("batch tokens cannot be revoked");
+    if (!id) throwInvalidRequest("missing token ID");
+    if (isBatchId(id)) throwInvalidRequest("batch tokens cannot be revoked");
     return this.#options.finder.storedById(call.transaction, id, call.request);
   }
 

@@ -1,7 +1,7 @@
 // auth/token/roles.
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -52,12 +52,12 @@ function find(roles: TokenRoles, call: ReadRole): TokenRole | undefined {
   return roles.find(call.transaction, call.request.namespace, call.fields.role_name ?? "");
 }
 
-async function list({ transaction, request }: SystemReadCall): Promise<Reply> {
+async function list({ transaction, request }: SystemReadCall): Promise<Response> {
   const pages = await Array.fromAsync(transaction.allChildren(tokenRoleKey(request.namespace, "")));
   return { data: { keys: pages.flat() } };
 }
 
-function read(role: TokenRole | undefined): Reply | undefined {
+function read(role: TokenRole | undefined): Response | undefined {
   if (!role) return undefined;
   const old = <T>(name: OldRoleField, value: T): T | undefined =>
     role.givenByOldName.includes(name) ? value : undefined;
@@ -90,7 +90,7 @@ function write(
   before: TokenRole | undefined,
   call: WriteRole,
   limitsOf: RolePathOptions["limitsOf"],
-): Reply | undefined {
+): Response | undefined {
   const { namespace } = call.request;
   const name = call.fields.role_name ?? "";
   const warnings: string[] = [];

@@ -1,13 +1,13 @@
 // Services that the tokens use: policies, mounts, login renewal and cubbyholes.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import type { Scope } from "#sdk/logical/giver.ts";
+import type { Scope } from "#sdk/logical/delegator.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { Acl } from "../model/acl.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import type { AuthMounts } from "../model/login-records.ts";
-import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { PolicySubject } from "../model/policy-subject.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
@@ -16,10 +16,10 @@ export interface PolicyService {
   /** @param templates of the caller's entity */
   aclFor(namespace: string, names: readonly string[], templates?: TemplateContext): Acl;
   /** The same with what others have granted. */
-  aclOf(holder: PolicyHolder): Acl;
-  aclOfScope(scope: Scope, recipient: Pick<PolicyHolder, "namespace" | "templates">): Acl;
+  aclOf(holder: PolicySubject): Acl;
+  aclOfScope(scope: Scope, recipient: Pick<PolicySubject, "namespace" | "templates">): Acl;
   /** The policies behind the last ACL: writes that it permits depend on them. */
-  authority(): readonly Check[];
+  authPreconditions(): readonly Check[];
   /** @param name normalized */
   exists(namespace: string, name: string): boolean;
 }

@@ -1,51 +1,51 @@
 // Delegation as handlers use it: naming the caller as a giver, and reading with a giver's permissions.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import type { Giver, Scope } from "#sdk/logical/giver.ts";
+import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
-import type { Delegation, GrantHolder, Reach } from "../model/delegation.ts";
+import type { Delegate, Delegation, Reach } from "../model/delegation.ts";
 import type { Principal } from "../model/principal.ts";
-import type { DelegationService, RequestPlace } from "../model/services.ts";
+import type { DelegationService, NamespaceRef } from "../model/services.ts";
 import { tokenKey, tokenRecord } from "../state/token-entry.ts";
-import { EarlierGivers, type EarlierGiversOptions } from "./earlier-givers.ts";
+import { EarlierDelegators, type EarlierDelegatorsOptions } from "./earlier-delegators.ts";
 import { originOf } from "./token-origin.ts";
 
 /** The engine chooses the path, and its value may refer to other paths. */
 const READS: Scope = { paths: ["*"], capabilities: ["read"] };
 
 export class TokenDelegation implements DelegationService {
-  readonly #options: EarlierGiversOptions;
-  readonly #earlier: EarlierGivers;
+  readonly #options: EarlierDelegatorsOptions;
+  readonly #earlier: EarlierDelegators;
 
-  constructor(options: EarlierGiversOptions) {
+  constructor(options: EarlierDelegatorsOptions) {
     this.#options = options;
-    this.#earlier = new EarlierGivers(options);
+    this.#earlier = new EarlierDelegators(options);
   }
 
-  giverOf({ kind, entry }: Principal): Giver {
+  delegatorOf({ kind, entry }: Principal): Delegator {
     if (kind !== "token") throw permissionDenied("only the holder of a token can delegate access");
-    return this.#options.delegations.giverOf(entry);
+    return this.#options.delegations.delegatorOf(entry);
   }
 
   outlivesToken(
     principal: Principal,
     delegation: Pick<Delegation, "gives" | "within">,
-    { namespacePath = "" }: RequestPlace,
+    { namespacePath = "" }: NamespaceRef,
   ): boolean {
     return this.#options.delegations.outlivesToken(
-      { ...delegation, by: this.giverOf(principal) },
+      { ...delegation, by: this.delegatorOf(principal) },
       namespacePath,
     );
   }
 
-  reachOf(delegation: Delegation, holder: GrantHolder): Reach {
+  reachOf(delegation: Delegation, holder: Delegate): Reach {
     return this.#options.delegations.reachOf(delegation, holder);
   }
 
-  complete(giver: Giver): Promise<Giver> {
-    return this.#earlier.complete(giver);
+  complete(delegator: Delegator): Promise<Delegator> {
+    return this.#earlier.complete(delegator);
   }
 
-  readerFor(user: Principal, by: Giver, at: RequestPlace): Principal {
+  readerFor(user: Principal, by: Delegator, at: NamespaceRef): Principal {
     const { namespace, namespacePath = "" } = user.entry;
     const recipient = { namespace, namespacePath, acl: user.in(namespacePath).acl };
     const access = this.#options.delegations.effectiveAcl({ by, gives: READS }, recipient);

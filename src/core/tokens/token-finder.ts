@@ -1,7 +1,7 @@
 // Finds tokens that a request names by id or accessor. A lookup does not count as a use.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { utf8 } from "#lib/base/bytes.ts";
-import type { RequestPlace } from "../model/services.ts";
+import type { NamespaceRef } from "../model/services.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -26,14 +26,14 @@ export class TokenFinder {
   }
 
   /** Only a valid token. @param from absent: of any namespace */
-  byId(transaction: Transaction, id: string, from?: RequestPlace): TokenEntry | undefined {
+  byId(transaction: Transaction, id: string, from?: NamespaceRef): TokenEntry | undefined {
     const entry = isBatchId(id) ? this.#batch(transaction, id) : this.storedById(transaction, id);
     const isValid = entry && isWithin(entry, from) && this.isValid(entry, transaction.nowMs);
     return isValid && !isOfClosed(transaction, entry) ? entry : undefined;
   }
 
   /** A service token, valid or not. @param from absent: of any namespace */
-  storedById(transaction: Transaction, id: string, from?: RequestPlace): TokenEntry | undefined {
+  storedById(transaction: Transaction, id: string, from?: NamespaceRef): TokenEntry | undefined {
     if (id.length > MAX_TOKEN_BYTES) return undefined;
     const entry = this.#records.byName(transaction, this.#idHasher.nameOf(utf8(id)));
     return entry && isWithin(entry, from) && !isOfClosed(transaction, entry) ? entry : undefined;
@@ -80,7 +80,7 @@ export class TokenFinder {
 }
 
 /** A namespace shows and changes its own tokens and those below it, also to those who know a token's id. */
-function isWithin({ namespacePath = "" }: TokenEntry, from: RequestPlace | undefined): boolean {
+function isWithin({ namespacePath = "" }: TokenEntry, from: NamespaceRef | undefined): boolean {
   return namespacePath.startsWith(from?.namespacePath ?? "");
 }
 

@@ -6,13 +6,13 @@ import type { Connection } from "#lib/base/connection.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { invalidToken, permissionDenied } from "#lib/base/permission-denied.ts";
 import { type Addresses, addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
-import type { Grantee } from "#sdk/logical/other-paths.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Caller } from "#sdk/logical/request.ts";
+import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
 import { LimitedAcl } from "../model/limited-acl.ts";
 import { Principal, type PrincipalKind } from "../model/principal.ts";
-import type { Presented, RequestPlace } from "../model/services.ts";
+import type { NamespaceRef, Presented } from "../model/services.ts";
 import { parseTemplateExpression } from "../model/template-expression.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
@@ -84,17 +84,19 @@ export class TokenIdentifier {
     return this.#identityOf(known.entry)?.entityId ?? "";
   }
 
-  placeOf(token: Presented["token"], nowMs: number): RequestPlace | undefined {
+  placeOf(token: Presented["token"], nowMs: number): NamespaceRef | undefined {
     if (!token || token.length === 0 || token.length > MAX_TOKEN_BYTES) return undefined;
     const id = token.reveal();
     return isBatch(id) ? this.#decoded(id, nowMs) : this.#stored(id).record.value;
   }
 
   /** @throws VaultError permission_denied when a grantee's policies include `root` */
-  identifyGrantee(grantee: Grantee, { namespace }: RequestPlace, nowMs: number): Principal {
-    if (grantee.policies.includes(ROOT_POLICY))
+  identifyCredential(credential: ClientCredential, { namespace }: NamespaceRef, nowMs: number): Principal {
+    if (credential.policies.includes(ROOT_POLICY))
       throw permissionDenied("the root policy is only valid for tokens");
-    return this.#withRules(knownOf({ ...granteeEntry(grantee, nowMs), namespace }, undefined, "credential"));
+    return this.#withRules(
+      knownOf({ ...credentialEntry(credential, nowMs), namespace }, undefined, "credential"),
+    );
   }
 
   countsUses(token: Presented["token"]): boolean {
@@ -102,8 +104,8 @@ export class TokenIdentifier {
     return (this.#stored(token.reveal()).record.value?.usesLeft ?? 0) !== 0;
   }
 
-  importPrincipal({ namespacePath = "" }: RequestPlace, nowMs: number): Principal {
-    const entry = granteeEntry({ name: "import", policies: [ROOT_POLICY] }, nowMs);
+  importPrincipal({ namespacePath = "" }: NamespaceRef, nowMs: number): Principal {
+    const entry = credentialEntry({ name: "import", policies: [ROOT_POLICY] }, nowMs);
     const known = knownOf({ ...entry, namespace: ROOT_NAMESPACE }, undefined, "import");
     return this.#withRules(known).in(namespacePath);
   }
@@ -175,8 +177,8 @@ export class TokenIdentifier {
     const before = known.identified;
     if (before?.acl === acl) return before;
     const { kind, entry, stored, caller } = known;
-    const authority = [...policies.authority(), ...(identity?.authority ?? [])];
-    const identified = new Principal({ kind, entry, stored, caller, acl, authority });
+    const authPreconditions = [...policies.authPreconditions(), ...(identity?.authPreconditions ?? [])];
+    const identified = new Principal({ kind, entry, stored, caller, acl, authPreconditions });
     known.identified = identified;
     return identified;
   }
@@ -192,7 +194,7 @@ export class TokenIdentifier {
       stored,
       caller,
       acl,
-      authority: [...policies.authority(), ...identity.authority],
+      authPreconditions: [...policies.authPreconditions(), ...identity.authPreconditions],
     });
   }
 
@@ -202,11 +204,11 @@ export class TokenIdentifier {
     const { namespace, namespacePath } = entry;
     const holder = { namespace, namespacePath, policies: caller.policies, templates: identity.templates };
     const ownAcl = policies.aclOf(holder);
-    const own = [...policies.authority(), ...identity.authority];
+    const own = [...policies.authPreconditions(), ...identity.authPreconditions];
     const grants = delegations.grantsOf(identity, { ...holder, acl: ownAcl });
-    const authority = [...own, ...grants.flatMap((grant) => grant.authority)];
+    const authPreconditions = [...own, ...grants.flatMap((grant) => grant.authPreconditions)];
     const acl = policies.aclOf({ ...holder, grants });
-    return new Principal({ kind, entry, stored, caller, acl, ownAcl, authority });
+    return new Principal({ kind, entry, stored, caller, acl, ownAcl, authPreconditions });
   }
 
   #identityOf({ namespace, entityId }: TokenEntry): CallerIdentity | undefined {
@@ -246,7 +248,7 @@ export class TokenIdentifier {
 }
 
 /** A temporary token entry for a caller who has no token. It is valid for one request. */
-function granteeEntry({ name, policies }: Grantee, nowMs: number): Omit<TokenEntry, "namespace"> {
+function credentialEntry({ name, policies }: ClientCredential, nowMs: number): Omit<TokenEntry, "namespace"> {
   return {
     name: "",
     accessor: "",

@@ -3,12 +3,12 @@
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { encodeBase64Url, utf8 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import type { GrantablePolicyNames } from "#sdk/logical/policy-names.ts";
-import type { MintedToken } from "../model/answer.ts";
 import { withIdentityPolicies } from "../model/caller-identity.ts";
+import type { MintedToken } from "../model/core-response.ts";
 import { type TokenEntry, tokenKey } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { encodeBatchToken } from "./batch-token.ts";
@@ -131,7 +131,8 @@ function issueServiceToken(
   const id = spec.id ?? newServiceTokenId();
   const name = idHasher.nameOf(utf8(id));
   if (spec.id === undefined) transaction.require(tokenKey(name), 0);
-  else if (records.byName(transaction, name)) refuse("cannot create a token with a duplicate ID");
+  else if (records.byName(transaction, name))
+    throwInvalidRequest("cannot create a token with a duplicate ID");
   const entry: TokenEntry = {
     ...entryOf(spec, transaction.nowMs, revocationStamp),
     name,
@@ -171,7 +172,7 @@ export class TokenIssuer {
     const id = encodeBatchToken(this.#barrier, entry);
     if (id.length > MAX_TOKEN_BYTES) {
       const reason = `batch token would be longer than ${MAX_TOKEN_BYTES} bytes: use fewer policies or less metadata`;
-      refuse(reason);
+      throwInvalidRequest(reason);
     }
     return mintedToken(entry, id, spec);
   }

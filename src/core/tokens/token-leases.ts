@@ -1,6 +1,6 @@
 // Tokens as leases. A lease id is the path that created the token and the token's stored name; one that never
 // expires has no lease. Only operators go by path, so there is no index: a prefix reads all tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Lease, LeaseSource, RevokedRange, Wait } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
@@ -51,7 +51,9 @@ export class TokenLeases implements LeaseSource {
   }
 
   renew(_call: SystemWriteCall, { renewable }: Lease): never {
-    refuse(renewable ? "tokens cannot be renewed through this endpoint" : "lease is not renewable");
+    throwInvalidRequest(
+      renewable ? "tokens cannot be renewed through this endpoint" : "lease is not renewable",
+    );
   }
 
   async revoke(transaction: Transaction, namespace: string, id: string): Promise<Wait | undefined> {

@@ -1,15 +1,15 @@
 // Decides the policies of a new token from normalized names.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   DEFAULT_POLICY,
   type GrantablePolicyNames,
   normalizePolicyNames,
   type PolicyNames,
   ROOT_POLICY,
-  refuseRoot,
+  rejectRoot,
 } from "#sdk/logical/policy-names.ts";
-import { notGivable } from "../model/given-policies.ts";
+import { escalatingPolicies } from "../model/given-policies.ts";
 import type { RootPolicies } from "./token-issuer.ts";
 import type { TokenRole } from "./token-roles.ts";
 
@@ -32,9 +32,9 @@ export function decidePolicies(given: PolicyRequest): GrantablePolicyNames | Roo
   const request = { ...given, noDefaultPolicy: isByRole ? given.noDefaultPolicy : leavesOutDefault(given) };
   const wanted = isByRole ? byRole(request, role) : byParent(request);
   if (!wanted.includes(ROOT_POLICY))
-    return refuseRoot(request.noDefaultPolicy ? withoutDefault(wanted) : wanted);
+    return rejectRoot(request.noDefaultPolicy ? withoutDefault(wanted) : wanted);
   if (!request.parent.includes(ROOT_POLICY)) {
-    refuse("root tokens may not be created without parent token being root");
+    throwInvalidRequest("root tokens may not be created without parent token being root");
   }
   return ROOT_ONLY;
 }
@@ -55,8 +55,8 @@ function hasAllowed(role: TokenRole): boolean {
 /** Without requested policies, a child gets its parent's. Without sudo, it cannot have more. */
 function byParent({ requested, parent, isSudo, noDefaultPolicy }: PolicyRequest): PolicyNames {
   if (!requested) return names(parent, false);
-  if (notGivable(requested, { policies: parent, isSudo }).length > 0) {
-    refuse("child policies must be subset of parent");
+  if (escalatingPolicies(requested, { policies: parent, isSudo }).length > 0) {
+    throwInvalidRequest("child policies must be subset of parent");
   }
   return names(requested, !noDefaultPolicy && (isSudo || parent.includes(DEFAULT_POLICY)));
 }
@@ -72,8 +72,9 @@ function byRole(request: PolicyRequest, role: TokenRole): PolicyNames {
     wantsDefault,
   );
   if (isAllowed) requireAllowed(role, wanted, names(role.allowedPolicies, wantsDefault));
-  const refused = wanted.find((name) => isDisallowed(role, name, budget));
-  if (refused !== undefined) refuse(`token policy ${quoted(refused)} is disallowed by this role`);
+  const rejected = wanted.find((name) => isDisallowed(role, name, budget));
+  if (rejected !== undefined)
+    throwInvalidRequest(`token policy ${quoted(rejected)} is disallowed by this role`);
   return wanted;
 }
 
@@ -84,7 +85,7 @@ function requireAllowed(role: TokenRole, wanted: PolicyNames, allowed: PolicyNam
     wanted.every((name) => allowed.includes(name) || globs.some((glob) => budget.matchesAtEnds(glob, name)))
   )
     return;
-  refuse(
+  throwInvalidRequest(
     `token policies (${list(wanted)}) must be subset of the role's allowed policies (${list(allowed)}) or glob policies (${list(globs)})`,
   );
 }

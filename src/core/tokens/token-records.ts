@@ -39,7 +39,7 @@ export class TokenRecords {
     transaction.write(accessorRecord, this.#accessorKey(namespace, entry.accessor), index);
     if (entry.parent) {
       transaction.write(markRecord, childKey(entry.parent, entry.name), {});
-      transaction.write(markRecord, childrenGuardKey(entry.parent), {});
+      transaction.write(markRecord, childrenGenerationKey(entry.parent), {});
     }
     if (entry.login) {
       transaction.write(markRecord, loginKey(namespace, entry.login.mountUuid, entry.name), {});
@@ -68,7 +68,7 @@ export class TokenRecords {
     const { namespace } = entry;
     transaction.delete(this.#accessorKey(namespace, entry.accessor));
     if (entry.parent) transaction.delete(childKey(entry.parent, entry.name));
-    transaction.delete(childrenGuardKey(entry.name));
+    transaction.delete(childrenGenerationKey(entry.name));
     if (entry.login) transaction.delete(loginKey(namespace, entry.login.mountUuid, entry.name));
     if (entry.expiresAtMs > 0) {
       transaction.delete(tokenExpiryKey(entry.expiresAtMs, entry.name));
@@ -89,7 +89,7 @@ export class TokenRecords {
 
   /** Whether the token never made a child. If so, the transaction commits only while that stays true. */
   async isChildless(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
-    const guard = childrenGuardKey(name);
+    const guard = childrenGenerationKey(name);
     // The guard is listed, not read: a transaction that finds children must not depend on a record that
     // changes all the time.
     if ((await transaction.keys(guard, 1)).length > 0) return false;
@@ -172,7 +172,7 @@ export function childKey(parent: string, child: string): string {
  * Every new child writes this record without reading it. So transactions that create children do not conflict
  * with each other, but with one that removes a childless token: no child is left without its parent.
  */
-export function childrenGuardKey(parent: string): string {
+export function childrenGenerationKey(parent: string): string {
   return clusterKey("token-parent", parent);
 }
 

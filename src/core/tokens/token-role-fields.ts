@@ -1,6 +1,6 @@
 // Fields of auth/token/roles/<name>. A write changes the given fields only. Some fields have an older name,
 // which is still accepted and then also shown.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
@@ -94,11 +94,12 @@ function policyLists(given: RoleValues): Partial<TokenRole> {
 
 function pathSuffix(suffix: string | undefined): string | undefined {
   if (!suffix || PATH_SUFFIX.test(suffix)) return suffix;
-  refuse("given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w");
+  throwInvalidRequest("given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w");
 }
 
 function lowered(names: readonly string[] | undefined): readonly string[] | undefined {
-  if (names && names.length > MAX_NAMES) refuse(`allowed_entity_aliases: more than ${MAX_NAMES} names`);
+  if (names && names.length > MAX_NAMES)
+    throwInvalidRequest(`allowed_entity_aliases: more than ${MAX_NAMES} names`);
   return names && [...new Set(names.map((name) => name.toLowerCase()))].sort();
 }
 
@@ -108,27 +109,27 @@ function cidrs(field: string, given: readonly string[] | undefined): readonly st
 
 function uses(count: number | undefined): number | undefined {
   if (count !== undefined && count < 0)
-    refuse("error parsing role fields: 'token_num_uses' cannot be negative");
+    throwInvalidRequest("error parsing role fields: 'token_num_uses' cannot be negative");
   return count;
 }
 
 function tokenType(given: string | undefined): TokenRole["type"] | undefined {
   if (given === undefined) return undefined;
   const type = TYPES.find((known) => known === given);
-  if (!type) refuse("invalid 'token_type' value");
+  if (!type) throwInvalidRequest("invalid 'token_type' value");
   return type;
 }
 
 /** Batch tokens are not stored: no use count, no renewal, no index by parent. */
 function requireBatchable(role: TokenRole): void {
   if (role.type !== "batch") return;
-  const refuseRole = (what: string) =>
-    refuse(`'token_type' cannot be 'batch' when role is set to generate ${what}`);
-  if (role.periodSeconds > 0) refuseRole("periodic tokens");
-  if (role.renewable && role.orphan) refuseRole("renewable tokens");
-  if (!role.orphan) refuseRole("non-orphan tokens");
-  if (role.explicitMaxTtlSeconds > 0) refuseRole("tokens with an explicit max TTL");
-  if (role.numUses > 0) refuseRole("tokens with limited use count");
+  const rejectRole = (what: string) =>
+    throwInvalidRequest(`'token_type' cannot be 'batch' when role is set to generate ${what}`);
+  if (role.periodSeconds > 0) rejectRole("periodic tokens");
+  if (role.renewable && role.orphan) rejectRole("renewable tokens");
+  if (!role.orphan) rejectRole("non-orphan tokens");
+  if (role.explicitMaxTtlSeconds > 0) rejectRole("tokens with an explicit max TTL");
+  if (role.numUses > 0) rejectRole("tokens with limited use count");
 }
 
 /** The lower of two limits, such as those of a role and of a request. 0 means no limit. */

@@ -2,7 +2,7 @@
 // without a parent, adds missing entries. A healthy cluster needs none; the log has the number of repairs.
 import type { Logger } from "#lib/base/logger.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { JobService } from "../model/services.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
@@ -12,7 +12,7 @@ import {
   accessorKey,
   accessorRecord,
   childKey,
-  childrenGuardKey,
+  childrenGenerationKey,
   type TokenRecords,
   tokenExpiryKey,
 } from "./token-records.ts";
@@ -94,7 +94,7 @@ export class TokenTidy implements JobKind<TidyState> {
     const parent = transaction.peek(tokenRecord, tokenKey(parentName));
     if (childName === undefined) {
       if (parent || records.byName(transaction, parentName)) return false;
-      transaction.delete(childrenGuardKey(parentName));
+      transaction.delete(childrenGenerationKey(parentName));
       return true;
     }
     const peeked = transaction.peek(tokenRecord, tokenKey(childName));
@@ -123,7 +123,7 @@ function prefixOf({ namespace, phase }: TidyState): string {
     case "accessors":
       return accessorKey(namespace, "");
     case "children":
-      return childrenGuardKey("");
+      return childrenGenerationKey("");
     case "tokens":
       return tokenKey("");
   }
@@ -133,7 +133,7 @@ const STARTED =
   "Tidy operation successfully started. Any information from the operation will be printed to Vault's server logs.";
 
 export function tidyPath(tidy: TokenTidy, jobs: JobService): AnyPath<unknown> {
-  const begin = ({ transaction, request }: SystemWriteCall): Reply => {
+  const begin = ({ transaction, request }: SystemWriteCall): Response => {
     const state = tidy.start(request.namespace);
     const isNew = jobs.begin(transaction, { id: `${TIDY_JOB}-${request.namespace}`, kind: TIDY_JOB, state });
     return { status: 202, warnings: [isNew ? STARTED : "Tidy operation already in progress."] };

@@ -5,20 +5,20 @@ import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
-import type { Grantee } from "#sdk/logical/other-paths.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { MintedToken } from "../model/answer.ts";
+import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import { type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
+import type { MintedToken } from "../model/core-response.ts";
 import type { LeaseSource, MountDependents, TokenLeaseRevoker } from "../model/lease.ts";
 import { LoginRecords } from "../model/login-records.ts";
-import type { PolicyHolder } from "../model/policy-holder.ts";
+import type { PolicySubject } from "../model/policy-subject.ts";
 import type { Principal } from "../model/principal.ts";
 import type {
   IssuedLogin,
   JobService,
   LoginOrigin,
+  NamespaceRef,
   Presented,
-  RequestPlace,
   TokenService,
 } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -136,12 +136,12 @@ export class Tokens implements TokenService {
     return this.#identifier.entityOf(request, nowMs);
   }
 
-  placeOf(token: Presented["token"], nowMs: number): RequestPlace | undefined {
+  placeOf(token: Presented["token"], nowMs: number): NamespaceRef | undefined {
     return this.#identifier.placeOf(token, nowMs);
   }
 
-  identifyGrantee(grantee: Grantee, at: RequestPlace, nowMs: number): Principal {
-    return this.#identifier.identifyGrantee(grantee, at, nowMs);
+  identifyCredential(credential: ClientCredential, at: NamespaceRef, nowMs: number): Principal {
+    return this.#identifier.identifyCredential(credential, at, nowMs);
   }
 
   async spendUse(identified: Principal): Promise<Principal> {
@@ -160,7 +160,7 @@ export class Tokens implements TokenService {
   }
 
   /** Has all permissions. Only for the staged core of an import, which no client reaches. */
-  importPrincipal(at: RequestPlace, nowMs: number): Principal {
+  importPrincipal(at: NamespaceRef, nowMs: number): Principal {
     return this.#identifier.importPrincipal(at, nowMs);
   }
 
@@ -197,7 +197,7 @@ export class Tokens implements TokenService {
     });
     const { entityId = "", policies = [] } = identity ?? {};
     return andThen(identities.missingFactor(transaction, { grant, origin, identity }), (lacking) => {
-      if (lacking && "refusal" in lacking) return lacking;
+      if (lacking && "rejection" in lacking) return lacking;
       if (lacking) return { minted: noTokenYet(entityId, lacking.requirement) };
       const token = this.#issuer.issue(transaction, { ...spec, entityId });
       return { minted: withIdentity(token, policies) };
@@ -209,20 +209,20 @@ export class Tokens implements TokenService {
     return this.#issuer.issue(transaction, rootToken(newRootTokenId()));
   }
 
-  rightsById(token: Secret, transaction: Transaction): PolicyHolder | undefined {
+  rightsById(token: Secret, transaction: Transaction): PolicySubject | undefined {
     return this.#rightsOf(this.#finder.byId(transaction, utf8Text(token.reveal())));
   }
 
-  rightsByAccessor(namespace: string, accessor: string, transaction: Transaction): PolicyHolder | undefined {
+  rightsByAccessor(namespace: string, accessor: string, transaction: Transaction): PolicySubject | undefined {
     return this.#rightsOf(this.#finder.byAccessor(transaction, namespace, accessor));
   }
 
   /** A token whose entity was deleted or disabled has no rights. @param own policies of the token itself */
   rightsOfEntity(
-    { namespace, namespacePath }: Pick<PolicyHolder, "namespace" | "namespacePath">,
+    { namespace, namespacePath }: Pick<PolicySubject, "namespace" | "namespacePath">,
     entityId: string,
     own: readonly string[],
-  ): PolicyHolder | undefined {
+  ): PolicySubject | undefined {
     const identity = this.#options.identities.find(namespace, entityId);
     if (!identity || identity.isDisabled) return undefined;
     const policies = withIdentityPolicies(own, identity.policies);
@@ -232,7 +232,7 @@ export class Tokens implements TokenService {
     return { ...holder, grants: this.#delegations.grantsOf(identity, { ...holder, acl }) };
   }
 
-  #rightsOf(entry: TokenEntry | undefined): PolicyHolder | undefined {
+  #rightsOf(entry: TokenEntry | undefined): PolicySubject | undefined {
     if (!entry) return undefined;
     const { namespace, namespacePath, policies, entityId } = entry;
     if (entityId === "") return { namespace, namespacePath, policies };

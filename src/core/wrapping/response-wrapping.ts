@@ -4,18 +4,18 @@ import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { type Answer, endStream } from "../model/answer.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import { type CoreResponse, endStream } from "../model/core-response.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { WrappingJwt } from "./wrapping-jwt.ts";
 import type { WrappingTokens } from "./wrapping-tokens.ts";
 
 /** An answer as HTTP sends it. */
-export interface WrittenAnswer {
+export interface WrittenResponse {
   status: number;
   contentType: string | undefined;
   body: Uint8Array | ReadableStream<Uint8Array> | undefined;
@@ -24,7 +24,7 @@ export interface WrittenAnswer {
 export interface ResponseWrappingOptions {
   tokens: WrappingTokens;
   jwt: WrappingJwt;
-  write(answer: Answer): WrittenAnswer;
+  write(result: CoreResponse): WrittenResponse;
 }
 
 /** Stored with the wrapped response. */
@@ -42,7 +42,7 @@ export type WrappingRequest = Pick<
 
 const JSON_TYPE = "application/json";
 // Old clients read `cubbyhole/response` instead of unwrapping.
-const ANSWER = "response";
+const RESPONSE = "response";
 const DETAILS = "details";
 
 /** Puts responses into the cubbyholes of single-use tokens. */
@@ -60,20 +60,20 @@ export class ResponseWrapping {
    */
   wrap(
     transaction: Transaction,
-    answer: Answer,
+    result: CoreResponse,
     request: WrappingRequest,
     caller: string | undefined,
-  ): MaybePromise<Answer> {
-    if (!answer.reply && !answer.auth) return answer;
-    const { status, contentType = JSON_TYPE, body } = this.#options.write(answer);
+  ): MaybePromise<CoreResponse> {
+    if (!result.response && !result.auth) return result;
+    const { status, contentType = JSON_TYPE, body } = this.#options.write(result);
     // An empty list is sent as 404 without a body worth wrapping, unlike a status that the handler has set.
-    const isEmpty = body === undefined || (status >= 400 && answer.reply?.status === undefined);
-    if (isEmpty) return answer;
+    const isEmpty = body === undefined || (status >= 400 && result.response?.status === undefined);
+    if (isEmpty) return result;
     if (!(body instanceof Uint8Array)) {
-      endStream(answer);
-      refuse("this response is a stream and cannot be wrapped");
+      endStream(result);
+      throwInvalidRequest("this response is a stream and cannot be wrapped");
     }
-    const requested = answer.reply?.wrap;
+    const requested = result.response?.wrap;
     const ttlSeconds = Math.min(
       request.wrapTtlSeconds ?? Number.POSITIVE_INFINITY,
       requested?.ttlSeconds ?? Number.POSITIVE_INFINITY,
@@ -83,15 +83,15 @@ export class ResponseWrapping {
     const wrappedBy = requested?.wrappedBy ?? caller;
     const wrapping = { namespace, namespacePath, creationPath, ttlSeconds, wrappedBy };
     const { id, entry } = this.#options.tokens.issue(transaction, wrapping);
-    const wrappedAccessor = answer.reply?.credentialAccessor ?? answer.auth?.accessor;
+    const wrappedAccessor = result.response?.credentialAccessor ?? result.auth?.accessor;
     const details = { status, contentType, ...(wrappedAccessor !== undefined && { wrappedAccessor }) };
     this.#store(transaction, entry, { body, details });
     return andThen(this.#shownToken(transaction, { id, entry, request, wrappedAccessor }), (token) => ({
-      requestId: answer.requestId,
-      operation: answer.operation,
-      mountType: answer.mountType,
-      warnings: answer.warnings,
-      reply: undefined,
+      requestId: result.requestId,
+      operation: result.operation,
+      mountType: result.mountType,
+      warnings: result.warnings,
+      response: undefined,
       wrap: {
         token,
         accessor: entry.accessor,
@@ -126,27 +126,27 @@ export class ResponseWrapping {
     const response = details.contentType === JSON_TYPE ? utf8Text(body) : encodeBase64(body);
     const put = (name: string, data: JsonObject) =>
       transaction.write(cubbyholeRecord, prefix + name, new RawJson(encodeJson(data)));
-    put(ANSWER, { response });
+    put(RESPONSE, { response });
     put(DETAILS, { ...details });
   }
 
   #read(transaction: Transaction, entry: TokenEntry): Unwrapped {
     const prefix = this.#options.tokens.cubbyholeOf(entry);
     const get = (name: string) => transaction.read(cubbyholeRecord, prefix + name)?.parse();
-    const answer = get(ANSWER) as { response: string } | undefined;
+    const result = get(RESPONSE) as { response: string } | undefined;
     const details = get(DETAILS) as unknown as Details | undefined;
-    if (!answer || !details) refuse("no information found; wrapping token may have been used");
+    if (!result || !details) throwInvalidRequest("no information found; wrapping token may have been used");
     const { status, contentType, wrappedAccessor } = details;
-    const { response } = answer;
+    const { response } = result;
     const body = contentType === JSON_TYPE ? new TextEncoder().encode(response) : decodeBase64(response);
     if (!body) throw new TypeError("a stored wrapped response is not valid base64");
-    return { reply: { status, raw: { contentType, body } }, wrappedAccessor };
+    return { response: { status, raw: { contentType, body } }, wrappedAccessor };
   }
 }
 
 export interface Unwrapped {
   /** The original response. */
-  reply: Reply;
+  response: Response;
   wrappedAccessor: string | undefined;
 }
 

@@ -1,11 +1,11 @@
 // sys/wrapping: wraps data of the caller, and unwraps, rewraps and looks up wrapping tokens.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { objectOf } from "#sdk/framework/json/body-object.ts";
 import { secretText } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -78,8 +78,9 @@ export function wrappingPaths(options: WrappingPathOptions): AnyPath<unknown>[] 
   ];
 }
 
-function wrapOwn({ request }: SystemWriteCall): Reply {
-  if (request.wrapTtlSeconds === undefined) refuse("endpoint requires response wrapping to be used");
+function wrapOwn({ request }: SystemWriteCall): Response {
+  if (request.wrapTtlSeconds === undefined)
+    throwInvalidRequest("endpoint requires response wrapping to be used");
   return { rawData: objectOf(request.parameters) };
 }
 
@@ -90,21 +91,21 @@ class WrappingHandlers {
     this.#options = options;
   }
 
-  async unwrap(call: TokenWriteCall): Promise<Reply> {
+  async unwrap(call: TokenWriteCall): Promise<Response> {
     const entry = await this.#find(call);
-    const { reply } = await this.#options.wrapping.unwrap(call.transaction, entry);
-    return reply;
+    const { response } = await this.#options.wrapping.unwrap(call.transaction, entry);
+    return response;
   }
 
-  async rewrap(call: TokenWriteCall): Promise<Reply> {
+  async rewrap(call: TokenWriteCall): Promise<Response> {
     const entry = await this.#find(call);
-    const { reply, wrappedAccessor } = await this.#options.wrapping.unwrap(call.transaction, entry);
+    const { response, wrappedAccessor } = await this.#options.wrapping.unwrap(call.transaction, entry);
     const { creationTtlSeconds: ttlSeconds, path: creationPath, wrappedBy = "" } = entry;
     const accessor = wrappedAccessor === undefined ? {} : { credentialAccessor: wrappedAccessor };
-    return { ...reply, ...accessor, wrap: { ttlSeconds, creationPath, wrappedBy } };
+    return { ...response, ...accessor, wrap: { ttlSeconds, creationPath, wrappedBy } };
   }
 
-  async lookup(call: TokenCall): Promise<Reply> {
+  async lookup(call: TokenCall): Promise<Response> {
     const { creationTtlSeconds, createdAtMs, path, wrappedBy } = await this.#find(call);
     return {
       data: {
@@ -123,7 +124,7 @@ class WrappingHandlers {
     const { jwt, tokens } = this.#options;
     const id = given.split(".").length === 3 ? await jwt.idOf(transaction, given) : given;
     const entry = id === undefined ? undefined : tokens.find(transaction, { id, caller: call.token });
-    if (!entry) refuse("wrapping token is not valid or does not exist");
+    if (!entry) throwInvalidRequest("wrapping token is not valid or does not exist");
     requireNamespaceUnlocked(transaction, entry.namespacePath);
     return entry;
   }

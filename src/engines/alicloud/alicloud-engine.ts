@@ -2,11 +2,11 @@
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { staticUserPaths } from "#integrations/clouds/access-keys/static-user-paths.ts";
-import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type OperationDeclaration, type ReadCall } from "#sdk/logical/path.ts";
@@ -56,13 +56,13 @@ function durationOf({ ttlSeconds, maxTtlSeconds }: RoleRecord): { DurationSecond
   return wanted < USUAL_SECONDS ? { DurationSeconds: String(Math.max(wanted, SHORTEST_SECONDS)) } : {};
 }
 
-const makeSession = queriesOutside<AliCloudMount, CredsFields, Session>({
-  async ask(mount, call, act) {
+const makeSession = queriesExternal<AliCloudMount, CredsFields, Session>({
+  async ask(mount, call, externalCall) {
     const role = requireRole(call);
     const parameters = { RoleArn: role.roleArn, RoleSessionName: nameOf(call, 32), ...durationOf(role) };
     const query = { action: "AssumeRole", parameters, isRepeatable: true };
-    const answer = await explainedToSender("assuming the role", mount.clients(act).sts(query));
-    const { AccessKeyId, AccessKeySecret, SecurityToken, Expiration } = part(answer, "Credentials");
+    const response = await explainedToSender("assuming the role", mount.clients(externalCall).sts(query));
+    const { AccessKeyId, AccessKeySecret, SecurityToken, Expiration } = part(response, "Credentials");
     const endsAtMs = Date.parse(String(Expiration));
     if (!AccessKeyId || !AccessKeySecret || Number.isNaN(endsAtMs))
       throw new TypeError("the STS response contains no credentials");
@@ -74,7 +74,7 @@ const makeSession = queriesOutside<AliCloudMount, CredsFields, Session>({
     };
     return { data, seconds: Math.max(0, Math.floor((endsAtMs - mount.context.wallMs()) / 1000)) };
   },
-  settle: (_mount, { data, seconds }) => ({
+  commitOutcome: (_mount, { data, seconds }) => ({
     data,
     secret: {
       kind: session.name,
@@ -91,7 +91,7 @@ const operation: OperationDeclaration<AliCloudMount, CredsFields> = {
     "Generate credentials. Users are deleted when their lease expires or is revoked; sessions expire on " +
     "their own.",
   writes: true,
-  isOutside: true,
+  isExternal: true,
   run: (mount, call) => (requireRole(call).roleArn ? makeSession : makeUser).run(mount, call),
 };
 
@@ -102,8 +102,8 @@ const credsPath = definePath<AliCloudMount>()(fields, {
   operations: { read: operation },
 });
 
-function requireRole({ settings, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
-  const role = storedRoles.find(settings, name);
+function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
+  const role = storedRoles.find(cachedStorage, name);
   if (!role) throw new VaultError("not_found", "the role does not exist");
   return role;
 }

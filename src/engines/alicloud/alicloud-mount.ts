@@ -5,14 +5,14 @@ import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-ke
 import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import {
   type AliCloudCredentials,
-  aliCloudRefusal,
+  aliCloudRejection,
   aliCloudRequest,
 } from "#integrations/clouds/alicloud/alicloud-request.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { answeredObject } from "#integrations/clouds/metadata-service.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { responseObject } from "#integrations/clouds/metadata-service.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   describeRotation,
   NO_ROTATION,
@@ -27,11 +27,11 @@ import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 interface Views {
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   readonly credentials: ReadCredentials;
   readonly signal: AbortSignal;
 }
@@ -43,7 +43,7 @@ export interface AliCloudQuery {
   readonly isRepeatable: boolean;
 }
 
-/** @returns the answer's JSON. @throws ServiceRefusal, OutsideError */
+/** @returns the answer's JSON. @throws ServiceRejection, EgressError */
 export type AliCloudClient = (query: AliCloudQuery) => Promise<Record<string, unknown>>;
 
 export interface AliCloudClients {
@@ -66,10 +66,11 @@ export class AliCloudMount {
   }
 
   /** @throws VaultError invalid_request when `config` has no keys */
-  clients({ settings, credentials, signal }: Views): AliCloudClients {
-    const config = readConfig(settings);
+  clients({ cachedStorage, credentials, signal }: Views): AliCloudClients {
+    const config = readConfig(cachedStorage);
     const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
-    if (!config || !current) refuse("unable to create secret because no credentials are configured");
+    if (!config || !current)
+      throwInvalidRequest("unable to create secret because no credentials are configured");
     const ram = { ...RAM, url: config.ramEndpoint || RAM.url };
     const sts = { ...STS, url: config.stsEndpoint || STS.url };
     const client =
@@ -108,30 +109,30 @@ async function ask(account: Account, { api, query, signal }: Call): Promise<Reco
       ...aliCloudRequest({ ...api, action, parameters }, nowMs, credentials),
       signal,
     }),
-    refusalOf: (answer) => aliCloudRefusal(place, answer),
+    rejectionOf: (result) => aliCloudRejection(place, result),
     isRepeatable,
   }));
-  return answeredObject(place, bytes);
+  return responseObject(place, bytes);
 }
 
 /** Such as `EntityNotExist.User`. */
 export function isAbsent(error: unknown): boolean {
-  return error instanceof ServiceRefusal && /^EntityNotExist\b/.test(error.code);
+  return error instanceof ServiceRejection && /^EntityNotExist\b/.test(error.code);
 }
 
 /** A member of an answer that is an object itself. */
-export function part(answer: Record<string, unknown>, name: string): Record<string, unknown> {
-  const value = answer[name];
+export function part(result: Record<string, unknown>, name: string): Record<string, unknown> {
+  const value = result[name];
   return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
 }
 
 /** The items of `{"AccessKeys": {"AccessKey": […]}}`. */
 export function itemsOf(
-  answer: Record<string, unknown> | undefined,
+  result: Record<string, unknown> | undefined,
   list: string,
   item: string,
 ): Record<string, unknown>[] {
-  const items = part(answer ?? {}, list)[item];
+  const items = part(result ?? {}, list)[item];
   return Array.isArray(items) ? items : [];
 }
 
@@ -169,25 +170,25 @@ const configSettings = settingsOf(fields);
 const NEW_CONFIG: ConfigRecord = { ...configSettings.first, rotation: NO_ROTATION };
 const configRecord = jsonRecord<ConfigRecord>("alicloud-config", 1);
 
-export function readConfig(settings: ReadView): ConfigRecord | undefined {
-  return settings.read(configRecord, CONFIG);
+export function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undefined {
+  return cachedStorage.read(configRecord, CONFIG);
 }
 
 function endpointOf(name: string, given: string): string {
   if (given === "" || isWebAddress(given)) return given;
-  refuse(`${name} must begin with https:// or http://`);
+  throwInvalidRequest(`${name} must begin with https:// or http://`);
 }
 
 export const configPath = definePath<AliCloudMount>()(fields, {
   pattern: "config",
   takesBounds: true,
   summary: "Connection to Alibaba Cloud.",
-  exists: (_mount, { settings }) => settings.has(CONFIG),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
   operations: {
     read: reads(showConfig, { summary: "Read the configuration, without the secret." }),
     update: writes(saveConfig, { summary: "Set the access key and the endpoints." }),
-    delete: writes((_mount, { settings, credentials }) => {
-      settings.delete(CONFIG);
+    delete: writes((_mount, { cachedStorage, credentials }) => {
+      cachedStorage.delete(CONFIG);
       credentials.delete(ROOT, ROOT);
     }),
   },
@@ -195,9 +196,9 @@ export const configPath = definePath<AliCloudMount>()(fields, {
 
 function showConfig(
   _mount: AliCloudMount,
-  { settings, credentials }: ReadCall<ConfigFields>,
-): Reply | undefined {
-  const config = readConfig(settings);
+  { cachedStorage, credentials }: ReadCall<ConfigFields>,
+): Response | undefined {
+  const config = readConfig(cachedStorage);
   if (!config) return undefined;
   return {
     data: {
@@ -210,19 +211,22 @@ function showConfig(
 
 function saveConfig(
   { context }: AliCloudMount,
-  { settings, credentials, fields: sent }: WriteCall<ConfigFields>,
+  { cachedStorage, credentials, fields: sent }: WriteCall<ConfigFields>,
 ): undefined {
-  const before = readConfig(settings) ?? NEW_CONFIG;
+  const before = readConfig(cachedStorage) ?? NEW_CONFIG;
   const config = configSettings.after(before, sent);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   const { access_key: id = current?.id ?? "", secret_key: secret } = sent;
-  if (id === "") refuse("access_key is required");
-  if (!secret && id !== current?.id) refuse("secret_key is required");
-  settings.write(configRecord, CONFIG, { ...config, rotation: withRotationFields(before.rotation, sent) });
+  if (id === "") throwInvalidRequest("access_key is required");
+  if (!secret && id !== current?.id) throwInvalidRequest("secret_key is required");
+  cachedStorage.write(configRecord, CONFIG, {
+    ...config,
+    rotation: withRotationFields(before.rotation, sent),
+  });
   if (secret) {
     const value = secretOf({ current: { id, secret, madeAtMs: context.wallMs() } });
     credentials.put(ROOT, ROOT, { connection: ALICLOUD, value });
   }
   credentials.reschedule(ROOT, ROOT);
-  credentials.retryRefused(ALICLOUD);
+  credentials.retryRejected(ALICLOUD);
 }

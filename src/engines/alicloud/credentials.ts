@@ -4,9 +4,9 @@ import { rootKeyCredential, staticUserCredential } from "#integrations/clouds/ac
 import type { AccessKey } from "#integrations/clouds/access-keys/key-ring.ts";
 import type { UserKeys } from "#integrations/clouds/access-keys/key-rotation.ts";
 import { userKeysBy } from "#integrations/clouds/access-keys/user-keys.ts";
-import { explained } from "#integrations/clouds/refused-call.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { explained } from "#integrations/clouds/rejected-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   type AliCloudClients,
   type AliCloudMount,
@@ -17,23 +17,26 @@ import {
 } from "./alicloud-mount.ts";
 
 export const rootCredential = rootKeyCredential<AliCloudMount>(
-  async (mount, act) => {
-    const clients = mount.clients(act);
+  async (mount, externalCall) => {
+    const clients = mount.clients(externalCall);
     const caller = await explained(
       "GetCallerIdentity",
       clients.sts({ action: "GetCallerIdentity", isRepeatable: true }),
     );
     const name = /^acs:ram::\d+:user\/(.+)$/.exec(String(caller.Arn))?.[1];
-    return userKeys(clients, name ?? refuse("the access key in config does not belong to a RAM user"));
+    return userKeys(
+      clients,
+      name ?? throwInvalidRequest("the access key in config does not belong to a RAM user"),
+    );
   },
-  (settings) => {
-    const config = readConfig(settings);
+  (cachedStorage) => {
+    const config = readConfig(cachedStorage);
     return config?.isRotationSuspended ? undefined : config?.rotation;
   },
 );
 
-export const staticCredential = staticUserCredential<AliCloudMount>((mount, username, act) =>
-  userKeys(mount.clients(act), username),
+export const staticCredential = staticUserCredential<AliCloudMount>((mount, username, externalCall) =>
+  userKeys(mount.clients(externalCall), username),
 );
 
 function userKeys({ ram, stsWith }: AliCloudClients, UserName: string): UserKeys {
@@ -42,8 +45,8 @@ function userKeys({ ram, stsWith }: AliCloudClients, UserName: string): UserKeys
     change: (action, parameters) =>
       ram({ action, parameters: { UserName, ...parameters }, isRepeatable: true }),
     async list() {
-      const answer = await ram({ action: "ListAccessKeys", parameters: { UserName }, isRepeatable: true });
-      return itemsOf(answer, "AccessKeys", "AccessKey").map(({ AccessKeyId, Status, CreateDate }) => ({
+      const response = await ram({ action: "ListAccessKeys", parameters: { UserName }, isRepeatable: true });
+      return itemsOf(response, "AccessKeys", "AccessKey").map(({ AccessKeyId, Status, CreateDate }) => ({
         id: String(AccessKeyId),
         isActive: Status === "Active",
         madeAtMs: Date.parse(String(CreateDate)) || 0,
@@ -73,7 +76,7 @@ async function keyWorks({ stsWith }: Pick<AliCloudClients, "stsWith">, key: Acce
     await stsWith(key)({ action: "GetCallerIdentity", isRepeatable: true });
     return true;
   } catch (error) {
-    if (error instanceof ServiceRefusal && /^(InvalidAccessKeyId|SignatureDoesNotMatch)/.test(error.code))
+    if (error instanceof ServiceRejection && /^(InvalidAccessKeyId|SignatureDoesNotMatch)/.test(error.code))
       return false;
     throw error;
   }

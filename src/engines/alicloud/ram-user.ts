@@ -1,11 +1,11 @@
 // A user of RAM who lives as long as his lease.
 
-import { asInvalid, explained } from "#integrations/clouds/refused-call.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { type AliCloudClient, type AliCloudMount, isAbsent, itemsOf } from "./alicloud-mount.ts";
 import { createKey } from "./credentials.ts";
 import { type RoleRecord, storedRoles } from "./role-paths.ts";
@@ -20,11 +20,11 @@ interface UserFacts extends JsonObject {
   readonly policyNames?: readonly string[];
 }
 
-export const ramUser = defineOutsideSecret<AliCloudMount>()({
+export const ramUser = defineExternalSecret<AliCloudMount>()({
   name: "alicloud",
-  terms: (_mount, { roleName }: UserFacts, settings) => storedRoles.find(settings, roleName),
-  async create(mount, { internal, plan }: { internal: UserFacts; plan: { role: RoleRecord } }, act) {
-    const { ram } = mount.clients(act);
+  terms: (_mount, { roleName }: UserFacts, cachedStorage) => storedRoles.find(cachedStorage, roleName),
+  async create(mount, { internal, plan }: { internal: UserFacts; plan: { role: RoleRecord } }, externalCall) {
+    const { ram } = mount.clients(externalCall);
     const { username } = internal;
     await createUser(ram, username);
     return await afterFirstStep(async () => {
@@ -33,8 +33,8 @@ export const ramUser = defineOutsideSecret<AliCloudMount>()({
       return { access_key: id, secret_key: secret };
     });
   },
-  async exists(mount, { username }, act) {
-    const { ram } = mount.clients(act);
+  async exists(mount, { username }, externalCall) {
+    const { ram } = mount.clients(externalCall);
     try {
       await ram({ action: "GetUser", parameters: { UserName: username }, isRepeatable: true });
       return true;
@@ -43,8 +43,8 @@ export const ramUser = defineOutsideSecret<AliCloudMount>()({
       return await explained("GetUser", Promise.reject(error));
     }
   },
-  revoke: (mount, facts, act) =>
-    explained("deleting the RAM user", deleteUser(mount.clients(act).ram, facts)),
+  revoke: (mount, facts, externalCall) =>
+    explained("deleting the RAM user", deleteUser(mount.clients(externalCall).ram, facts)),
 });
 
 async function createUser(ram: AliCloudClient, UserName: string): Promise<void> {
@@ -55,8 +55,8 @@ async function createUser(ram: AliCloudClient, UserName: string): Promise<void> 
     );
   } catch (error) {
     const { cause, message } = error as Error;
-    const isTaken = cause instanceof ServiceRefusal && cause.code.startsWith("EntityAlreadyExist");
-    throw isTaken ? new RefusedAct("taken", message, { cause }) : asInvalid(error);
+    const isTaken = cause instanceof ServiceRejection && cause.code.startsWith("EntityAlreadyExist");
+    throw isTaken ? new RejectedCallError("taken", message, { cause }) : asInvalid(error);
   }
 }
 

@@ -1,7 +1,7 @@
 // alicloud/role/:name
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -53,18 +53,20 @@ export const rolePaths = defineRoles<AliCloudMount>()({
   update: writes(saveRole, { summary: "Create or update a role. Omitted settings are kept." }),
 });
 
-function saveRole(_mount: AliCloudMount, { settings, fields: sent }: WriteCall<RoleFields>): undefined {
+function saveRole(_mount: AliCloudMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
   const { name = "" } = sent;
-  const role = roleSettings.after(storedRoles.find(settings, name) ?? roleSettings.first, sent);
+  const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   const { roleArn, inlinePolicies, managedPolicies, ttlSeconds, maxTtlSeconds } = role;
   if (roleArn && !/^acs:ram::\d+:role\/.+$/.test(roleArn))
-    refuse("role_arn: expected acs:ram::ACCOUNT:role/NAME");
-  if (roleArn && inlinePolicies.length > 0) refuse("inline_policies must be blank when an arn is present");
-  if (roleArn && managedPolicies.length > 0) refuse("remote_policies must be blank when an arn is present");
+    throwInvalidRequest("role_arn: expected acs:ram::ACCOUNT:role/NAME");
+  if (roleArn && inlinePolicies.length > 0)
+    throwInvalidRequest("inline_policies must be blank when an arn is present");
+  if (roleArn && managedPolicies.length > 0)
+    throwInvalidRequest("remote_policies must be blank when an arn is present");
   if (!roleArn && inlinePolicies.length + managedPolicies.length === 0)
-    refuse("must include an arn, or at least one of inline_policies or remote_policies");
-  if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds) refuse("ttl exceeds max_ttl");
-  storedRoles.write(settings, name, role);
+    throwInvalidRequest("must include an arn, or at least one of inline_policies or remote_policies");
+  if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds) throwInvalidRequest("ttl exceeds max_ttl");
+  storedRoles.write(cachedStorage, name, role);
 }
 
 function documentsIn(sent: unknown): JsonObject[] {
@@ -73,12 +75,12 @@ function documentsIn(sent: unknown): JsonObject[] {
     try {
       documents = sent === "" ? [] : JSON.parse(sent);
     } catch {
-      refuse("inline_policies: expected JSON");
+      throwInvalidRequest("inline_policies: expected JSON");
     }
   }
   const isObject = (one: unknown) => typeof one === "object" && one !== null && !Array.isArray(one);
   if (Array.isArray(documents) && documents.every(isObject)) return JSON.parse(JSON.stringify(documents));
-  return refuse("inline_policies: expected a list of policy documents");
+  return throwInvalidRequest("inline_policies: expected a list of policy documents");
 }
 
 /** The hash names a document, so that Terraform knows it again. */
@@ -92,8 +94,12 @@ function policyIn(text: string): ManagedPolicy {
     text.split(",").map((word) => word.split(/:(.*)/s).map((side) => side.trim())),
   );
   if (!words.name)
-    refuse("remote_policies: policy name is required, as in name:AliyunOSSReadOnlyAccess,type:System");
+    throwInvalidRequest(
+      "remote_policies: policy name is required, as in name:AliyunOSSReadOnlyAccess,type:System",
+    );
   if (!words.type)
-    refuse("remote_policies: policy type is required, as in name:AliyunOSSReadOnlyAccess,type:System");
+    throwInvalidRequest(
+      "remote_policies: policy type is required, as in name:AliyunOSSReadOnlyAccess,type:System",
+    );
   return { name: words.name, type: words.type };
 }

@@ -12,9 +12,9 @@ import { secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { staticUserPaths } from "#integrations/clouds/access-keys/static-user-paths.ts";
 import { owners, STATIC, staticRoles } from "#integrations/clouds/access-keys/static-user-record.ts";
 import { userKeys } from "#integrations/clouds/aws-user-keys.ts";
-import { explained } from "#integrations/clouds/refused-call.ts";
+import { explained } from "#integrations/clouds/rejected-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { NO_ROTATION } from "#sdk/framework/rotation-schedule.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -30,22 +30,23 @@ import { session } from "./creds/session.ts";
 import { fields as roleFields, rolePaths } from "./roles/role.ts";
 
 const rootCredential = rootKeyCredential<AwsMount>(
-  async (mount, act) => {
-    const clients = mount.clients(act);
+  async (mount, externalCall) => {
+    const clients = mount.clients(externalCall);
     const user = await explained("GetUser", clients.iam({ action: "GetUser", isRepeatable: true }));
     return userKeys(
       clients,
-      xmlText(user, "UserName") ?? refuse("the access key in config/root does not belong to an IAM user"),
+      xmlText(user, "UserName") ??
+        throwInvalidRequest("the access key in config/root does not belong to an IAM user"),
     );
   },
-  (settings) => {
-    const root = readRoot(settings);
+  (cachedStorage) => {
+    const root = readRoot(cachedStorage);
     return root?.isRotationSuspended ? undefined : root?.rotation;
   },
 );
 
-const staticCredential = staticUserCredential<AwsMount>((mount, username, act) =>
-  userKeys(mount.clients(act), username),
+const staticCredential = staticUserCredential<AwsMount>((mount, username, externalCall) =>
+  userKeys(mount.clients(externalCall), username),
 );
 
 const vaultImport: VaultImport = {
@@ -115,9 +116,9 @@ async function fillStatic(mount: ImportedMount, name: string, role: VaultRecord)
     );
     return;
   }
-  await mount.change(({ settings, credentials, nowMs }) => {
-    owners.write(settings, username, { role: name });
-    staticRoles.write(settings, name, {
+  await mount.change(({ cachedStorage, credentials, nowMs }) => {
+    owners.write(cachedStorage, username, { role: name });
+    staticRoles.write(cachedStorage, name, {
       username,
       rotation: { ...NO_ROTATION, periodSeconds },
     });

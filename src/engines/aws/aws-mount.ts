@@ -8,15 +8,15 @@ import { awsMountAccount, firstReached } from "#integrations/clouds/aws/mount-ac
 import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
 import type { AwsClient, KeyClients } from "#integrations/clouds/aws-user-keys.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type RootRecord, readRoot } from "./config/root-record.ts";
 
 interface Views {
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   readonly credentials: ReadCredentials;
   readonly signal: AbortSignal;
 }
@@ -39,10 +39,10 @@ export class AwsMount {
   }
 
   /** @throws VaultError invalid_request when config/root has no keys */
-  clients({ settings, credentials, signal }: Views): AwsClients {
-    const root = readRoot(settings);
+  clients({ cachedStorage, credentials, signal }: Views): AwsClients {
+    const root = readRoot(cachedStorage);
     const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
-    if (!root) refuse(`${NO_KEYS} yet`);
+    if (!root) throwInvalidRequest(`${NO_KEYS} yet`);
     const stsApis = stsApisOf(root);
     const account = this.#account.get(JSON.stringify(current ?? [root.identity, stsApis]), () =>
       awsMountAccount({ key: current, identity: root.identity, stsApis }, NO_KEYS, this.context),

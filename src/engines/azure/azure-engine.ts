@@ -2,7 +2,7 @@
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -49,7 +49,7 @@ const addPassword = makesSecret(applicationPassword, {
 const operation: OperationDeclaration<AzureMount, CredsFields> = {
   summary: "Create credentials. They are deleted when their lease expires or is revoked.",
   writes: true,
-  isOutside: true,
+  isExternal: true,
   run: (mount, call) => (requireRole(call).application === "" ? makePrincipal : addPassword).run(mount, call),
 };
 
@@ -66,7 +66,7 @@ const vaultImport: VaultImport = {
     if (config) await mount.write("config", parametersOf(configFields, config));
     for await (const [name, record] of mount.data.records("roles/")) {
       // The API would ask Azure for what they name.
-      await mount.change(({ settings }) => storedRoles.write(settings, name, roleOf(record)), name);
+      await mount.change(({ cachedStorage }) => storedRoles.write(cachedStorage, name, roleOf(record)), name);
       mount.came("Azure roles");
     }
   },
@@ -109,8 +109,8 @@ export const azureEngine = defineEngine<AzureMount>({
   open: (context) => new AzureMount(context),
 });
 
-function requireRole({ settings, fields: { role = "" } }: ReadCall<CredsFields>): RoleRecord {
-  return storedRoles.find(settings, role) ?? refuse(`role '${role}' does not exist`);
+function requireRole({ cachedStorage, fields: { role = "" } }: ReadCall<CredsFields>): RoleRecord {
+  return storedRoles.find(cachedStorage, role) ?? throwInvalidRequest(`role '${role}' does not exist`);
 }
 
 function newCredential(mount: AzureMount, call: ReadCall<CredsFields>) {

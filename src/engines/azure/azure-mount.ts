@@ -7,7 +7,7 @@ import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
 import { givenSecret, ownSecrets } from "#integrations/clouds/azure-own-secret.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   describeIdentity,
   IDENTITY_TOKEN_FIELDS,
@@ -22,14 +22,14 @@ import {
   withRotationFields,
 } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** The name of the queue for calls of Azure. */
 export const AZURE = "azure";
@@ -77,8 +77,8 @@ const NEW_CONFIG: ConfigRecord = { ...configSettings.first, rotation: NO_ROTATIO
 export const configRecord = jsonRecord<ConfigRecord>("azure-config", 1, { defaults: configSettings.first });
 export const CONFIG = "config";
 
-export function readConfig(settings: ReadView): ConfigRecord | undefined {
-  return settings.read(configRecord, CONFIG);
+export function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undefined {
+  return cachedStorage.read(configRecord, CONFIG);
 }
 
 export interface AzureClients {
@@ -102,11 +102,15 @@ export class AzureMount {
   }
 
   /** @throws VaultError invalid_request when `config` is missing */
-  clients({ settings, credentials, signal }: Pick<Act, "settings" | "credentials" | "signal">): AzureClients {
-    const config = readConfig(settings);
-    if (!config) refuse("config is missing: write it first");
+  clients({
+    cachedStorage,
+    credentials,
+    signal,
+  }: Pick<ExternalCall, "cachedStorage" | "credentials" | "signal">): AzureClients {
+    const config = readConfig(cachedStorage);
+    if (!config) throwInvalidRequest("config is missing: write it first");
     const { tenantId, clientId, environment, identity } = config;
-    if (tenantId === "") refuse("config has no tenant_id");
+    if (tenantId === "") throwInvalidRequest("config has no tenant_id");
     const clientSecret = ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? "";
     const used = { tenantId, clientId, environment, clientSecret, identity };
     const of = (part: AzurePart) => mountAccount(used, part, this.context);
@@ -126,22 +130,22 @@ export const configPath = definePath<AzureMount>()(configFields, {
   pattern: "config",
   takesBounds: true,
   summary: "Connection to Azure.",
-  exists: (_mount, { settings }) => settings.has(CONFIG),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
   operations: {
     read: reads(showConfig, { summary: "Read the configuration, without the secret." }),
     update: writes(saveConfig, {
       summary: "Set the application and its secret. Omitted settings are kept.",
     }),
-    delete: writes((_mount, { settings, credentials }) => {
-      settings.delete(CONFIG);
+    delete: writes((_mount, { cachedStorage, credentials }) => {
+      cachedStorage.delete(CONFIG);
       credentials.delete(ROOT, ROOT);
     }),
   },
 });
 
 /** Without a configuration the members are empty, as in Vault. */
-function showConfig(_mount: AzureMount, { settings }: ReadCall<ConfigFields>): Reply {
-  const config = readConfig(settings) ?? { ...NEW_CONFIG, secretLifeSeconds: 0 };
+function showConfig(_mount: AzureMount, { cachedStorage }: ReadCall<ConfigFields>): Response {
+  const config = readConfig(cachedStorage) ?? { ...NEW_CONFIG, secretLifeSeconds: 0 };
   const { disable_automated_rotation, ...own } = configSettings.describe(config);
   return {
     data: {
@@ -155,19 +159,19 @@ function showConfig(_mount: AzureMount, { settings }: ReadCall<ConfigFields>): R
 
 function saveConfig(
   { context }: AzureMount,
-  { settings, credentials, fields: sent, warn }: WriteCall<ConfigFields>,
+  { cachedStorage, credentials, fields: sent, warn }: WriteCall<ConfigFields>,
 ): undefined {
-  const before = readConfig(settings) ?? NEW_CONFIG;
+  const before = readConfig(cachedStorage) ?? NEW_CONFIG;
   const config = changed(before, sent);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   if (config.identity && sent.client_secret)
-    refuse("only one of 'client_secret' or 'identity_token_audience' can be set");
+    throwInvalidRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
   for (const [name, id] of [
     ["tenant_id", config.tenantId],
     ["subscription_id", config.subscriptionId],
   ])
     if (id === "") warn(`cannot call Azure yet: ${name} is missing`);
-  settings.write(configRecord, CONFIG, config);
+  cachedStorage.write(configRecord, CONFIG, config);
   if (sent.client_secret) {
     if (config.clientId === "") warn("cannot call Azure yet: client_secret requires a client_id");
     const value = secretOf({ current: givenSecret(sent.client_secret, context.wallMs()) });
@@ -175,9 +179,9 @@ function saveConfig(
   } else if (config.identity || sent.client_secret === "" || sent.client_id === "")
     credentials.delete(ROOT, ROOT);
   else if (current && before.clientId !== "" && !isSameApplication(before, config))
-    refuse("client_secret is required when client_id or tenant_id changes");
+    throwInvalidRequest("client_secret is required when client_id or tenant_id changes");
   credentials.reschedule(ROOT, ROOT);
-  credentials.retryRefused(AZURE);
+  credentials.retryRejected(AZURE);
 }
 
 function isSameApplication(one: ConfigRecord, other: ConfigRecord): boolean {
@@ -191,22 +195,22 @@ function changed(before: ConfigRecord, sent: FieldValues<ConfigFields>): ConfigR
     identity: withIdentityFields(before.identity, sent),
   };
   const { tenantId, subscriptionId, clientId, identity } = config;
-  if (identity && clientId === "") refuse("client_id is required with identity_token_audience");
+  if (identity && clientId === "") throwInvalidRequest("client_id is required with identity_token_audience");
   const ids = { tenant_id: tenantId, subscription_id: subscriptionId, client_id: clientId };
   for (const [name, id] of Object.entries(ids)) {
-    if (id !== "" && !/^\w[\w.-]*$/.test(id)) refuse(`${name}: expected an ID`);
+    if (id !== "" && !/^\w[\w.-]*$/.test(id)) throwInvalidRequest(`${name}: expected an ID`);
   }
   azureCloud(config.environment);
   return config;
 }
 
 export const rootCredential = rootKeyCredential<AzureMount>(
-  (mount, act) => {
-    const { graph, config } = mount.clients(act);
+  (mount, externalCall) => {
+    const { graph, config } = mount.clients(externalCall);
     return ownSecrets({ application: config, graph, lifeSeconds: config.secretLifeSeconds }, mount.context);
   },
-  (settings) => {
-    const config = readConfig(settings);
+  (cachedStorage) => {
+    const config = readConfig(cachedStorage);
     return config?.isRotationSuspended ? undefined : config?.rotation;
   },
 );

@@ -4,12 +4,12 @@ import { addPassword, passwordsOf, removePassword } from "#integrations/clouds/a
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
-import { explained, explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { unlessAbsent } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret, type LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret, type LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import { AZURE, type AzureMount } from "./azure-mount.ts";
 import { type RoleRecord, storedRoles } from "./role-paths.ts";
 
@@ -37,14 +37,14 @@ export interface PrincipalPlan {
 export const MARK = "coffer-";
 const AUTHORIZATION_VERSION = "api-version=2022-04-01";
 
-export const servicePrincipal = defineOutsideSecret<AzureMount>()({
+export const servicePrincipal = defineExternalSecret<AzureMount>()({
   name: "service_principal",
-  terms(_mount, facts: PrincipalFacts, settings) {
-    const role = storedRoles.find(settings, facts.role);
+  terms(_mount, facts: PrincipalFacts, cachedStorage) {
+    const role = storedRoles.find(cachedStorage, facts.role);
     return role && leaseTerms(role, facts);
   },
-  async create(mount, { internal, plan }: { internal: PrincipalFacts; plan: PrincipalPlan }, act) {
-    const { graph, manager, config } = mount.clients(act);
+  async create(mount, { internal, plan }: { internal: PrincipalFacts; plan: PrincipalPlan }, externalCall) {
+    const { graph, manager, config } = mount.clients(externalCall);
     const { displayName, assignments } = internal;
     const { role, endsAtMs } = plan;
     const { signInAudience, tags } = role;
@@ -60,7 +60,7 @@ export const servicePrincipal = defineOutsideSecret<AzureMount>()({
     const [appId, id] = [String(application.appId), String(application.id)];
     return await afterFirstStep(async () => {
       const post = (path: string, body: object) =>
-        soon(mount, act, () => graph({ method: "POST", path, body }));
+        soon(mount, externalCall, () => graph({ method: "POST", path, body }));
       const principal = await explained(
         "creating a service principal",
         post("/servicePrincipals", { appId }),
@@ -75,7 +75,7 @@ export const servicePrincipal = defineOutsideSecret<AzureMount>()({
         } as const;
         await explained(
           "assigning a role",
-          soon(mount, act, () => manager(put)),
+          soon(mount, externalCall, () => manager(put)),
         );
       }
       const { graph: origin } = azureCloud(config.environment);
@@ -85,28 +85,31 @@ export const servicePrincipal = defineOutsideSecret<AzureMount>()({
       }
       const { secret } = await explained(
         "adding a password",
-        soon(mount, act, () => addPassword(graph, id, { displayName, endsAtMs })),
+        soon(mount, externalCall, () => addPassword(graph, id, { displayName, endsAtMs })),
       );
       return { client_id: appId, client_secret: secret };
     });
   },
-  async exists(mount, facts, act) {
-    const { graph } = mount.clients(act);
+  async exists(mount, facts, externalCall) {
+    const { graph } = mount.clients(externalCall);
     const ids = await explained("finding the application", idsIn(graph, "/applications", facts));
     return ids.length > 0;
   },
   listing: {
     connections: () => [AZURE],
-    async names(mount, _connection, act) {
+    async names(mount, _connection, externalCall) {
       const filter = encodeURIComponent(`startswith(displayName,'${MARK}')`);
       const path = `/applications?$filter=${filter}&$select=displayName`;
-      const found = await explained("listing applications", listAzure(mount.clients(act).graph, path));
+      const found = await explained(
+        "listing applications",
+        listAzure(mount.clients(externalCall).graph, path),
+      );
       return found.map(({ displayName }) => String(displayName));
     },
   },
-  async revoke(mount, facts, act) {
+  async revoke(mount, facts, externalCall) {
     const { assignments, isDeletedForGood } = facts;
-    const { graph, manager } = mount.clients(act);
+    const { graph, manager } = mount.clients(externalCall);
     for (const path of assignments) {
       const call = { method: "DELETE", path: `${path}?${AUTHORIZATION_VERSION}` } as const;
       await explained("removing a role assignment", unlessAbsent(manager(call)));
@@ -125,16 +128,20 @@ export const servicePrincipal = defineOutsideSecret<AzureMount>()({
       const call = { method: "DELETE", path: pathOf(DELETED, id) } as const;
       await explained(
         "permanently deleting the application",
-        soon(mount, act, () => graph(call)),
+        soon(mount, externalCall, () => graph(call)),
       );
     }
     return wasThere || deleted.length > 0 ? undefined : "absent";
   },
 });
 
-const soon = <T>({ context }: AzureMount, act: Act, ask: () => Promise<T>): Promise<T> =>
+const soon = <T>({ context }: AzureMount, externalCall: ExternalCall, ask: () => Promise<T>): Promise<T> =>
   eventually(
-    { context, act, isEarly: ({ status, message }) => status === 404 || NOT_YET_KNOWN.test(message) },
+    {
+      context,
+      externalCall,
+      isEarly: ({ status, message }) => status === 404 || NOT_YET_KNOWN.test(message),
+    },
     ask,
   );
 
@@ -178,15 +185,15 @@ interface PasswordPlan {
   readonly endsAtMs: number;
 }
 
-export const applicationPassword = defineOutsideSecret<AzureMount>()({
+export const applicationPassword = defineExternalSecret<AzureMount>()({
   name: "static_service_principal",
-  terms(_mount, facts: PasswordFacts, settings) {
-    const role = storedRoles.find(settings, facts.role);
+  terms(_mount, facts: PasswordFacts, cachedStorage) {
+    const role = storedRoles.find(cachedStorage, facts.role);
     return role && leaseTerms(role, facts);
   },
-  async create(mount, { internal, plan }: { internal: PasswordFacts; plan: PasswordPlan }, act) {
+  async create(mount, { internal, plan }: { internal: PasswordFacts; plan: PasswordPlan }, externalCall) {
     const { application, displayName } = internal;
-    const { graph } = mount.clients(act);
+    const { graph } = mount.clients(externalCall);
     const { clientId, endsAtMs } = plan;
     const { secret } = await explained(
       "adding a password",
@@ -194,14 +201,14 @@ export const applicationPassword = defineOutsideSecret<AzureMount>()({
     );
     return { client_id: clientId, client_secret: secret };
   },
-  async exists(mount, facts, act) {
-    const { graph } = mount.clients(act);
+  async exists(mount, facts, externalCall) {
+    const { graph } = mount.clients(externalCall);
     const ids = await explained("reading the application", passwordsOf(graph, facts));
     return ids.length > 0;
   },
-  async revoke(mount, facts, act) {
+  async revoke(mount, facts, externalCall) {
     const { application } = facts;
-    const { graph } = mount.clients(act);
+    const { graph } = mount.clients(externalCall);
     const ids = await explained("reading the application", passwordsOf(graph, facts));
     let wasThere = false;
     for (const id of ids)

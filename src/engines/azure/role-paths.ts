@@ -1,14 +1,14 @@
 // azure/roles/:name
 
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
-import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { constant, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, json, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -92,35 +92,40 @@ export const rolePaths = defineRoles<AzureMount>()({
   afterDeletion: "Its credentials are kept until their leases expire.",
   stored: storedRoles,
   describe: roleSettings.describe,
-  update: queriesOutside<AzureMount, RoleFields, RoleRecord>(
+  update: queriesExternal<AzureMount, RoleFields, RoleRecord>(
     {
-      ask: (mount, call, act) => resolved(mount.clients(act), changed(call)),
-      settle: (_mount, role, { settings, fields: { name = "" } }: WriteCall<RoleFields>) =>
-        void storedRoles.write(settings, name, role),
+      ask: (mount, call, externalCall) => resolved(mount.clients(externalCall), changed(call)),
+      commitOutcome: (_mount, role, { cachedStorage, fields: { name = "" } }: WriteCall<RoleFields>) =>
+        void storedRoles.write(cachedStorage, name, role),
     },
     { summary: "Create or change a role. Its roles, groups and application must exist in Azure." },
   ),
 });
 
-function changed({ settings, fields: sent }: ReadCall<RoleFields>): RoleRecord {
-  const role = roleSettings.after(storedRoles.find(settings, sent.name ?? "") ?? NEW, sent);
+function changed({ cachedStorage, fields: sent }: ReadCall<RoleFields>): RoleRecord {
+  const role = roleSettings.after(storedRoles.find(cachedStorage, sent.name ?? "") ?? NEW, sent);
   const { roles, groups, application, isDeletedForGood } = role;
   requireOrder(role);
   if (application !== "" && isDeletedForGood)
-    refuse("permanently_delete must be false if application_object_id is provided");
+    throwInvalidRequest("permanently_delete must be false if application_object_id is provided");
   if (application === "" && roles.length + groups.length === 0)
-    refuse("either Azure role definitions, group definitions, or an Application Object ID must be provided");
+    throwInvalidRequest(
+      "either Azure role definitions, group definitions, or an Application Object ID must be provided",
+    );
   if (application !== "" && !/^\w[\w-]*$/.test(application))
-    refuse("application_object_id: expected an object ID");
+    throwInvalidRequest("application_object_id: expected an object ID");
   if (roles.some(({ scope }) => !/^\/[^?#]*$/.test(scope) || scope.includes("/.")))
-    refuse("azure_roles: each needs a scope, such as /subscriptions/…/resourceGroups/web");
+    throwInvalidRequest("azure_roles: each needs a scope, such as /subscriptions/…/resourceGroups/web");
   return role;
 }
 
 function requireOrder({ ttlSeconds, maxTtlSeconds, explicitMaxTtlSeconds: longest }: RoleRecord): void {
-  if (maxTtlSeconds !== 0 && ttlSeconds > maxTtlSeconds) refuse("ttl cannot be greater than max_ttl");
-  if (longest !== 0 && ttlSeconds > longest) refuse("ttl cannot be greater than explicit_max_ttl");
-  if (longest !== 0 && maxTtlSeconds > longest) refuse("max_ttl cannot be greater than explicit_max_ttl");
+  if (maxTtlSeconds !== 0 && ttlSeconds > maxTtlSeconds)
+    throwInvalidRequest("ttl cannot be greater than max_ttl");
+  if (longest !== 0 && ttlSeconds > longest)
+    throwInvalidRequest("ttl cannot be greater than explicit_max_ttl");
+  if (longest !== 0 && maxTtlSeconds > longest)
+    throwInvalidRequest("max_ttl cannot be greater than explicit_max_ttl");
 }
 
 /** Clients send JSON, or JSON as a text. */
@@ -134,14 +139,15 @@ function listIn<T extends JsonObject>(
     try {
       list = list.trim() === "" ? [] : JSON.parse(list);
     } catch {
-      refuse(`error parsing Azure ${field.slice(6)}: expected JSON`);
+      throwInvalidRequest(`error parsing Azure ${field.slice(6)}: expected JSON`);
     }
   }
-  if (!Array.isArray(list)) refuse(`${field}: expected a list of objects`);
+  if (!Array.isArray(list)) throwInvalidRequest(`${field}: expected a list of objects`);
   return list.map((item: unknown) => {
-    if (typeof item !== "object" || item === null) refuse(`${field}: expected a list of objects`);
+    if (typeof item !== "object" || item === null)
+      throwInvalidRequest(`${field}: expected a list of objects`);
     if (!Object.keys(item).every((name) => (members as readonly string[]).includes(name)))
-      refuse(`${field}: each has ${members.join(", ")}`);
+      throwInvalidRequest(`${field}: each has ${members.join(", ")}`);
     return Object.fromEntries(members.map((name) => [name, String((item as JsonObject)[name] ?? "")])) as T;
   });
 }
@@ -152,12 +158,12 @@ function pathOf(id: string): string {
   return `/${encodedPath(id.replace(/^\/+/, ""))}`;
 }
 
-/** Finds ids by names, and names by ids. @throws VaultError invalid_request, RefusedAct, OutsideError */
+/** Finds ids by names, and names by ids. @throws VaultError invalid_request, RejectedCallError, EgressError */
 async function resolved({ graph, manager, config }: AzureClients, role: RoleRecord): Promise<RoleRecord> {
   const one = (what: string, found: readonly Record<string, unknown>[]) => {
     const [first] = found;
     if (first && found.length === 1) return first;
-    return refuse(
+    return throwInvalidRequest(
       found.length === 0 ? `no ${what}` : `multiple matches found for ${what}. Specify it by ID instead.`,
     );
   };
@@ -165,20 +171,20 @@ async function resolved({ graph, manager, config }: AzureClients, role: RoleReco
   const definitions = "providers/Microsoft.Authorization/roleDefinitions";
   const findRole = async ({ role_id: id, role_name: name, scope }: AzureRole): Promise<AzureRole> => {
     const named = `/subscriptions/${config.subscriptionId}/${definitions}?${filterFor("roleName", name)}&${VERSION}`;
-    const answer = id === "" ? listAzure(manager, named) : read(manager, `${pathOf(id)}?${VERSION}`);
+    const response = id === "" ? listAzure(manager, named) : read(manager, `${pathOf(id)}?${VERSION}`);
     const found = one(
       `role found for role_name: '${name}'`,
-      await explainedToSender("role of Azure", answer),
+      await explainedToSender("role of Azure", response),
     );
     const { roleName } = (found.properties ?? {}) as Record<string, unknown>;
     return { role_name: String(roleName ?? name), role_id: String(found.id), scope };
   };
   const findGroup = async ({ object_id: id, group_name: name }: AzureGroup): Promise<AzureGroup> => {
     const named = `/groups?${filterFor("displayName", name)}`;
-    const answer = id === "" ? listAzure(graph, named) : read(graph, `/groups/${encodeURIComponent(id)}`);
+    const response = id === "" ? listAzure(graph, named) : read(graph, `/groups/${encodeURIComponent(id)}`);
     const found = one(
       `group found for group_name: '${name}'`,
-      await explainedToSender("group of Azure", answer),
+      await explainedToSender("group of Azure", response),
     );
     return { group_name: String(found.displayName ?? name), object_id: String(found.id) };
   };

@@ -1,5 +1,5 @@
 // Removes what is over: questions and decisions, credentials that were lent, and uses of former weeks.
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { APPROVAL_FOLDER, findApproval } from "./approvals/approval.ts";
 import { findLent, LENT_FOLDER } from "./use/lent-credential.ts";
 import { firstKeptUse } from "./use/used.ts";
@@ -7,7 +7,11 @@ import { firstKeptUse } from "./use/used.ts";
 const KEYS_A_STEP = 500;
 
 /** @returns where the next step begins; `undefined`: nothing is left */
-export async function forgetSome(storage: View, nowMs: number, after = ""): Promise<string | undefined> {
+export async function forgetSome(
+  storage: StorageView,
+  nowMs: number,
+  after = "",
+): Promise<string | undefined> {
   const keys = await storage.scan("", { after, limit: KEYS_A_STEP });
   // Uses are the last in order, and each day stands before the next.
   const firstKept = firstKeptUse(nowMs);
@@ -16,7 +20,7 @@ export async function forgetSome(storage: View, nowMs: number, after = ""): Prom
   return looked.length === KEYS_A_STEP ? looked.at(-1) : undefined;
 }
 
-function isOver(storage: View, key: string, nowMs: number): boolean {
+function isOver(storage: StorageView, key: string, nowMs: number): boolean {
   if (key.startsWith(APPROVAL_FOLDER))
     return !findApproval(storage, key.slice(APPROVAL_FOLDER.length), nowMs);
   return !key.startsWith(LENT_FOLDER) || !findLent(storage, key.slice(LENT_FOLDER.length), nowMs);

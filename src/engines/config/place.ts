@@ -1,8 +1,8 @@
 // Where content lies: a namespace in a cluster of its application.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Definition, findDefinition, requireDefinition } from "./namespaces/definition.ts";
 
 export const placeFields = {
@@ -27,17 +27,17 @@ export function namesIn({ application = "", cluster = "", namespace = "" }: Give
   return { application, cluster, namespace };
 }
 
-export function findPlace(settings: ReadView, given: Given): Place | undefined {
+export function findPlace(cachedStorage: ReadStorageView, given: Given): Place | undefined {
   const names = namesIn(given);
-  const definition = findDefinition(settings, { application: names.application, name: names.namespace });
+  const definition = findDefinition(cachedStorage, { application: names.application, name: names.namespace });
   return definition && { ...names, definition };
 }
 
 /** @throws VaultError not_found that says what to write first */
-export function requirePlace(settings: ReadView, given: Given): Place {
+export function requirePlace(cachedStorage: ReadStorageView, given: Given): Place {
   const names = namesIn(given);
   const name = { application: names.application, name: names.namespace };
-  return { ...names, definition: requireDefinition(settings, name) };
+  return { ...names, definition: requireDefinition(cachedStorage, name) };
 }
 
 export function pathOf({ application, cluster, namespace }: PlaceNames): string {
@@ -54,7 +54,7 @@ const MAX_COMMENT_LETTERS = 1000;
 const NAME = /^\w[\w.@-]*$/;
 
 export function requireName(field: string, name: string): string {
-  if (!NAME.test(name)) refuse(`${field}: expected a name of letters, digits and . _ - @`);
+  if (!NAME.test(name)) throwInvalidRequest(`${field}: expected a name of letters, digits and . _ - @`);
   return requireShort(field, name, MAX_NAME_LETTERS);
 }
 
@@ -63,6 +63,6 @@ export function requireComment(field: string, comment: string): string {
 }
 
 function requireShort(field: string, text: string, most: number): string {
-  if (text.length > most) refuse(`${field}: at most ${most} characters`);
+  if (text.length > most) throwInvalidRequest(`${field}: at most ${most} characters`);
   return text;
 }

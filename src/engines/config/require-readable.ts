@@ -1,11 +1,11 @@
 // For requests that expose released settings under another path than their own.
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Layer } from "./effective/layers.ts";
 import type { PlaceNames } from "./place.ts";
 
-type Call = Pick<ReadCall, "request" | "otherPaths">;
+type Call = Pick<ReadCall, "request" | "subRequests">;
 
 /** @param field the parameter that exposes the settings @throws VaultError permission_denied */
 export function requireReadable(
@@ -13,19 +13,19 @@ export function requireReadable(
   field: "data_center" | "inherits" | "public",
   place: PlaceNames,
 ): void {
-  const others = call.otherPaths();
+  const others = call.subRequests();
   const path = dataPathOf(call, others, place);
   // `inherits` and `public` are stored, so they would outlast a temporary grant.
   const isAllowed = field === "data_center" ? others.may("read", path) : others.mayShare(path);
   if (!isAllowed)
     throw new VaultError("permission_denied", `permission denied: ${field} requires read on ${path}`);
   // They also outlast the token, so its login must still have its policies.
-  if (field !== "data_center") others.giver();
+  if (field !== "data_center") others.delegator();
 }
 
 /** A deny rule applies to every release that a read includes. @throws VaultError permission_denied */
 export function requireNotDenied(call: Call, layer: Layer): void {
-  const others = call.otherPaths();
+  const others = call.subRequests();
   const path = dataPathOf(call, others, layer);
   if (!others.denies(path, call.request.path)) return;
   // Any application may inherit a public namespace, so a rule for its whole application does not count.
@@ -36,7 +36,7 @@ export function requireNotDenied(call: Call, layer: Layer): void {
 
 function dataPathOf(
   { request }: Call,
-  others: OtherPaths,
+  others: SubRequests,
   { application, cluster, namespace }: PlaceNames,
 ): string {
   return `${others.mountOf(request.path)?.path}data/${application}/${cluster}/${namespace}`;

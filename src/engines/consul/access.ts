@@ -1,5 +1,5 @@
 // consul/config/access, and calls of Consul's API (developer.hashicorp.com/consul/api-docs/acl/tokens).
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
   type ServerAccess,
@@ -7,13 +7,13 @@ import {
   withAccessFields,
 } from "#sdk/framework/server-access.ts";
 import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface ConsulMount {
   readonly context: MountContext;
@@ -38,27 +38,27 @@ export const accessPath = definePath<ConsulMount>()(fields, {
   pattern: "config/access",
   takesBounds: true,
   summary: "Access to Consul.",
-  exists: (_mount, { settings }) => settings.has(KEY),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),
   operations: {
     read: reads(showAccess, { summary: "Read the address." }),
     update: writes(saveAccess, { summary: "Set the address and the token for Coffer." }),
   },
 });
 
-function showAccess(_mount: ConsulMount, { settings }: ReadCall<AccessFields>): Reply {
-  const { protocol, host } = new URL(requireAccess(settings).url);
+function showAccess(_mount: ConsulMount, { cachedStorage }: ReadCall<AccessFields>): Response {
+  const { protocol, host } = new URL(requireAccess(cachedStorage).url);
   return { data: { address: host, scheme: protocol.slice(0, -1) } };
 }
 
 function saveAccess(
   _mount: ConsulMount,
-  { settings, credentials, fields: sent, warn }: WriteCall<AccessFields>,
+  { cachedStorage, credentials, fields: sent, warn }: WriteCall<AccessFields>,
 ): undefined {
-  const before = settings.read(accessRecord, KEY);
+  const before = cachedStorage.read(accessRecord, KEY);
   const { address: _, scheme: __, ...others } = sent;
   const given = { ...others, address: urlOf(before, sent) };
-  settings.write(accessRecord, KEY, withAccessFields(before, given, warn));
-  credentials.retryRefused(CONSUL);
+  cachedStorage.write(accessRecord, KEY, withAccessFields(before, given, warn));
+  credentials.retryRejected(CONSUL);
 }
 
 function urlOf(before: ServerAccess | undefined, sent: WriteCall<AccessFields>["fields"]): string {
@@ -66,26 +66,26 @@ function urlOf(before: ServerAccess | undefined, sent: WriteCall<AccessFields>["
   const knownScheme = known?.protocol.slice(0, -1);
   const { address = "", scheme = knownScheme } = sent;
   if (before && address === "" && scheme === knownScheme) return before.url;
-  const host = address || known?.host || refuse("address is missing");
+  const host = address || known?.host || throwInvalidRequest("address is missing");
   return host.includes("://") ? host : `${scheme || "http"}://${host}`;
 }
 
-function requireAccess(settings: ReadView): ServerAccess {
+function requireAccess(cachedStorage: ReadStorageView): ServerAccess {
   return (
-    settings.read(accessRecord, KEY) ??
-    refuse(
+    cachedStorage.read(accessRecord, KEY) ??
+    throwInvalidRequest(
       "access credentials for the backend itself haven't been configured; please configure them at the '/config/access' endpoint",
     )
   );
 }
 
-/** @returns the answer's JSON. @throws VaultError invalid_request, RefusedAct, OutsideError */
+/** @returns the answer's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export function callConsul(
   { context }: ConsulMount,
   call: ApiCall,
-  act: Pick<Act, "settings" | "signal">,
+  externalCall: Pick<ExternalCall, "cachedStorage" | "signal">,
 ): Promise<unknown> {
-  const server = serverOf(requireAccess(act.settings), "Consul", "X-Consul-Token");
-  const isRefusal = (reason: string) => WRONG_RIGHTS.test(reason);
-  return callApi(context.outside, { ...server, isRefusal }, call, act);
+  const server = serverOf(requireAccess(externalCall.cachedStorage), "Consul", "X-Consul-Token");
+  const isRejection = (reason: string) => WRONG_RIGHTS.test(reason);
+  return callApi(context.egress, { ...server, isRejection }, call, externalCall);
 }

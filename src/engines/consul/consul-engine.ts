@@ -1,11 +1,11 @@
 // consul: ACL tokens of Consul that live as long as their leases.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import { ApiRefusal, isFound } from "#sdk/framework/server-api.ts";
+import { ApiRejection, isFound } from "#sdk/framework/server-api.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall } from "#sdk/logical/path.ts";
@@ -32,31 +32,33 @@ const MARK = "Coffer ";
 
 const nameFields = { name: text("Name of the role.") };
 
-const token = defineOutsideSecret<ConsulMount>()({
+const token = defineExternalSecret<ConsulMount>()({
   name: "token",
-  terms: (_mount, { role }: TokenFacts, settings) => storedRoles.find(settings, role),
-  async create(mount, { internal, plan }: { internal: TokenFacts; plan: TokenPlan }, act) {
+  terms: (_mount, { role }: TokenFacts, cachedStorage) => storedRoles.find(cachedStorage, role),
+  async create(mount, { internal, plan }: { internal: TokenFacts; plan: TokenPlan }, externalCall) {
     const { role, description } = plan;
     const { accessor, namespace, partition } = internal;
     const body = { AccessorID: accessor, Description: description, ...rightsOf(role) };
     const path = `/v1/acl/token${placeOf(internal)}`;
-    const made = (await callConsul(mount, { method: "PUT", path, body }, act)) as { SecretID?: unknown };
+    const made = (await callConsul(mount, { method: "PUT", path, body }, externalCall)) as {
+      SecretID?: unknown;
+    };
     if (typeof made?.SecretID !== "string") throw new TypeError("the Consul response contains no token");
     return { token: made.SecretID, accessor, local: role.isLocal, consul_namespace: namespace, partition };
   },
-  exists: (mount, facts, act) => hasToken(mount, facts, act),
+  exists: (mount, facts, externalCall) => hasToken(mount, facts, externalCall),
   listing: {
     connections: () => [CONSUL],
-    async names(mount, _connection, act) {
-      const tokens = await callConsul(mount, { method: "GET", path: "/v1/acl/tokens" }, act);
+    async names(mount, _connection, externalCall) {
+      const tokens = await callConsul(mount, { method: "GET", path: "/v1/acl/tokens" }, externalCall);
       return (tokens as { AccessorID: string; Description?: string }[])
         .filter(({ Description = "" }) => Description.startsWith(MARK))
         .map(({ AccessorID }) => AccessorID);
     },
   },
   /** Consul says yes where there is none. */
-  async revoke(mount, facts, act) {
-    await callConsul(mount, { method: "DELETE", path: pathOf(facts) }, act);
+  async revoke(mount, facts, externalCall) {
+    await callConsul(mount, { method: "DELETE", path: pathOf(facts) }, externalCall);
   },
 });
 
@@ -107,10 +109,10 @@ export const consulEngine = defineEngine<ConsulMount>({
 
 function prepare(
   _mount: ConsulMount,
-  { settings, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
-  const role = storedRoles.find(settings, name);
-  if (!role) refuse(`role ${JSON.stringify(name)} not found`);
+  const role = storedRoles.find(cachedStorage, name);
+  if (!role) throwInvalidRequest(`role ${JSON.stringify(name)} not found`);
   const accessor = randomUuid();
   const { namespace, partition, ttlSeconds, maxTtlSeconds } = role;
   return {
@@ -158,12 +160,12 @@ function pathOf(facts: TokenFacts): string {
 /**
  * Versions before 1.12 answer 403 for a token that does not exist, as when Coffer's own is not good any more.
  */
-async function hasToken(mount: ConsulMount, facts: TokenFacts, act: Act): Promise<boolean> {
+async function hasToken(mount: ConsulMount, facts: TokenFacts, externalCall: ExternalCall): Promise<boolean> {
   try {
-    return await isFound(callConsul(mount, { method: "GET", path: pathOf(facts) }, act));
+    return await isFound(callConsul(mount, { method: "GET", path: pathOf(facts) }, externalCall));
   } catch (error) {
-    if (!(error instanceof ApiRefusal && error.status === 403)) throw error;
-    await callConsul(mount, { method: "GET", path: "/v1/acl/token/self" }, act);
+    if (!(error instanceof ApiRejection && error.status === 403)) throw error;
+    await callConsul(mount, { method: "GET", path: "/v1/acl/token/self" }, externalCall);
     return false;
   }
 }

@@ -1,5 +1,5 @@
 // consul/roles/:name
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { constant, type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
 import { textList, wholeTexts } from "#sdk/logical/fields/collections.ts";
@@ -57,16 +57,16 @@ export const rolePaths = defineRoles<ConsulMount>()({
 });
 
 /** Takes the place of the whole role, as in Vault. */
-function saveRole(_mount: ConsulMount, { settings, fields: sent }: WriteCall<RoleFields>): undefined {
-  if (sent.policy) refuse(OLD_TOKENS);
+function saveRole(_mount: ConsulMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
+  if (sent.policy) throwInvalidRequest(OLD_TOKENS);
   const role = roleSettings.after(roleSettings.first, sent);
   const { policies, roles, serviceIdentities, nodeIdentities } = role;
   if ([policies, roles, serviceIdentities, nodeIdentities].every((list) => list.length === 0)) {
-    refuse(
+    throwInvalidRequest(
       "Use either a policy document, a list of policies or roles, or a set of service or node identities, depending on your Consul version",
     );
   }
   if (nodeIdentities.some((one) => !/^[^:]+:[^:]+$/.test(one)))
-    refuse('node_identities: expected a node and its datacenter, such as "node1:dc1"');
-  storedRoles.write(settings, sent.name ?? "", role);
+    throwInvalidRequest('node_identities: expected a node and its datacenter, such as "node1:dc1"');
+  storedRoles.write(cachedStorage, sent.name ?? "", role);
 }

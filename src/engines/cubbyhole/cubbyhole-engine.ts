@@ -1,13 +1,13 @@
 // cubbyhole: secrets that only one token can access; even root cannot read those of another. When a token is
 // revoked, the token service deletes everything below `<cubbyhole id>/`.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
 import { objectOf } from "#sdk/framework/json/body-object.ts";
 import { scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 const pathFields = { path: text("Path of the secret.") };
 type Call = ReadCall<typeof pathFields>;
@@ -41,19 +41,19 @@ export const cubbyholeEngine = defineEngine<null>({
 function storagePathOf({ caller, fields }: Call): string {
   if (caller?.cubbyholeId !== undefined) return `${caller.cubbyholeId}/${fields.path ?? ""}`;
   const reason = "cubbyhole operations are only supported by 'service' type tokens";
-  refuse(reason);
+  throwInvalidRequest(reason);
 }
 
-function readOwn(_engine: null, call: Call): Reply | undefined {
+function readOwn(_engine: null, call: Call): Response | undefined {
   const rawData = call.storage.read(cubbyholeRecord, storagePathOf(call));
   return rawData && { rawData };
 }
 
 function writeOwn(_engine: null, call: WriteCall<typeof pathFields>): undefined {
   const path = storagePathOf(call);
-  if (call.fields.path === "") refuse("missing path");
+  if (call.fields.path === "") throwInvalidRequest("missing path");
   const { parameters } = call.request;
-  if (parameters.size === 0) refuse("missing data fields");
+  if (parameters.size === 0) throwInvalidRequest("missing data fields");
   call.storage.write(cubbyholeRecord, path, objectOf(parameters));
   // Writes the guard record on which a revocation depends, so that it cannot miss this write.
   call.storage.write(cubbyholeRecord, guardOf(path), NOTHING);
@@ -68,10 +68,10 @@ function deleteOwn(_engine: null, call: WriteCall<typeof pathFields>): undefined
   if (call.fields.path !== "") call.storage.delete(path);
 }
 
-async function listOwn(_engine: null, call: Call): Promise<Reply> {
+async function listOwn(_engine: null, call: Call): Promise<Response> {
   return { data: { keys: await call.storage.list(storagePathOf(call)) } };
 }
 
-async function scanOwn(_engine: null, call: Call): Promise<Reply> {
+async function scanOwn(_engine: null, call: Call): Promise<Response> {
   return { data: { keys: await scanNames(call.storage, storagePathOf(call)) } };
 }

@@ -58,11 +58,11 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
     ...rotationOfVault(record),
     verify_connection: false,
   });
-  const isWritten = await mount.change(({ settings }) => {
-    const written = readConnection(settings, name);
+  const isWritten = await mount.change(({ cachedStorage }) => {
+    const written = readConnection(cachedStorage, name);
     // Only the import does not log in.
     const verifiesConnection = record.verify_connection ?? true;
-    if (written) storeConnection(settings, name, { ...written, verifiesConnection });
+    if (written) storeConnection(cachedStorage, name, { ...written, verifiesConnection });
     return written !== undefined;
   }, `config/${name}`);
   if (isWritten) mount.came("database connections");
@@ -108,12 +108,12 @@ async function fillStaticRole(mount: ImportedMount, name: string, record: VaultR
     skip_import_rotation: true,
     ...(type === "password" && { password }),
   });
-  await mount.change(({ settings, credentials }) => {
-    const role = staticRoles.find(settings, name);
-    const connection = role && readConnection(settings, role.connection);
+  await mount.change(({ cachedStorage, credentials }) => {
+    const role = staticRoles.find(cachedStorage, name);
+    const connection = role && readConnection(cachedStorage, role.connection);
     if (!role || !connection) return;
     const skipsImportRotation = record.skip_import_rotation ?? false;
-    staticRoles.write(settings, name, { ...role, skipsImportRotation });
+    staticRoles.write(cachedStorage, name, { ...role, skipsImportRotation });
     credentials.put(STATIC, name, {
       connection: role.connection,
       width: widthOf(connection),

@@ -4,19 +4,19 @@ import { parseDurationMs } from "#lib/base/duration.ts";
 import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { valuesToTry } from "#sdk/logical/effects/credentials.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type ConnectionRecord, ROOT, requireKnown, widthOf } from "./config/connection-record.ts";
 import { pluginOf } from "./plugins/all.ts";
-import { type DatabasePlugin, type Line, LoginRefused, type Session } from "./plugins/plugin.ts";
-import { type ActTime, SessionPool } from "./plugins/session-pool.ts";
+import { type DatabasePlugin, type Line, LoginRejected, type Session } from "./plugins/plugin.ts";
+import { type ExternalCallTime, SessionPool } from "./plugins/session-pool.ts";
 
 export type DatabaseContext = Pick<
   MountContext,
-  "databases" | "outside" | "logger" | "makePassword" | "pause" | "wallMs" | "keyWork" | "limits"
+  "databases" | "egress" | "logger" | "makePassword" | "pause" | "wallMs" | "keyWork" | "limits"
 >;
 
 interface Views {
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   readonly credentials: ReadCredentials;
 }
 
@@ -35,22 +35,22 @@ export class DatabaseMount {
     this.context = context;
   }
 
-  /** With a stored connection, or a deleted one. @throws RefusedAct, OutsideError, VaultError */
+  /** With a stored connection, or a deleted one. @throws RejectedCallError, EgressError, VaultError */
   withDatabase<T>(
     name: string,
-    act: ActTime & Views,
+    externalCall: ExternalCallTime & Views,
     work: (session: Session, connection: ConnectionRecord) => Promise<T>,
   ): Promise<T> {
-    const connection = requireKnown(act.settings, name);
+    const connection = requireKnown(externalCall.cachedStorage, name);
     const server = this.#serverOf(name, connection);
-    server.passwords = passwordsOf(act.credentials.find(ROOT, name));
-    return server.pool.use(act, (session) => work(session, connection));
+    server.passwords = passwordsOf(externalCall.credentials.find(ROOT, name));
+    return server.pool.use(externalCall, (session) => work(session, connection));
   }
 
   /** Logs in once, with settings that are not stored as they are. */
   async useOnce(
     { connection, passwords }: { connection: ConnectionRecord; passwords: readonly string[] },
-    time: ActTime,
+    time: ExternalCallTime,
     work: (session: Session) => Promise<void> = async (session) => session.verify?.(time.remainingMs()),
   ): Promise<void> {
     const pool = this.#poolOf(connection, () => passwords);
@@ -86,7 +86,7 @@ export class DatabaseMount {
     const { max_idle_connections: idle = 0, max_connection_lifetime: lifetime = 0 } = connection.details;
     const lifetimeMs = parseDurationMs(lifetime as string | number);
     return new SessionPool({
-      outside: this.context.outside,
+      egress: this.context.egress,
       clock: this.context,
       programs: this.context.databases,
       maxIdle: Math.min(Number(idle) || widthOf(connection), widthOf(connection)),
@@ -107,7 +107,7 @@ async function logIn(
   try {
     return await plugin.connect(settings, first, line);
   } catch (error) {
-    if (!(error instanceof LoginRefused) || others.length === 0) throw error;
+    if (!(error instanceof LoginRejected) || others.length === 0) throw error;
     return logIn(plugin, settings, others, line);
   }
 }

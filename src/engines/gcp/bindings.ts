@@ -2,7 +2,7 @@
 import { HclError, type HclPosition } from "#lib/base/hcl/ast.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { callsOf } from "./iam-resource.ts";
 
 /** Roles by the name of the resource. */
@@ -27,9 +27,9 @@ export function parseBindings(text: string): Bindings {
     requireKnown(reader);
   } catch (error) {
     if (!(error instanceof HclError)) throw error;
-    refuseAt(error.position);
+    rejectAt(error.position);
   }
-  if (bindings.size === 0) refuse("unable to parse any bindings from given bindings HCL");
+  if (bindings.size === 0) throwInvalidRequest("unable to parse any bindings from given bindings HCL");
   return Object.fromEntries([...bindings].map(([resource, roles]) => [resource, [...roles]]));
 }
 
@@ -48,19 +48,19 @@ function decoded(text: string): string {
 
 function requireRole(role: string): string {
   if (ROLE.test(role)) return role;
-  return refuse(
+  return throwInvalidRequest(
     'unable to parse bindings: invalid role: it must be "roles/X", "projects/X/roles/Y" or "organizations/X/roles/Y"',
   );
 }
 
 function requireKnown(reader: HclReader): void {
   const [unknown] = reader.unread();
-  if (unknown) refuseAt(unknown.keys[0].position);
+  if (unknown) rejectAt(unknown.keys[0].position);
 }
 
 /** Without the text there, which may be anything. */
-function refuseAt({ line, column }: HclPosition): never {
-  refuse(
+function rejectAt({ line, column }: HclPosition): never {
+  throwInvalidRequest(
     `unable to parse bindings: line ${line}, column ${column}: expected resource "NAME" { roles = ["ROLE"] }`,
   );
 }

@@ -11,14 +11,14 @@ import {
   type NewKey,
   RSA_2048,
 } from "#integrations/clouds/gcp/service-accounts.ts";
-import { explained, explainedToSender } from "#integrations/clouds/refused-call.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
-import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
@@ -61,12 +61,13 @@ const fields = {
 type KeyFields = typeof fields;
 
 /** Keys of service accounts. Google chooses their ids, so a lease is recorded with the answer. */
-const accountKey = defineOutsideSecret<GcpMount>()({
+const accountKey = defineExternalSecret<GcpMount>()({
   name: KEY,
-  terms: (_mount, _facts: KeyFacts, settings) => readConfig(settings),
+  terms: (_mount, _facts: KeyFacts, cachedStorage) => readConfig(cachedStorage),
   create: () => Promise.reject(new TypeError("a key is made with an answer")),
-  exists: (mount, key, act) => explained("finding the key", hasKey(mount.google(act), key, act.signal)),
-  revoke: (mount, key, act) => endKey(mount, key, act),
+  exists: (mount, key, externalCall) =>
+    explained("finding the key", hasKey(mount.google(externalCall), key, externalCall.signal)),
+  revoke: (mount, key, externalCall) => endKey(mount, key, externalCall),
 });
 
 interface Given {
@@ -101,7 +102,7 @@ const vaultImport: VaultImport = {
       const { EmailOrId: email, Project: project, TokenScopes, Ttl: ttlSeconds = 0 } = record;
       const kept = { email, project, scopes: listOf(TokenScopes), ttlSeconds };
       const path = IMPERSONATED + name;
-      await mount.change(({ settings }) => settings.write(impersonatedRecord, path, kept), path);
+      await mount.change(({ cachedStorage }) => cachedStorage.write(impersonatedRecord, path, kept), path);
       mount.came("Google Cloud accounts");
     }
   },
@@ -145,18 +146,19 @@ export const gcpEngine = defineEngine<GcpMount>({
 function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
   const operation = delegates<GcpMount, KeyFields, Given>(
     {
-      async ask(mount, call, act) {
+      async ask(mount, call, externalCall) {
         const { owner, account } = requireAccount(call, folder);
         const { key_algorithm: algorithm, key_type: type } = call.fields;
-        const make = () => createKey(mount.google(act), account, { algorithm, type, signal: act.signal });
+        const make = () =>
+          createKey(mount.google(externalCall), account, { algorithm, type, signal: externalCall.signal });
         // A new account is known after some seconds.
         const isEarly = ({ status }: { status: number }) => status === 404;
-        const making = eventually({ context: mount.context, act, isEarly }, make);
+        const making = eventually({ context: mount.context, externalCall, isEarly }, make);
         const key = await explainedToSender("creating a key", making);
         return { key, facts: { owner, account, id: key.id } };
       },
-      settle(_mount, { key, facts }, { settings, fields: sent }) {
-        const { ttlSeconds, maxTtlSeconds } = readConfig(settings);
+      commitOutcome(_mount, { key, facts }, { cachedStorage, fields: sent }) {
+        const { ttlSeconds, maxTtlSeconds } = readConfig(cachedStorage);
         return {
           data: { private_key_data: key.data, key_algorithm: key.algorithm, key_type: key.type },
           secret: {
@@ -169,9 +171,9 @@ function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
           },
         };
       },
-      async withdraw(mount, { facts }, act) {
-        if ((await endKey(mount, facts, act)) === "absent")
-          throw new RefusedAct("not yet known", "the key is not yet visible in Google Cloud");
+      async withdraw(mount, { facts }, externalCall) {
+        if ((await endKey(mount, facts, externalCall)) === "absent")
+          throw new RejectedCallError("not yet known", "the key is not yet visible in Google Cloud");
       },
     },
     { summary: "Create a key. It is deleted when its lease expires or is revoked." },
@@ -184,29 +186,35 @@ function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
 }
 
 function requireAccount(
-  { settings, credentials, fields: { name = "" } }: ReadCall<KeyFields>,
+  { cachedStorage, credentials, fields: { name = "" } }: ReadCall<KeyFields>,
   folder: string,
 ): { owner: string; account: string } {
   const kind = folder === ROLESETS ? "role set" : "static account";
   const owner = folder + name;
-  const record = readAccount(settings, owner);
-  if (!record) refuse(`${kind} "${name}" does not exists`);
+  const record = readAccount(cachedStorage, owner);
+  if (!record) throwInvalidRequest(`${kind} "${name}" does not exists`);
   if (record.secretType !== KEY)
-    refuse(`${kind} "${name}" cannot generate service account keys (has secret type ${record.secretType})`);
+    throwInvalidRequest(
+      `${kind} "${name}" cannot generate service account keys (has secret type ${record.secretType})`,
+    );
   const account = findAccount(credentials, owner)?.email;
   return account
     ? { owner, account }
-    : refuse(`${kind} "${name}" has no service account yet: try again soon`);
+    : throwInvalidRequest(`${kind} "${name}" has no service account yet: try again soon`);
 }
 
-async function endKey(mount: GcpMount, key: KeyFacts, act: Act): Promise<"absent" | undefined> {
+async function endKey(
+  mount: GcpMount,
+  key: KeyFacts,
+  externalCall: ExternalCall,
+): Promise<"absent" | undefined> {
   const { owner, account } = key;
   try {
-    return (await deleteKey(mount.google(act), key, act.signal)) ? undefined : "absent";
+    return (await deleteKey(mount.google(externalCall), key, externalCall.signal)) ? undefined : "absent";
   } catch (error) {
     // Google says that also of accounts that do not exist any more, with all their keys.
-    const isForbidden = error instanceof ServiceRefusal && error.status === 403;
-    if (isForbidden && findAccount(act.credentials, owner)?.email !== account) return undefined;
+    const isForbidden = error instanceof ServiceRejection && error.status === 403;
+    if (isForbidden && findAccount(externalCall.credentials, owner)?.email !== account) return undefined;
     return await explained("deleting a key", Promise.reject(error));
   }
 }
@@ -229,8 +237,8 @@ async function fillAccount(
       },
     }),
   };
-  await mount.change(({ settings, credentials }) => {
-    settings.write(accountRecord, path, { secretType, scopes: listOf(token?.Scopes) });
+  await mount.change(({ cachedStorage, credentials }) => {
+    cachedStorage.write(accountRecord, path, { secretType, scopes: listOf(token?.Scopes) });
     credentials.put(ACCOUNT, path, { connection: GCP, value: secretOf({ account, remainders: [] }) });
   }, path);
   mount.came("Google Cloud accounts");

@@ -9,7 +9,7 @@ import {
 } from "#integrations/clouds/gcp/federation-fields.ts";
 import { type FederatedAccount, GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
 import { givenKey, ownKeys } from "#integrations/clouds/gcp-own-key.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import {
   describeWholeRotation,
@@ -19,14 +19,14 @@ import {
   withRotationFields,
 } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, seconds, secretText } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** The name of the queue for calls of Google Cloud. */
 export const GCP = "gcp";
@@ -41,9 +41,9 @@ export class GcpMount {
   }
 
   /** @throws VaultError invalid_request when the server cannot give what is needed */
-  google({ credentials, settings }: Pick<Act, "credentials" | "settings">): GoogleApi {
+  google({ credentials, cachedStorage }: Pick<ExternalCall, "credentials" | "cachedStorage">): GoogleApi {
     const keyFile = ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? "";
-    const used = { keyFile, federated: readConfig(settings).federated };
+    const used = { keyFile, federated: readConfig(cachedStorage).federated };
     return this.#google.get(JSON.stringify(used), () => GoogleApi.forMount(used, this.context));
   }
 }
@@ -71,8 +71,8 @@ const NEW_CONFIG: ConfigRecord = { ...configSettings.first, rotation: NO_ROTATIO
 export const configRecord = jsonRecord<ConfigRecord>("gcp-config", 1);
 export const CONFIG = "config";
 
-export function readConfig(settings: ReadView): ConfigRecord {
-  return settings.read(configRecord, CONFIG) ?? NEW_CONFIG;
+export function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
+  return cachedStorage.read(configRecord, CONFIG) ?? NEW_CONFIG;
 }
 
 export const configPath = definePath<GcpMount>()(fields, {
@@ -87,9 +87,9 @@ export const configPath = definePath<GcpMount>()(fields, {
   },
 });
 
-function showConfig(_mount: GcpMount, { settings }: ReadCall<ConfigFields>): Reply | undefined {
-  if (!settings.has(CONFIG)) return undefined;
-  const config = readConfig(settings);
+function showConfig(_mount: GcpMount, { cachedStorage }: ReadCall<ConfigFields>): Response | undefined {
+  if (!cachedStorage.has(CONFIG)) return undefined;
+  const config = readConfig(cachedStorage);
   return {
     data: {
       ...configSettings.describe(config),
@@ -101,32 +101,35 @@ function showConfig(_mount: GcpMount, { settings }: ReadCall<ConfigFields>): Rep
 
 function saveConfig(
   { context }: GcpMount,
-  { settings, credentials, fields: sent, warn }: WriteCall<ConfigFields>,
+  { cachedStorage, credentials, fields: sent, warn }: WriteCall<ConfigFields>,
 ): undefined {
-  const before = readConfig(settings);
+  const before = readConfig(cachedStorage);
   const config: ConfigRecord = {
     ...configSettings.after(before, sent),
     rotation: withRotationFields(before.rotation, sent),
     federated: withFederationFields(before.federated, sent),
   };
   if (config.federated && sent.credentials)
-    refuse("only one of 'credentials' or 'identity_token_audience' can be set");
-  settings.write(configRecord, CONFIG, config);
+    throwInvalidRequest("only one of 'credentials' or 'identity_token_audience' can be set");
+  cachedStorage.write(configRecord, CONFIG, config);
   if (sent.credentials) {
     const value = secretOf({ current: givenKey(sent.credentials, context.wallMs(), warn) });
     credentials.put(ROOT, ROOT, { connection: GCP, value });
   } else if (config.federated || sent.credentials === "") credentials.delete(ROOT, ROOT);
   credentials.reschedule(ROOT, ROOT);
-  credentials.retryRefused(GCP);
+  credentials.retryRejected(GCP);
 }
 
 export const rootCredential = rootKeyCredential<GcpMount>(
-  async (mount, act) => {
-    const { current } = ringOf(act.credentials.find(ROOT, ROOT)?.current);
-    return ownKeys(mount.google(act), current?.secret ?? "", { context: mount.context, signal: act.signal });
+  async (mount, externalCall) => {
+    const { current } = ringOf(externalCall.credentials.find(ROOT, ROOT)?.current);
+    return ownKeys(mount.google(externalCall), current?.secret ?? "", {
+      context: mount.context,
+      signal: externalCall.signal,
+    });
   },
-  (settings) => {
-    const { isRotationSuspended, rotation } = readConfig(settings);
+  (cachedStorage) => {
+    const { isRotationSuspended, rotation } = readConfig(cachedStorage);
     return isRotationSuspended ? undefined : rotation;
   },
 );

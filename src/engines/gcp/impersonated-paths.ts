@@ -1,15 +1,15 @@
 // gcp/impersonated-account/:name creates tokens of a service account by impersonation, without a key.
 
 import { findAccount } from "#integrations/clouds/gcp/service-accounts.ts";
-import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { accountLists, type NameFields, nameFields } from "./accounts/account-operations.ts";
 import { type GcpMount, readConfig } from "./gcp-mount.ts";
 import { describeToken } from "./token-paths.ts";
@@ -41,11 +41,11 @@ export const impersonatedPaths: AnyPath<GcpMount>[] = [
     pattern: "impersonated-account/:name",
     takesBounds: true,
     summary: "An impersonated account: a service account whose tokens are created without a key.",
-    exists: (_mount, { settings, fields: { name = "" } }) => settings.has(IMPERSONATED + name),
+    exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(IMPERSONATED + name),
     operations: {
       read: reads(
-        (_mount, { settings, fields: { name = "" } }) => {
-          const record = readRecord(settings, name);
+        (_mount, { cachedStorage, fields: { name = "" } }) => {
+          const record = readRecord(cachedStorage, name);
           if (!record) return undefined;
           const { email, project, scopes, ttlSeconds } = record;
           const place = { service_account_email: email, service_account_project: project };
@@ -53,51 +53,52 @@ export const impersonatedPaths: AnyPath<GcpMount>[] = [
         },
         { summary: "Read an impersonated account." },
       ),
-      update: queriesOutside<GcpMount, ImpersonatedFields, ImpersonatedRecord>(
+      update: queriesExternal<GcpMount, ImpersonatedFields, ImpersonatedRecord>(
         {
-          async ask(mount, call, act) {
+          async ask(mount, call, externalCall) {
             const wanted = changed(call);
-            const finding = findAccount(mount.google(act), wanted.email, act.signal);
+            const finding = findAccount(mount.google(externalCall), wanted.email, externalCall.signal);
             const found = await explainedToSender("finding the service account", finding);
             return { ...wanted, ...found };
           },
-          settle: (_mount, record, { settings, fields: { name = "" } }) =>
-            void settings.write(impersonatedRecord, IMPERSONATED + name, record),
+          commitOutcome: (_mount, record, { cachedStorage, fields: { name = "" } }) =>
+            void cachedStorage.write(impersonatedRecord, IMPERSONATED + name, record),
         },
         { summary: "Create or change an impersonated account. The service account must exist." },
       ),
       delete: writes(
-        (_mount, { settings, fields: { name = "" } }) => void settings.delete(IMPERSONATED + name),
+        (_mount, { cachedStorage, fields: { name = "" } }) => void cachedStorage.delete(IMPERSONATED + name),
       ),
     },
   }),
   tokenPath(),
 ];
 
-function readRecord(settings: ReadView, name: string): ImpersonatedRecord | undefined {
-  return settings.read(impersonatedRecord, IMPERSONATED + name);
+function readRecord(cachedStorage: ReadStorageView, name: string): ImpersonatedRecord | undefined {
+  return cachedStorage.read(impersonatedRecord, IMPERSONATED + name);
 }
 
-function changed({ settings, fields: sent }: ReadCall<ImpersonatedFields>): ImpersonatedRecord {
-  const before = readRecord(settings, sent.name ?? "");
+function changed({ cachedStorage, fields: sent }: ReadCall<ImpersonatedFields>): ImpersonatedRecord {
+  const before = readRecord(cachedStorage, sent.name ?? "");
   const email = sent.service_account_email ?? before?.email ?? "";
-  if (email === "") refuse("email is required");
-  if (before && before.email !== email) refuse("cannot update email");
+  if (email === "") throwInvalidRequest("email is required");
+  if (before && before.email !== email) throwInvalidRequest("cannot update email");
   const scopes = sent.token_scopes ?? before?.scopes ?? [];
-  if (scopes.length === 0) refuse("non-empty token_scopes must be provided for generating secrets");
+  if (scopes.length === 0)
+    throwInvalidRequest("non-empty token_scopes must be provided for generating secrets");
   return { email, project: "", scopes, ttlSeconds: sent.ttl ?? before?.ttlSeconds ?? 0 };
 }
 
 const HOUR_SECONDS = 3600;
 
 function tokenPath(): AnyPath<GcpMount> {
-  const operation = queriesOutside<GcpMount, NameFields, JsonObject>(
+  const operation = queriesExternal<GcpMount, NameFields, JsonObject>(
     {
-      async ask(mount, { settings, fields: { name = "" } }, act) {
+      async ask(mount, { cachedStorage, fields: { name = "" } }, externalCall) {
         const { email, scopes, ttlSeconds } =
-          readRecord(settings, name) ??
-          refuse(`impersonated account ${JSON.stringify(name)} does not exists`);
-        const { maxTtlSeconds } = readConfig(settings);
+          readRecord(cachedStorage, name) ??
+          throwInvalidRequest(`impersonated account ${JSON.stringify(name)} does not exists`);
+        const { maxTtlSeconds } = readConfig(cachedStorage);
         const lifetime = `${Math.min(ttlSeconds || HOUR_SECONDS, maxTtlSeconds || Infinity)}s`;
         const url = `https://iamcredentials.googleapis.com/v1/projects/-/serviceAccounts/${encodeURIComponent(email)}:generateAccessToken`;
         const call = {
@@ -105,10 +106,10 @@ function tokenPath(): AnyPath<GcpMount> {
           url,
           body: { scope: scopes, lifetime },
           isRepeatable: true,
-          signal: act.signal,
+          signal: externalCall.signal,
         } as const;
-        const answer = await explainedToSender("creating a token", mount.google(act).call(call));
-        const { accessToken, expireTime } = answer;
+        const response = await explainedToSender("creating a token", mount.google(externalCall).call(call));
+        const { accessToken, expireTime } = response;
         if (typeof accessToken !== "string")
           throw new TypeError("the Google Cloud response contains no token");
         return describeToken(
@@ -116,7 +117,7 @@ function tokenPath(): AnyPath<GcpMount> {
           mount.context.wallMs(),
         );
       },
-      settle: (_mount, data) => ({ data }),
+      commitOutcome: (_mount, data) => ({ data }),
     },
     { summary: "Create an access token." },
   );

@@ -3,11 +3,11 @@
 import type { Granted } from "#integrations/clouds/cloud-account.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
-import { explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
 import { type NameFields, nameFields } from "./accounts/account-operations.ts";
 import { findAccount, ROLESETS, readAccount, STATIC_ACCOUNTS, TOKEN } from "./accounts/account-state.ts";
@@ -21,9 +21,9 @@ export const tokenPaths: AnyPath<GcpMount>[] = [
 ];
 
 function tokenPath(pattern: string, folder: string): AnyPath<GcpMount> {
-  const operation = queriesOutside<GcpMount, NameFields, JsonObject>(
+  const operation = queriesExternal<GcpMount, NameFields, JsonObject>(
     {
-      async ask(mount, call, act) {
+      async ask(mount, call, externalCall) {
         const { file, scopes } = requireKey(call, folder);
         const accountKey = { kind: "value", secret: Secret.ofText(file) } as const;
         const { context } = mount;
@@ -32,11 +32,11 @@ function tokenPath(pattern: string, folder: string): AnyPath<GcpMount> {
         const isEarly = ({ code }: { code: string }) => code === "invalid_grant";
         const granted = explainedToSender(
           "creating a token",
-          eventually({ context, act, isEarly }, () => source.obtain()),
+          eventually({ context, externalCall, isEarly }, () => source.obtain()),
         );
         return describeToken(await granted, context.wallMs());
       },
-      settle: (_mount, data) => ({ data }),
+      commitOutcome: (_mount, data) => ({ data }),
     },
     { summary: "Create an access token. It is valid for one hour." },
   );
@@ -56,15 +56,17 @@ export function describeToken({ value, endsAtMs = 0 }: Granted<string>, nowMs: n
 }
 
 function requireKey(
-  { settings, credentials, fields: { name = "" } }: ReadCall<NameFields>,
+  { cachedStorage, credentials, fields: { name = "" } }: ReadCall<NameFields>,
   folder: string,
 ): { file: string; scopes: readonly string[] } {
   const kind = folder === ROLESETS ? "role set" : "static account";
-  const record = readAccount(settings, folder + name);
-  if (!record) refuse(`${kind} '${name}' does not exists`);
+  const record = readAccount(cachedStorage, folder + name);
+  if (!record) throwInvalidRequest(`${kind} '${name}' does not exists`);
   const { secretType, scopes } = record;
   if (secretType !== TOKEN)
-    refuse(`${kind} '${name}' cannot generate access tokens (has secret type ${secretType})`);
+    throwInvalidRequest(`${kind} '${name}' cannot generate access tokens (has secret type ${secretType})`);
   const key = findAccount(credentials, folder + name)?.key;
-  return key ? { file: key.file, scopes } : refuse(`${kind} '${name}' has no key yet: try again soon`);
+  return key
+    ? { file: key.file, scopes }
+    : throwInvalidRequest(`${kind} '${name}' has no key yet: try again soon`);
 }

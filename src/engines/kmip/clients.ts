@@ -4,7 +4,7 @@ import type { Connection } from "#lib/base/connection.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { attributesIn, valuesOf } from "#lib/crypto/x509/name.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
   listAuthorities,
   type NameSource,
@@ -17,29 +17,29 @@ import type { RoleName } from "./scopes/role.ts";
 
 /** Looked up for each message, so that a revocation counts at once. `undefined`: nobody who may come in. */
 export async function clientOf(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   { clientCertificate, clientIntermediates = [] }: Connection,
   nowMs: number,
 ): Promise<RoleName | undefined> {
   const client = clientCertificate && readCertificate(clientCertificate);
-  if (!client || isRevoked(settings, client)) return undefined;
-  const credential = credentialOf(settings, client);
+  if (!client || isRevoked(cachedStorage, client)) return undefined;
+  const credential = credentialOf(cachedStorage, client);
   if (credential) return credential;
   const intermediates = clientIntermediates.flatMap((der) => readCertificate(der) ?? []);
-  return await importedClientOf(settings, client, intermediates, nowMs);
+  return await importedClientOf(cachedStorage, client, intermediates, nowMs);
 }
 
 /** The role that an imported CA assigns to the certificate, even if it is revoked. */
 export async function importedClientOf(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   client: Certificate,
   intermediates: readonly Certificate[],
   nowMs: number,
 ): Promise<RoleName | undefined> {
   // Log time may be behind the time of day by which the certificate was issued.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
-  for (const name of await listAuthorities(settings)) {
-    const authority = readAuthority(settings, name);
+  for (const name of await listAuthorities(cachedStorage)) {
+    const authority = readAuthority(cachedStorage, name);
     const issuer = authority?.clients && readCertificate(authority.certificate);
     if (!issuer || !authority.clients) continue;
     const [chain] = trustedChains({ client, trusted: [issuer], intermediates, nowMs: validMs });

@@ -2,13 +2,13 @@
 // it is forwarded, audited, counted and committed like any request.
 
 import { type Result, readRequest, writeResponse } from "#integrations/kmip/message/messages.ts";
-import { KmipRefusal, REASON } from "#integrations/kmip/message/refusal.ts";
+import { KmipRejection, REASON } from "#integrations/kmip/message/rejection.ts";
 import { onlyReads } from "#integrations/kmip/message/vocabulary.ts";
 import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { clientOf } from "./clients.ts";
 import type { KmipMount } from "./kmip-mount.ts";
 import { ObjectStore } from "./objects/object-store.ts";
@@ -30,14 +30,14 @@ export const messagePath = definePath<KmipMount>()(fields, {
   runsOn: "any",
   carriesKeys: true,
   operations: {
-    read: reads(async (mount, call) => (await serve(mount, call)).reply, {
+    read: reads(async (mount, call) => (await serve(mount, call)).response, {
       summary: "Process a read-only message.",
     }),
     update: writes(
       async (mount, call) => {
-        const { reply, save } = await serve(mount, call);
+        const { response, save } = await serve(mount, call);
         await save?.(call);
-        return reply;
+        return response;
       },
       { summary: "Process a message and commit its changes in one transaction." },
     ),
@@ -45,41 +45,41 @@ export const messagePath = definePath<KmipMount>()(fields, {
 });
 
 interface Served {
-  readonly reply: Reply;
+  readonly response: Response;
   /** Absent: nothing has changed. */
   readonly save?: (call: Pick<WriteCall, "storage">) => Promise<void>;
 }
 
-const UNKNOWN_CLIENT = new KmipRefusal(
+const UNKNOWN_CLIENT = new KmipRejection(
   "authenticationNotSuccessful",
   "the client certificate is unknown or revoked, or its role was deleted",
 );
-const TOO_LARGE = new KmipRefusal(
+const TOO_LARGE = new KmipRejection(
   "responseTooLarge",
   "the response exceeds the request's Maximum Response Size",
 );
 
 async function serve(mount: KmipMount, call: MessageCall): Promise<Served> {
-  const { request: asked, settings, storage, nowMs } = call;
+  const { request: asked, cachedStorage, storage, nowMs } = call;
   const wallMs = mount.context.wallMs();
   const seconds = Math.floor(wallMs / 1000);
   const request = readRequest(decodeBase64(call.fields.message ?? "") ?? EMPTY_BYTES);
-  const client = await clientOf(settings, asked.connection, nowMs);
-  const role = client && readRole(settings, client.scope, client.role);
-  const folder = client && dataOfScope(settings, client.scope);
-  const replyWith = (results: readonly Result[]): Reply =>
-    replyOf(writeResponse(request, results, seconds), results);
+  const client = await clientOf(cachedStorage, asked.connection, nowMs);
+  const role = client && readRole(cachedStorage, client.scope, client.role);
+  const folder = client && dataOfScope(cachedStorage, client.scope);
+  const respondWith = (results: readonly Result[]): Response =>
+    responseOf(writeResponse(request, results, seconds), results);
   if (!role || folder === undefined)
-    return { reply: replyWith(allRejected(request.operations, UNKNOWN_CLIENT).results) };
+    return { response: respondWith(allRejected(request.operations, UNKNOWN_CLIENT).results) };
   const objects = new ObjectStore(storage.below(folder), { logMs: nowMs, wallMs });
   const batch = { mount, objects, version: request.version, id: undefined };
   const { results, isKept } = await runBatch(request, batch, role);
   const response = writeResponse(request, results, seconds);
   if (response.length > request.maxResponseBytes)
-    return { reply: replyWith(allRejected(request.operations, TOO_LARGE).results) };
+    return { response: respondWith(allRejected(request.operations, TOO_LARGE).results) };
   const changes = isKept && !onlyReads(request.operations);
   return {
-    reply: replyOf(response, results),
+    response: responseOf(response, results),
     ...(changes && { save: ({ storage: open }) => objects.save(open.below(folder)) }),
   };
 }
@@ -90,9 +90,9 @@ const DENIALS: readonly number[] = [REASON.authenticationNotSuccessful, REASON.p
  * The audit log must show failures. If some operations succeeded, the others become warnings.
  * @throws VaultError with the KMIP response as its data, if none succeeded
  */
-function replyOf(response: Uint8Array, results: readonly Result[]): Reply {
+function responseOf(response: Uint8Array, results: readonly Result[]): Response {
   const data = { message: encodeBase64(response) };
-  const failures = results.flatMap((result) => ("refusal" in result ? [result.refusal] : []));
+  const failures = results.flatMap((result) => ("rejection" in result ? [result.rejection] : []));
   const reasons = [...new Set(failures.map(({ message }) => message))];
   if (failures.length < results.length) return { data, ...(reasons.length > 0 && { warnings: reasons }) };
   const code = failures.some(({ reason }) => DENIALS.includes(reason))

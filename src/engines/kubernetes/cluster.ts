@@ -1,18 +1,18 @@
 // kubernetes/config and check: how the cluster is reached, and the calls of its API.
 import { pemFault } from "#lib/base/pem.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { kept } from "#sdk/framework/stored-secret.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface KubernetesMount {
   readonly context: MountContext;
@@ -49,21 +49,21 @@ export const configRecord = jsonRecord<ConfigRecord>("kubernetes-secrets-config"
 export const CONFIG = "config";
 /** The name of the API within each cluster. */
 const OWN_CLUSTER = "https://kubernetes.default.svc";
-export function readConfig(settings: ReadView): ConfigRecord {
-  return settings.read(configRecord, CONFIG) ?? configSettings.first;
+export function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
+  return cachedStorage.read(configRecord, CONFIG) ?? configSettings.first;
 }
 
-/** @returns the answer's JSON. @throws VaultError invalid_request, RefusedAct, OutsideError */
+/** @returns the answer's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export async function callCluster(
-  { context: { outside } }: KubernetesMount,
+  { context: { egress } }: KubernetesMount,
   call: ApiCall,
-  { settings, signal }: Pick<Act, "settings" | "signal">,
+  { cachedStorage, signal }: Pick<ExternalCall, "cachedStorage" | "signal">,
 ): Promise<Record<string, unknown>> {
-  const { host, caCert, token, isElsewhere } = readConfig(settings);
-  const own = async (name: "token" | "ca.crt") => (isElsewhere ? undefined : await outside.readPodFile(name));
+  const { host, caCert, token, isElsewhere } = readConfig(cachedStorage);
+  const own = async (name: "token" | "ca.crt") => (isElsewhere ? undefined : await egress.readPodFile(name));
   const bearer = token || (await own("token"));
   if (!bearer)
-    refuse(
+    throwInvalidRequest(
       "config has no service_account_jwt, and this server is not running in a pod whose token it could use",
     );
   const server = {
@@ -72,7 +72,7 @@ export async function callCluster(
     headers: { Authorization: `Bearer ${bearer}` },
     caPem: caCert || (await own("ca.crt")),
   };
-  return ((await callApi(outside, server, call, { signal })) ?? {}) as Record<string, unknown>;
+  return ((await callApi(egress, server, call, { signal })) ?? {}) as Record<string, unknown>;
 }
 
 type ConfigFields = typeof fields;
@@ -81,15 +81,15 @@ export const configPath = definePath<KubernetesMount>()(fields, {
   pattern: "config",
   takesBounds: true,
   summary: "Access to the cluster.",
-  exists: (_mount, { settings }) => settings.has(CONFIG),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
   operations: {
     read: reads(
-      (_mount, { settings }) =>
-        settings.has(CONFIG) ? { data: configSettings.describe(readConfig(settings)) } : undefined,
+      (_mount, { cachedStorage }) =>
+        cachedStorage.has(CONFIG) ? { data: configSettings.describe(readConfig(cachedStorage)) } : undefined,
       { summary: "Read the configuration, without the token." },
     ),
     update: writes(saveConfig, { summary: "Set the address and the token for Coffer." }),
-    delete: writes((_mount, { settings }) => void settings.delete(CONFIG)),
+    delete: writes((_mount, { cachedStorage }) => void cachedStorage.delete(CONFIG)),
   },
 });
 
@@ -98,40 +98,40 @@ const END_LINE = "-----END CERTIFICATE-----";
 
 /** Settings that the request lacks stay as they were. The token goes to no other cluster. */
 async function saveConfig(
-  { context: { outside } }: KubernetesMount,
-  { settings, credentials, fields: sent, warn }: WriteCall<ConfigFields>,
+  { context: { egress } }: KubernetesMount,
+  { cachedStorage, credentials, fields: sent, warn }: WriteCall<ConfigFields>,
 ): Promise<undefined> {
-  const before = readConfig(settings);
+  const before = readConfig(cachedStorage);
   const config = configSettings.after(before, sent);
   const { host, caCert } = config;
   const token = (sent.service_account_jwt ?? kept(host === before.host, before.token)).trim();
   if (host !== "" && apiAddress(host) === undefined)
-    refuse("kubernetes_host is not a URL: write it as https://host:port");
-  if (host === "" && (await outside.readPodFile("token")) === undefined)
+    throwInvalidRequest("kubernetes_host is not a URL: write it as https://host:port");
+  if (host === "" && (await egress.readPodFile("token")) === undefined)
     warn("Cannot reach a cluster yet: kubernetes_host is missing, and this server is not running in a pod");
   const fault = caCert === "" ? undefined : pemFault(caCert);
   if (fault && !caCert.includes(END_LINE))
-    refuse(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
-  if (/[^\x21-\x7e]/.test(token)) refuse("service_account_jwt contains invalid characters");
-  settings.write(configRecord, CONFIG, { ...config, token });
-  credentials.retryRefused(KUBERNETES);
+    throwInvalidRequest(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
+  if (/[^\x21-\x7e]/.test(token)) throwInvalidRequest("service_account_jwt contains invalid characters");
+  cachedStorage.write(configRecord, CONFIG, { ...config, token });
+  credentials.retryRejected(KUBERNETES);
 }
 
 export const checkPath = definePath<KubernetesMount>()({
   pattern: "check",
   summary: "Whether the cluster can be reached.",
   operations: {
-    read: queriesOutside<KubernetesMount, Record<never, never>, void>(
+    read: queriesExternal<KubernetesMount, Record<never, never>, void>(
       {
-        async ask(mount, _call, act) {
+        async ask(mount, _call, externalCall) {
           try {
-            await callCluster(mount, { method: "GET", path: "/version" }, act);
+            await callCluster(mount, { method: "GET", path: "/version" }, externalCall);
           } catch (error) {
-            if (!(error instanceof RefusedAct || error instanceof OutsideError)) throw error;
+            if (!(error instanceof RejectedCallError || error instanceof EgressError)) throw error;
             throw new VaultError("invalid_request", error.message, { cause: error });
           }
         },
-        settle: () => ({ status: 204 }),
+        commitOutcome: () => ({ status: 204 }),
       },
       { summary: "Check the connection with the stored settings." },
     ),

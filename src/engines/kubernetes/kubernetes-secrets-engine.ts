@@ -1,15 +1,15 @@
 // kubernetes: tokens of service accounts, which exist already or are made with the rights that they need.
 import { formatDuration } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { checkPath, configPath, KUBERNETES, type KubernetesMount } from "./cluster.ts";
 import { type AccountToken, madeAccount, requestToken, type TokenWish } from "./made-account.ts";
@@ -38,15 +38,15 @@ const DEFAULT_NAMES =
 /** Of an account that exists already. */
 const token = defineStoredSecret<KubernetesMount>({ name: "token", revoke: () => {} });
 
-const giveToken = queriesOutside<KubernetesMount, CredsFields, AccountToken>({
-  async ask(mount, call, act) {
+const giveToken = queriesExternal<KubernetesMount, CredsFields, AccountToken>({
+  async ask(mount, call, externalCall) {
     const role = requireRole(call);
     const wish = wishOf(mount, call, role.serviceAccount);
-    await requireNamespace(mount, role, wish.namespace, act);
-    return await requestToken(mount, wish, act);
+    await requireNamespace(mount, role, wish.namespace, externalCall);
+    return await requestToken(mount, wish, externalCall);
   },
-  settle: (_mount, given) => ({
-    ...replyOf(given),
+  commitOutcome: (_mount, given) => ({
+    ...responseOf(given),
     secret: {
       kind: token.name,
       ttlSeconds: given.seconds,
@@ -81,21 +81,21 @@ const makeAccount = makesSecret(madeAccount, {
       plan: { role, token: wish },
     };
   },
-  settle(_mount, given, { warn }) {
+  commitOutcome(_mount, given, { warn }) {
     if (given.seconds < given.wish.seconds - TOLERANCE_SECONDS)
       warn(`the cluster expires this token after ${formatDuration(given.seconds * 1000)}, before its lease`);
-    return replyOf(given);
+    return responseOf(given);
   },
 });
 
 const operation: OperationDeclaration<KubernetesMount, CredsFields> = {
   summary: "Create a token. Accounts that are created for it are deleted with its lease.",
   writes: true,
-  isOutside: true,
+  isExternal: true,
   run(mount, call) {
     const { serviceAccount, roleKind } = requireRole(call);
     if (call.fields.cluster_role_binding && roleKind !== "ClusterRole")
-      refuse("a ClusterRoleBinding cannot ref a Role");
+      throwInvalidRequest("a ClusterRoleBinding cannot ref a Role");
     return (serviceAccount === "" ? makeAccount : giveToken).run(mount, call);
   },
 };
@@ -142,16 +142,17 @@ export const kubernetesSecretsEngine = defineEngine<KubernetesMount>({
   open: (context) => ({ context }),
 });
 
-function requireRole({ settings, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
-  return storedRoles.find(settings, name) ?? refuse(`role '${name}' does not exist`);
+function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
+  return storedRoles.find(cachedStorage, name) ?? throwInvalidRequest(`role '${name}' does not exist`);
 }
 
 function wishOf(
   { context }: KubernetesMount,
-  { fields: sent, warn, settings }: ReadCall<CredsFields>,
+  { fields: sent, warn, cachedStorage }: ReadCall<CredsFields>,
   account: string,
 ): TokenWish {
-  const role = storedRoles.find(settings, sent.name ?? "") ?? refuse("there is no such role");
+  const role =
+    storedRoles.find(cachedStorage, sent.name ?? "") ?? throwInvalidRequest("there is no such role");
   const { defaultTtlSeconds, maxTtlSeconds } = context.limits;
   const wanted = sent.ttl || role.ttlSeconds || defaultTtlSeconds;
   const most = role.maxTtlSeconds || maxTtlSeconds;
@@ -177,10 +178,10 @@ async function nameOf(
   const made = await renderName(nameTemplate || DEFAULT_NAMES, facts, context.wallMs());
   return NAME.test(made)
     ? made
-    : refuse("name_template: Kubernetes only allows lowercase letters, digits and hyphens");
+    : throwInvalidRequest("name_template: Kubernetes only allows lowercase letters, digits and hyphens");
 }
 
-function replyOf({ token: value, wish: { namespace, account } }: AccountToken): Reply {
+function responseOf({ token: value, wish: { namespace, account } }: AccountToken): Response {
   return {
     data: {
       service_account_name: account,

@@ -3,13 +3,13 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { membersOf } from "#sdk/framework/kubernetes/label-selector.ts";
 import {
   type ApiCall,
-  ApiRefusal,
+  ApiRejection,
   afterFirstStep,
   isFound,
   unlessAbsent,
 } from "#sdk/framework/server-api.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { callCluster, KUBERNETES, type KubernetesMount } from "./cluster.ts";
 import { type RoleKind, type RoleRecord, requireNamespace, rulesIn } from "./role-paths.ts";
 
@@ -31,16 +31,16 @@ interface AccountPlan {
 const MARK = { "app.kubernetes.io/managed-by": "Coffer" };
 const RBAC = "rbac.authorization.k8s.io";
 
-export const madeAccount = defineOutsideSecret<KubernetesMount>()({
+export const madeAccount = defineExternalSecret<KubernetesMount>()({
   name: "account",
   async create(
     mount,
     { internal, plan }: { internal: AccountFacts; plan: AccountPlan },
-    act,
+    externalCall,
   ): Promise<AccountToken> {
     const { namespace, name, binding, ownRole } = internal;
     const { role, token } = plan;
-    await requireNamespace(mount, role, namespace, act);
+    await requireNamespace(mount, role, namespace, externalCall);
     const post = (kind: string, content: object) => {
       const isCore = kind === "ServiceAccount";
       const body = {
@@ -49,7 +49,7 @@ export const madeAccount = defineOutsideSecret<KubernetesMount>()({
         metadata: metadataOf(internal, kind, role),
         ...content,
       };
-      return callCluster(mount, { method: "POST", path: folderOf(kind, namespace), body }, act);
+      return callCluster(mount, { method: "POST", path: folderOf(kind, namespace), body }, externalCall);
     };
     await post("ServiceAccount", {}).catch(asTaken);
     return await afterFirstStep(async () => {
@@ -58,29 +58,31 @@ export const madeAccount = defineOutsideSecret<KubernetesMount>()({
         roleRef: { apiGroup: RBAC, kind: role.roleKind, name: ownRole === "" ? role.roleName : name },
         subjects: [{ kind: "ServiceAccount", name, namespace }],
       });
-      return await requestToken(mount, token, act);
+      return await requestToken(mount, token, externalCall);
     });
   },
-  exists: (mount, { namespace, name }, act) =>
-    isFound(callCluster(mount, { method: "GET", path: pathOf("ServiceAccount", namespace, name) }, act)),
+  exists: (mount, { namespace, name }, externalCall) =>
+    isFound(
+      callCluster(mount, { method: "GET", path: pathOf("ServiceAccount", namespace, name) }, externalCall),
+    ),
   listing: {
     connections: () => [KUBERNETES],
-    async names(mount, _connection, act) {
+    async names(mount, _connection, externalCall) {
       const labelSelector = Object.entries(MARK).flat().join("=");
       const path = `/api/v1/serviceaccounts?${new URLSearchParams({ labelSelector })}`;
-      const { items } = await callCluster(mount, { method: "GET", path }, act);
+      const { items } = await callCluster(mount, { method: "GET", path }, externalCall);
       return (items as { metadata: { namespace: string; name: string } }[]).map(
         ({ metadata: { namespace, name } }) => `${namespace}/${name}`,
       );
     },
   },
   /** The account comes last, since it says whether something is left. */
-  async revoke(mount, { namespace, name, binding, ownRole }, act) {
+  async revoke(mount, { namespace, name, binding, ownRole }, externalCall) {
     let outcome: "absent" | undefined;
     for (const kind of [binding, ownRole, "ServiceAccount"]) {
       if (kind === "") continue;
       const call: ApiCall = { method: "DELETE", path: pathOf(kind, namespace, name) };
-      outcome = await unlessAbsent(callCluster(mount, call, act));
+      outcome = await unlessAbsent(callCluster(mount, call, externalCall));
     }
     return outcome;
   },
@@ -111,8 +113,8 @@ function pathOf(kind: string, namespace: string, name: string): string {
 }
 
 function asTaken(error: unknown): never {
-  const isTaken = error instanceof ApiRefusal && error.status === 409;
-  throw isTaken ? new RefusedAct("taken", error.message, { cause: error }) : error;
+  const isTaken = error instanceof ApiRejection && error.status === 409;
+  throw isTaken ? new RejectedCallError("taken", error.message, { cause: error }) : error;
 }
 
 // Tokens of service accounts. The cluster ends them by itself, and nobody can end one earlier but with its
@@ -132,7 +134,11 @@ export interface AccountToken {
   readonly seconds: number;
 }
 
-export async function requestToken(mount: KubernetesMount, wish: TokenWish, act: Act): Promise<AccountToken> {
+export async function requestToken(
+  mount: KubernetesMount,
+  wish: TokenWish,
+  externalCall: ExternalCall,
+): Promise<AccountToken> {
   const { namespace, account, seconds: expirationSeconds, audiences } = wish;
   const body = {
     apiVersion: "authentication.k8s.io/v1",
@@ -140,7 +146,7 @@ export async function requestToken(mount: KubernetesMount, wish: TokenWish, act:
     spec: { expirationSeconds, ...(audiences.length > 0 && { audiences }) },
   };
   const path = `/api/v1/namespaces/${namespace}/serviceaccounts/${account}/token`;
-  const { status } = await callCluster(mount, { method: "POST", path, body }, act);
+  const { status } = await callCluster(mount, { method: "POST", path, body }, externalCall);
   const { token, expirationTimestamp } = membersOf(status) ?? {};
   const endsAtMs = Date.parse(String(expirationTimestamp));
   if (typeof token !== "string" || Number.isNaN(endsAtMs))

@@ -1,11 +1,11 @@
 // kubernetes/roles/:name
 import { formatDuration } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { membersOf, parseManifest, parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
 import { requireYamlSize } from "#sdk/framework/parse-yaml.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { nameList, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -67,40 +67,40 @@ export const rolePaths = defineRoles<KubernetesMount>()({
 
 async function saveRole(
   _mount: KubernetesMount,
-  { settings, fields: sent }: WriteCall<RoleFields>,
+  { cachedStorage, fields: sent }: WriteCall<RoleFields>,
 ): Promise<undefined> {
   const { name = "" } = sent;
-  const role = roleSettings.after(storedRoles.find(settings, name) ?? roleSettings.first, sent);
+  const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   await requireConsistent(role);
-  storedRoles.write(settings, name, role);
+  storedRoles.write(cachedStorage, name, role);
 }
 
 function kindOf(text: string): RoleKind | undefined {
   if (text === "") return undefined;
   const kind = (["Role", "ClusterRole"] as const).find((one) => one.toLowerCase() === text.toLowerCase());
-  return kind ?? refuse("kubernetes_role_type must be either 'Role' or 'ClusterRole'");
+  return kind ?? throwInvalidRequest("kubernetes_role_type must be either 'Role' or 'ClusterRole'");
 }
 
 async function requireConsistent(role: RoleRecord): Promise<void> {
   const { namespaces, namespaceSelector, serviceAccount, roleName, rules, ttlSeconds, maxTtlSeconds } = role;
   if (namespaces.length === 0 && namespaceSelector === "") {
-    refuse(
+    throwInvalidRequest(
       "one (at least) of allowed_kubernetes_namespaces or allowed_kubernetes_namespace_selector must be set",
     );
   }
   if ([serviceAccount, roleName, rules].filter((one) => one !== "").length !== 1) {
-    refuse(
+    throwInvalidRequest(
       "one (and only one) of service_account_name, kubernetes_role_name or generated_role_rules must be set",
     );
   }
   if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds) {
     const [ttl, most] = [ttlSeconds, maxTtlSeconds].map((one) => formatDuration(one * 1000));
-    refuse(`token_default_ttl ${ttl} cannot be greater than token_max_ttl ${most}`);
+    throwInvalidRequest(`token_default_ttl ${ttl} cannot be greater than token_max_ttl ${most}`);
   }
   await requireYamlSize("allowed_kubernetes_namespace_selector", namespaceSelector);
   await requireYamlSize("generated_role_rules", rules);
   if (namespaceSelector !== "" && !(await parseSelector(namespaceSelector))) {
-    refuse(
+    throwInvalidRequest(
       "failed to parse 'allowed_kubernetes_namespace_selector' as k8s.io/api/meta/v1/LabelSelector object",
     );
   }
@@ -110,7 +110,7 @@ async function requireConsistent(role: RoleRecord): Promise<void> {
 export async function rulesIn(text: string): Promise<readonly unknown[]> {
   const { rules } = membersOf(await parseManifest(text)) ?? {};
   if (Array.isArray(rules) && rules.length > 0 && rules.every((rule) => membersOf(rule))) return rules;
-  return refuse("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
+  return throwInvalidRequest("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
 }
 
 /** A name of RFC 1123, as namespaces and accounts have it. */
@@ -121,32 +121,38 @@ export function namespaceFor({ namespaces, namespaceSelector }: RoleRecord, want
   const [only = "", ...others] = namespaces;
   const name = wanted || (others.length === 0 && only !== "*" && namespaceSelector === "" ? only : "");
   if (name === "")
-    refuse("'kubernetes_namespace' is required unless the Vault role has a single namespace specified");
-  if (!NAME.test(name)) refuse("kubernetes_namespace is not a valid namespace name");
-  if (namespaceSelector === "" && !isNamed(namespaces, name)) refuseNamespace(name);
+    throwInvalidRequest(
+      "'kubernetes_namespace' is required unless the Vault role has a single namespace specified",
+    );
+  if (!NAME.test(name)) throwInvalidRequest("kubernetes_namespace is not a valid namespace name");
+  if (namespaceSelector === "" && !isNamed(namespaces, name)) rejectNamespace(name);
   return name;
 }
 
-/** Asks for a namespace's labels unless the role names it. @throws VaultError, RefusedAct, OutsideError */
+/** Asks for a namespace's labels unless the role names it. @throws VaultError, RejectedCallError, EgressError */
 export async function requireNamespace(
   mount: KubernetesMount,
   { namespaces, namespaceSelector }: RoleRecord,
   name: string,
-  act: Act,
+  externalCall: ExternalCall,
 ): Promise<void> {
   if (isNamed(namespaces, name)) return;
   const selects = await parseSelector(namespaceSelector);
-  const { metadata } = await callCluster(mount, { method: "GET", path: `/api/v1/namespaces/${name}` }, act);
+  const { metadata } = await callCluster(
+    mount,
+    { method: "GET", path: `/api/v1/namespaces/${name}` },
+    externalCall,
+  );
   const labels = membersOf(membersOf(metadata)?.labels) ?? {};
-  if (!selects?.(labels as Record<string, string>)) refuseNamespace(name);
+  if (!selects?.(labels as Record<string, string>)) rejectNamespace(name);
 }
 
 function isNamed(namespaces: readonly string[], name: string): boolean {
   return namespaces.includes("*") || namespaces.includes(name);
 }
 
-function refuseNamespace(name: string): never {
-  refuse(
+function rejectNamespace(name: string): never {
+  throwInvalidRequest(
     `kubernetes_namespace '${name}' is not present in role's allowed_kubernetes_namespaces or does not match role's label selector allowed_kubernetes_namespace_selector`,
   );
 }

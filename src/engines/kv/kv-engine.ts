@@ -3,13 +3,13 @@ import { assert } from "#lib/base/assert.ts";
 import { EMPTY_BYTES, encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBytes, secureRandom } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine, type MountOptions, type OptionsChange } from "#sdk/logical/engine.ts";
+import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
-import type { MountViews, View } from "#sdk/logical/view.ts";
 import { Message } from "#sdk/vault-format/message.ts";
 import { kvV1, leaseSecondsIn, valueKey, valueRecord } from "./v1/kv-v1.ts";
 import { dataPath, subkeysPath } from "./v2/data-paths.ts";
@@ -63,19 +63,19 @@ const MAX_BYTES = 256 * 1024;
  * that a step does not scan the deleted records of earlier steps.
  */
 const upgrade = {
-  begin({ settings, nowMs }: MountViews): void {
-    writeUpgrade(settings, { startedAtMs: nowMs });
+  begin({ cachedStorage, nowMs }: MountViews): void {
+    writeUpgrade(cachedStorage, { startedAtMs: nowMs });
   },
 
-  async step({ storage, settings, nowMs }: MountViews): Promise<boolean> {
-    const progress = readUpgrade(settings);
+  async step({ storage, cachedStorage, nowMs }: MountViews): Promise<boolean> {
+    const progress = readUpgrade(cachedStorage);
     if (!progress) return true;
     const { startedAtMs, after } = progress;
     const paths = await scanNames(storage, valueKey(""), { after, limit: MAX_VALUES });
     const turned = turnSome(storage, paths, nowMs);
-    if (turned !== undefined) writeUpgrade(settings, { startedAtMs, after: turned });
+    if (turned !== undefined) writeUpgrade(cachedStorage, { startedAtMs, after: turned });
     // Starts once more from the beginning, to be sure that nothing is left.
-    else writeUpgrade(settings, after === undefined ? undefined : { startedAtMs });
+    else writeUpgrade(cachedStorage, after === undefined ? undefined : { startedAtMs });
     return turned === undefined && after === undefined;
   },
 };
@@ -118,7 +118,7 @@ function changeOptions(before: MountOptions, after: MountOptions): OptionsChange
 }
 
 /** @returns the last converted path; the next step continues after it */
-function turnSome(storage: View, paths: readonly string[], nowMs: number): string | undefined {
+function turnSome(storage: StorageView, paths: readonly string[], nowMs: number): string | undefined {
   let bytes = 0;
   let turned: string | undefined;
   for (const path of paths) {
@@ -131,13 +131,17 @@ function turnSome(storage: View, paths: readonly string[], nowMs: number): strin
   return turned;
 }
 
-function valueToTurn(storage: View, path: string): Uint8Array {
+function valueToTurn(storage: StorageView, path: string): Uint8Array {
   const stored = storage.read(valueRecord, valueKey(path));
   assert(stored, "what is listed is there");
   return stored.data.bytes;
 }
 
-function turn(storage: View, path: string, { value, nowMs }: { value: Uint8Array; nowMs: number }): void {
+function turn(
+  storage: StorageView,
+  path: string,
+  { value, nowMs }: { value: Uint8Array; nowMs: number },
+): void {
   const info = { createdMs: nowMs, deletionMs: 0, isDestroyed: false };
   const key = newSecretKey(randomBytes(ID_BYTES), nowMs);
   writeKey(storage, path, addVersion(storage, key, { value, info, maxVersions: 1 }));
@@ -165,7 +169,9 @@ async function fillVersion2(mount: ImportedMount): Promise<void> {
   const upgrade = data.bytes(`${root}upgrading`);
   // Skipping the mount would make a later incremental import miss the secrets that are already upgraded.
   if (upgrade && !new Message(upgrade).isSet(2))
-    refuse("its upgrade to version 2 is not complete: let the old server finish, then take a new snapshot");
+    throwInvalidRequest(
+      "its upgrade to version 2 is not complete: let the old server finish, then take a new snapshot",
+    );
   const settings = (await data.hasChanged(`${root}config`)) ? data.bytes(`${root}config`) : undefined;
   if (settings) await writeSettings(mount, new Message(settings));
   const salt = utf8Text(data.bytes(`${root}salt`) ?? EMPTY_BYTES);
@@ -200,7 +206,7 @@ async function writeSettings(mount: ImportedMount, settings: Message): Promise<v
 
 /** @param readValue the JSON of a version; `undefined`: it was destroyed */
 function writeSecret(
-  storage: View,
+  storage: StorageView,
   metadata: Message,
   readValue: (version: number) => Uint8Array | undefined,
 ): void {

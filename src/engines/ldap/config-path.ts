@@ -1,5 +1,5 @@
 // ldap/config: the directory, and the account as whom the engine works there.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { DIRECTORY, keepBindPassword } from "#sdk/framework/directory/bind-password.ts";
 import {
   DIRECTORY_DEFAULTS,
@@ -15,7 +15,7 @@ import {
 } from "#sdk/framework/rotation-schedule.ts";
 import { boolean, ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { CONFIG, configRecord, type LdapMount, readConfig } from "./ldap-mount.ts";
 
 /** Where an account's name stands, by schema. */
@@ -46,11 +46,11 @@ export const configPath = definePath<LdapMount>()(fields, {
   pattern: "config",
   takesBounds: true,
   summary: "LDAP server address and bind credentials.",
-  exists: (_mount, { settings }) => settings.has(CONFIG),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
   operations: {
     read: reads(showConfig, { summary: "Read the settings, without passwords." }),
     update: writes(saveConfig, { summary: "Update the settings. Omitted ones are kept." }),
-    delete: writes((_mount, { settings }) => void settings.delete(CONFIG), {
+    delete: writes((_mount, { cachedStorage }) => void cachedStorage.delete(CONFIG), {
       summary: "Delete the settings. Existing accounts are deleted after the engine is configured again.",
     }),
   },
@@ -59,8 +59,8 @@ export const configPath = definePath<LdapMount>()(fields, {
 /** Those that only the login method has. */
 const OTHERS: readonly string[] = ["rotation_url", "use_pre111_group_cn_behavior", "isPhrase"];
 
-function showConfig(_mount: LdapMount, { settings }: ReadCall<ConfigFields>): Reply | undefined {
-  const config = readConfig(settings);
+function showConfig(_mount: LdapMount, { cachedStorage }: ReadCall<ConfigFields>): Response | undefined {
+  const config = readConfig(cachedStorage);
   if (!config) return undefined;
   const { directory, rotation, skipsImportRotation, passwordLength } = config;
   const shown = Object.entries(describeDirectory(directory)).filter(
@@ -78,21 +78,24 @@ function showConfig(_mount: LdapMount, { settings }: ReadCall<ConfigFields>): Re
 }
 
 function saveConfig(_mount: LdapMount, call: WriteCall<ConfigFields>): undefined {
-  const { settings, credentials, fields: sent } = call;
-  const before = readConfig(settings);
+  const { cachedStorage, credentials, fields: sent } = call;
+  const before = readConfig(cachedStorage);
   const directory = withDirectoryFields(
     before?.directory ?? { ...DIRECTORY_DEFAULTS, userattr: "" },
     sent,
     Object.keys(NAME_ATTRIBUTES),
   );
   const { binddn, bindpass, schema, password_policy: policy } = directory;
-  if (binddn === "" || bindpass === "") refuse("binddn and bindpass are required");
+  if (binddn === "" || bindpass === "") throwInvalidRequest("binddn and bindpass are required");
   const isPhrase =
     sent.credential_type === undefined ? before?.directory.isPhrase : isPhraseIn(sent.credential_type);
-  if (isPhrase && schema !== "racf") refuse('credential_type "phrase" requires the schema "racf"');
+  if (isPhrase && schema !== "racf")
+    throwInvalidRequest('credential_type "phrase" requires the schema "racf"');
   const passwordLength = sent.length ?? before?.passwordLength ?? 0;
-  if (passwordLength < 0 || passwordLength > MAX_LENGTH) refuse(`length must be from 1 to ${MAX_LENGTH}`);
-  if (passwordLength > 0 && policy !== "") refuse("cannot set both 'password_policy' and 'length'");
+  if (passwordLength < 0 || passwordLength > MAX_LENGTH)
+    throwInvalidRequest(`length must be from 1 to ${MAX_LENGTH}`);
+  if (passwordLength > 0 && policy !== "")
+    throwInvalidRequest("cannot set both 'password_policy' and 'length'");
   const userattr = directory.userattr || (NAME_ATTRIBUTES[schema] ?? "");
   const config = {
     directory: { ...directory, userattr, isPhrase: isPhrase ?? false },
@@ -100,12 +103,12 @@ function saveConfig(_mount: LdapMount, call: WriteCall<ConfigFields>): undefined
     passwordLength,
     skipsImportRotation: sent.skip_static_role_import_rotation ?? before?.skipsImportRotation ?? false,
   };
-  settings.write(configRecord, CONFIG, config);
+  cachedStorage.write(configRecord, CONFIG, config);
   keepBindPassword(call, config, sent.bindpass);
-  credentials.retryRefused(DIRECTORY);
+  credentials.retryRejected(DIRECTORY);
 }
 
 function isPhraseIn(type: string): boolean {
   if (type === "" || type === "password") return false;
-  return type === "phrase" || refuse('credential_type: expected "password" or "phrase"');
+  return type === "phrase" || throwInvalidRequest('credential_type: expected "password" or "phrase"');
 }

@@ -1,25 +1,25 @@
 // A mount of the ldap engine on one thread: its settings, and work in its directory.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import {
   bindCredential,
   bindPasswords,
   type DirectoryConfig,
-  orRefused,
+  orRejected,
 } from "#sdk/framework/directory/bind-password.ts";
 import { comparable, comparableDn, fillFilter } from "#sdk/framework/directory/names.ts";
 import { type PasswordSchema, withinTime } from "#sdk/framework/directory/password.ts";
 import { bindAccount, withSomeServer } from "#sdk/framework/directory/server.ts";
 import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
 import type { listFields } from "#sdk/framework/list-names.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import type { Directory, DirectoryEntry, Egress } from "#sdk/logical/egress.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import type { Directory, DirectoryEntry, Outside } from "#sdk/logical/outside.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export interface ConfigRecord extends DirectoryConfig {
   directory: DirectorySettings & PasswordSchema;
@@ -32,12 +32,12 @@ export interface ConfigRecord extends DirectoryConfig {
 export const configRecord = jsonRecord<ConfigRecord>("ldap-secrets-config", 1);
 export const CONFIG = "config";
 
-export function readConfig(settings: ReadView): ConfigRecord | undefined {
-  return settings.read(configRecord, CONFIG);
+export function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undefined {
+  return cachedStorage.read(configRecord, CONFIG);
 }
 
-export function requireConfig(settings: ReadView): ConfigRecord {
-  return readConfig(settings) ?? refuse("missing LDAP configuration");
+export function requireConfig(cachedStorage: ReadStorageView): ConfigRecord {
+  return readConfig(cachedStorage) ?? throwInvalidRequest("missing LDAP configuration");
 }
 
 /** The password as whom the engine itself works. */
@@ -50,8 +50,8 @@ export class LdapMount {
     this.context = context;
   }
 
-  get outside(): Outside {
-    return this.context.outside;
+  get egress(): Egress {
+    return this.context.egress;
   }
 
   get makePassword(): MountContext["makePassword"] {
@@ -59,21 +59,21 @@ export class LdapMount {
   }
 
   /** Of an account. */
-  newPassword(settings: ReadView): string {
-    const { passwordLength, directory } = requireConfig(settings);
+  newPassword(cachedStorage: ReadStorageView): string {
+    const { passwordLength, directory } = requireConfig(cachedStorage);
     return passwordLength > 0 ? randomBase62(passwordLength) : this.makePassword(directory.password_policy);
   }
 
-  /** Logs in as `binddn`. @throws RefusedAct, OutsideError, VaultError */
+  /** Logs in as `binddn`. @throws RejectedCallError, EgressError, VaultError */
   withDirectory<T>(
-    act: Pick<Act, "settings" | "credentials" | "remainingMs">,
+    act: Pick<ExternalCall, "cachedStorage" | "credentials" | "remainingMs">,
     work: (directory: Directory, config: ConfigRecord) => Promise<T>,
   ): Promise<T> {
-    const config = requireConfig(act.settings);
+    const config = requireConfig(act.cachedStorage);
     const passwords = bindPasswords(act.credentials, config.directory);
     const settings = { ...withinTime(config.directory, act.remainingMs()), bindPasswords: passwords };
-    return orRefused(
-      withSomeServer(this.outside, settings, async (directory) => {
+    return orRejected(
+      withSomeServer(this.egress, settings, async (directory) => {
         await bindAccount(directory, settings);
         return await work(directory, config);
       }),
@@ -87,7 +87,7 @@ export class LdapMount {
  */
 export async function findAccount(
   directory: Directory,
-  { settings, config }: { readonly settings: ReadView; readonly config: ConfigRecord },
+  { cachedStorage, config }: { readonly cachedStorage: ReadStorageView; readonly config: ConfigRecord },
   account: OwnedAccount,
   owner: string | undefined,
 ): Promise<string> {
@@ -95,10 +95,10 @@ export async function findAccount(
   const entry = await findEntry(directory, config, account);
   const dn = entry?.dn ?? account.dn ?? "";
   for (const username of [account.username, ...(entry?.attributes.get(userattr.toLowerCase()) ?? [])]) {
-    requireFree(settings, { username, dn }, owner);
+    requireFree(cachedStorage, { username, dn }, owner);
     const domain = `@${upndomain}`;
     if (username.endsWith(domain))
-      requireFree(settings, { username: username.slice(0, -domain.length) }, owner);
+      requireFree(cachedStorage, { username: username.slice(0, -domain.length) }, owner);
   }
   return dn;
 }
@@ -120,7 +120,7 @@ async function findEntry(
   const [entry] = found;
   if (entry && found.length === 1) return entry;
   const place = userdn || "the top: set userdn in the config";
-  return refuse(
+  return throwInvalidRequest(
     `expected one matching entry, but received ${found.length} with ${userattr}=${username} under ${place}`,
   );
 }
@@ -144,39 +144,43 @@ const keysOf = ({ username, dn = "" }: OwnedAccount): string[] => [
   ...(dn === "" ? [] : [entryKeyOf(dn)]),
 ];
 
-export function ownerOf(settings: ReadView, username: string): string | undefined {
-  return settings.read(ownerRecord, keyOf(username))?.owner;
+export function ownerOf(cachedStorage: ReadStorageView, username: string): string | undefined {
+  return cachedStorage.read(ownerRecord, keyOf(username))?.owner;
 }
 
 /** @throws VaultError invalid_request when another one has it */
-export function requireFree(settings: ReadView, account: OwnedAccount, owner: string | undefined): void {
+export function requireFree(
+  cachedStorage: ReadStorageView,
+  account: OwnedAccount,
+  owner: string | undefined,
+): void {
   for (const key of keysOf(account)) {
-    const known = settings.read(ownerRecord, key);
+    const known = cachedStorage.read(ownerRecord, key);
     if (known && known.owner !== owner)
-      refuse(
+      throwInvalidRequest(
         `${JSON.stringify(account.username)} is already managed by the secrets engine, in ${known.owner}`,
       );
   }
 }
 
 /** @param owner such as `static-role/web`. @throws VaultError invalid_request when another one has it */
-export function take(settings: View, account: OwnedAccount, owner: string): void {
-  requireFree(settings, account, owner);
-  for (const key of keysOf(account)) settings.write(ownerRecord, key, { owner });
+export function take(cachedStorage: StorageView, account: OwnedAccount, owner: string): void {
+  requireFree(cachedStorage, account, owner);
+  for (const key of keysOf(account)) cachedStorage.write(ownerRecord, key, { owner });
 }
 
 /** What another one has by now stays his. */
-export function release(settings: View, account: OwnedAccount, owner: string): void {
+export function release(cachedStorage: StorageView, account: OwnedAccount, owner: string): void {
   for (const key of keysOf(account))
-    if (settings.read(ownerRecord, key)?.owner === owner) settings.delete(key);
+    if (cachedStorage.read(ownerRecord, key)?.owner === owner) cachedStorage.delete(key);
 }
 
 // Names of roles and libraries may have slashes: whatever is before the last one is a folder.
 type NamesCall = ReadCall<typeof listFields & { name: Field<string> }>;
 
 /** @param area with its slash */
-export async function namesBelow(area: string, { settings, fields }: NamesCall): Promise<Reply> {
+export async function namesBelow(area: string, { cachedStorage, fields }: NamesCall): Promise<Response> {
   const { name = "", after, limit } = fields;
   const folder = name === "" ? area : `${area}${name.replace(/\/$/, "")}/`;
-  return { data: { keys: await settings.list(folder, { after, limit }) } };
+  return { data: { keys: await cachedStorage.list(folder, { after, limit }) } };
 }

@@ -122,19 +122,19 @@ async function fillLibrary(mount: ImportedMount, name: string, record: VaultReco
     password: Secret.ofText(mount.data.json(`password/${username}`) ?? ""),
     loan: mount.data.json(`checkout/${username}`),
   }));
-  await mount.change(({ settings, credentials }) => {
-    settings.write(libraryRecord, LIBRARIES + name, {
+  await mount.change(({ cachedStorage, credentials }) => {
+    cachedStorage.write(libraryRecord, LIBRARIES + name, {
       accounts,
       ttlSeconds: secondsOf(record.ttl),
       maxTtlSeconds: secondsOf(record.max_ttl),
       isOpen: record.disable_check_in_enforcement ?? false,
     });
     for (const { username, password, loan } of lent) {
-      take(settings, { username }, LIBRARIES + name);
+      take(cachedStorage, { username }, LIBRARIES + name);
       credentials.put(LENT, username, { connection: DIRECTORY, value: password });
       const isLent = loan?.is_available === false;
       const { borrower_entity_id: entityId = "", borrower_client_token: tokenDigest = "" } = loan ?? {};
-      settings.write(lentAccountRecord, lentKey(username), {
+      cachedStorage.write(lentAccountRecord, lentKey(username), {
         // Nobody knows the password of an account that was returned.
         knownDigest: isLent ? digestOf(password) : "",
         ...(isLent && { loan: { id: OLD_LOAN, entityId, tokenDigest } }),

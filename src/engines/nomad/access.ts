@@ -1,5 +1,5 @@
 // nomad/config/access, and calls of Nomad's API (https://developer.hashicorp.com/nomad/api-docs/acl/tokens).
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
   describeAccess,
@@ -8,13 +8,13 @@ import {
   withAccessFields,
 } from "#sdk/framework/server-access.ts";
 import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface NomadMount {
   readonly context: MountContext;
@@ -44,45 +44,47 @@ export const accessPath = definePath<NomadMount>()(fields, {
   pattern: "config/access",
   takesBounds: true,
   summary: "Access to Nomad.",
-  exists: (_mount, { settings }) => settings.has(KEY),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),
   operations: {
     read: reads(showAccess, { summary: "Read the address." }),
     update: writes(saveAccess, { summary: "Set the address and the token for Coffer." }),
-    delete: writes((_mount, { settings }) => void settings.delete(KEY)),
+    delete: writes((_mount, { cachedStorage }) => void cachedStorage.delete(KEY)),
   },
 });
 
-function showAccess(_mount: NomadMount, { settings }: ReadCall<AccessFields>): Reply | undefined {
-  const access = settings.read(accessRecord, KEY);
+function showAccess(_mount: NomadMount, { cachedStorage }: ReadCall<AccessFields>): Response | undefined {
+  const access = cachedStorage.read(accessRecord, KEY);
   return access && { data: { ...describeAccess(access), max_token_name_length: access.maxNameLength } };
 }
 
 function saveAccess(
   _mount: NomadMount,
-  { settings, credentials, fields: sent, warn }: WriteCall<AccessFields>,
+  { cachedStorage, credentials, fields: sent, warn }: WriteCall<AccessFields>,
 ): undefined {
-  const before = settings.read(accessRecord, KEY);
+  const before = cachedStorage.read(accessRecord, KEY);
   const maxNameLength = sent.max_token_name_length ?? before?.maxNameLength ?? 0;
   if (maxNameLength !== 0 && (maxNameLength < MIN_NAME_LENGTH || maxNameLength > MAX_NAME_LENGTH))
-    refuse(`max_token_name_length must be from ${MIN_NAME_LENGTH} to ${MAX_NAME_LENGTH}`);
-  settings.write(accessRecord, KEY, { ...withAccessFields(before, sent, warn), maxNameLength });
-  credentials.retryRefused(NOMAD);
+    throwInvalidRequest(`max_token_name_length must be from ${MIN_NAME_LENGTH} to ${MAX_NAME_LENGTH}`);
+  cachedStorage.write(accessRecord, KEY, { ...withAccessFields(before, sent, warn), maxNameLength });
+  credentials.retryRejected(NOMAD);
 }
 
-function requireAccess(settings: ReadView): AccessRecord {
-  return settings.read(accessRecord, KEY) ?? refuse("config/access is missing: write it first");
+function requireAccess(cachedStorage: ReadStorageView): AccessRecord {
+  return (
+    cachedStorage.read(accessRecord, KEY) ?? throwInvalidRequest("config/access is missing: write it first")
+  );
 }
 
-export function maxNameLength(settings: ReadView): number {
-  return requireAccess(settings).maxNameLength || MAX_NAME_LENGTH;
+export function maxNameLength(cachedStorage: ReadStorageView): number {
+  return requireAccess(cachedStorage).maxNameLength || MAX_NAME_LENGTH;
 }
 
-/** @returns the answer's JSON. @throws VaultError invalid_request, RefusedAct, OutsideError */
+/** @returns the answer's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export function callNomad(
   { context }: NomadMount,
   call: ApiCall,
-  act: Pick<Act, "settings" | "signal">,
+  externalCall: Pick<ExternalCall, "cachedStorage" | "signal">,
 ): Promise<unknown> {
-  const server = serverOf(requireAccess(act.settings), "Nomad", "X-Nomad-Token");
-  return callApi(context.outside, server, call, act);
+  const server = serverOf(requireAccess(externalCall.cachedStorage), "Nomad", "X-Nomad-Token");
+  return callApi(context.egress, server, call, externalCall);
 }

@@ -1,15 +1,15 @@
 // nomad: ACL tokens of Nomad that live as long as their leases.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { leasePath, leaseTerms } from "#sdk/framework/lease-path.ts";
 import { isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";
@@ -29,31 +29,31 @@ const MARK = "coffer-";
 const nameFields = { name: text("Name of the role.") };
 const RANDOM_LENGTH = 20;
 
-const token = defineOutsideSecret<NomadMount>()({
+const token = defineExternalSecret<NomadMount>()({
   name: "token",
-  terms: (_mount, _facts: TokenFacts, settings) => leaseTerms(settings),
-  async create(mount, { internal, plan }: { internal: TokenFacts; plan: RoleRecord }, act) {
+  terms: (_mount, _facts: TokenFacts, cachedStorage) => leaseTerms(cachedStorage),
+  async create(mount, { internal, plan }: { internal: TokenFacts; plan: RoleRecord }, externalCall) {
     const { type: Type, policies: Policies, isGlobal: Global } = plan;
     const body = { Name: internal.tokenName, Type, Policies, Global };
-    const made = await callNomad(mount, { method: "POST", path: "/v1/acl/token", body }, act);
+    const made = await callNomad(mount, { method: "POST", path: "/v1/acl/token", body }, externalCall);
     const { AccessorID, SecretID } = (made ?? {}) as Record<string, unknown>;
     if (typeof AccessorID !== "string" || typeof SecretID !== "string")
       throw new TypeError("the Nomad response contains no token");
     return { secret_id: SecretID, accessor_id: AccessorID };
   },
-  exists: async (mount, facts, act) => (await accessorsOf(mount, facts, act)).length > 0,
+  exists: async (mount, facts, externalCall) => (await accessorsOf(mount, facts, externalCall)).length > 0,
   listing: {
     connections: () => [NOMAD],
-    names: async (mount, _connection, act) =>
-      (await tokensOf(mount, `Name matches "^${MARK}"`, act))
+    names: async (mount, _connection, externalCall) =>
+      (await tokensOf(mount, `Name matches "^${MARK}"`, externalCall))
         .map(({ Name }) => String(Name))
         .filter((name) => name.startsWith(MARK)),
   },
-  async revoke(mount, facts, act) {
+  async revoke(mount, facts, externalCall) {
     let outcome: "absent" | undefined = "absent";
-    for (const accessor of await accessorsOf(mount, facts, act)) {
+    for (const accessor of await accessorsOf(mount, facts, externalCall)) {
       const call = { method: "DELETE", path: `/v1/acl/token/${accessor}` } as const;
-      outcome = await unlessAbsent(callNomad(mount, call, act));
+      outcome = await unlessAbsent(callNomad(mount, call, externalCall));
     }
     return outcome;
   },
@@ -100,16 +100,16 @@ export const nomadEngine = defineEngine<NomadMount>({
 
 function prepare(
   _mount: NomadMount,
-  { settings, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
-  const role = storedRoles.find(settings, name);
-  if (!role) refuse(`role ${JSON.stringify(name)} not found`);
+  const role = storedRoles.find(cachedStorage, name);
+  if (!role) throwInvalidRequest(`role ${JSON.stringify(name)} not found`);
   const words = `${MARK}${name}-${caller?.displayName ?? ""}`.replace(/[^\w.-]/g, "_");
-  const tokenName = `${words.slice(0, maxNameLength(settings) - RANDOM_LENGTH - 1)}-${randomBase62(RANDOM_LENGTH)}`;
+  const tokenName = `${words.slice(0, maxNameLength(cachedStorage) - RANDOM_LENGTH - 1)}-${randomBase62(RANDOM_LENGTH)}`;
   return {
     connection: NOMAD,
     account: tokenName,
-    ...leaseTerms(settings),
+    ...leaseTerms(cachedStorage),
     renewable: true,
     internal: { tokenName },
     plan: role,
@@ -119,13 +119,13 @@ function prepare(
 async function accessorsOf(
   mount: NomadMount,
   { tokenName, accessor }: TokenFacts,
-  act: Act,
+  externalCall: ExternalCall,
 ): Promise<string[]> {
   if (accessor !== undefined) {
     const path = `/v1/acl/token/${accessor}`;
-    return (await isFound(callNomad(mount, { method: "GET", path }, act))) ? [accessor] : [];
+    return (await isFound(callNomad(mount, { method: "GET", path }, externalCall))) ? [accessor] : [];
   }
-  const tokens = await tokensOf(mount, `Name == "${tokenName}"`, act);
+  const tokens = await tokensOf(mount, `Name == "${tokenName}"`, externalCall);
   return tokens.filter(({ Name }) => Name === tokenName).map(({ AccessorID }) => String(AccessorID));
 }
 
@@ -133,10 +133,10 @@ async function accessorsOf(
 async function tokensOf(
   mount: NomadMount,
   filter: string,
-  act: Act,
+  externalCall: ExternalCall,
 ): Promise<readonly Record<string, unknown>[]> {
   const query = new URLSearchParams({ filter });
-  const found = await callNomad(mount, { method: "GET", path: `/v1/acl/tokens?${query}` }, act);
+  const found = await callNomad(mount, { method: "GET", path: `/v1/acl/tokens?${query}` }, externalCall);
   if (Array.isArray(found)) return found;
-  throw new OutsideError("unusable answer", "the Nomad response contains no list of tokens");
+  throw new EgressError("unusable answer", "the Nomad response contains no list of tokens");
 }

@@ -1,5 +1,5 @@
 // nomad/role/:name
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -34,19 +34,20 @@ export const rolePaths = defineRoles<NomadMount>()({
   update: writes(saveRole, { summary: "Create or change a role." }),
 });
 
-function saveRole(_mount: NomadMount, { settings, fields: sent }: WriteCall<RoleFields>): undefined {
+function saveRole(_mount: NomadMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
   const { name = "" } = sent;
-  const role = roleSettings.after(storedRoles.find(settings, name) ?? roleSettings.first, sent);
+  const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   const { type, policies } = role;
-  if (type === "client" && policies.length === 0) refuse("policies cannot be empty when using client tokens");
+  if (type === "client" && policies.length === 0)
+    throwInvalidRequest("policies cannot be empty when using client tokens");
   if (type === "management" && policies.length > 0)
-    refuse("policies should be empty when using management tokens");
-  storedRoles.write(settings, name, role);
+    throwInvalidRequest("policies should be empty when using management tokens");
+  storedRoles.write(cachedStorage, name, role);
 }
 
 function typeOf(given: string): "client" | "management" | undefined {
   if (given === "") return undefined;
   return given === "client" || given === "management"
     ? given
-    : refuse('type must be "client" or "management"');
+    : throwInvalidRequest('type must be "client" or "management"');
 }

@@ -1,6 +1,6 @@
 // The next ends in a mount, for alarms: of certificates, issuers and revocation lists. An index by time
 // answers at once, however many certificates there are.
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { listEnding } from "./certificates/stored-certificates.ts";
 import { certificateOf, type Issuer, parsedIssuers } from "./issuers/stored-issuers.ts";
 import { crlConfigOf, durationMs } from "./revocation/crl-config.ts";
@@ -23,8 +23,8 @@ interface IssuerEnds {
 }
 
 interface MountViews {
-  readonly storage: ReadView;
-  readonly settings: ReadView;
+  readonly storage: ReadStorageView;
+  readonly cachedStorage: ReadStorageView;
   /** Log time. */
   readonly nowMs: number;
 }
@@ -37,7 +37,7 @@ export async function nextExpirations(views: MountViews, wallMs: number): Promis
   return {
     certificateMs: await nextCertificate(views.storage, wallMs),
     issuers: await Promise.all(
-      (await parsedIssuers(views.settings)).map(async (issuer) => ({
+      (await parsedIssuers(views.cachedStorage)).map(async (issuer) => ({
         issuer: issuer.name || issuer.id,
         endMs: certificateOf(issuer).notAfterMs,
         nextUpdateMs: await nextUpdate(views, issuer, wallMs),
@@ -46,7 +46,7 @@ export async function nextExpirations(views: MountViews, wallMs: number): Promis
   };
 }
 
-async function nextCertificate(storage: ReadView, wallMs: number): Promise<number | undefined> {
+async function nextCertificate(storage: ReadStorageView, wallMs: number): Promise<number | undefined> {
   let fromMs = wallMs;
   let afterSerial: string | undefined;
   for (let page = 0; page < MAX_PAGES; page++) {
@@ -69,6 +69,8 @@ async function nextUpdate(views: MountViews, issuer: Issuer, wallMs: number): Pr
   if (issuer.keyId === "" || !issuer.usage.includes("crl-signing")) return undefined;
   const { completeMs } = await currentContents({ ...views, issuer });
   return (
-    completeMs + leadOfWall(wallMs, views.nowMs) + durationMs("expiry", crlConfigOf(views.settings).expiry)
+    completeMs +
+    leadOfWall(wallMs, views.nowMs) +
+    durationMs("expiry", crlConfigOf(views.cachedStorage).expiry)
   );
 }

@@ -7,7 +7,7 @@
 // revocation/    revocation lists and OCSP
 // acme/          certificates for clients that prove their names themselves
 // tidy/          removes what has expired
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
@@ -54,7 +54,7 @@ const unsupportedPaths = Object.entries(PATTERNS).flatMap(([operation, patterns]
     definePath<PkiMount>()({
       pattern,
       summary: "Not supported: see crl and ocsp.",
-      operations: { [operation]: reads(refuseUnified) },
+      operations: { [operation]: reads(rejectUnified) },
     }),
   ),
 );
@@ -97,6 +97,8 @@ export const pkiEngine = defineEngine<PkiMount>({
   open: (context) => new PkiMount(context, context.keyWork ?? ownKeyWork),
 });
 
-function refuseUnified(): never {
-  refuse("unified revocation is not supported: it requires performance replication. See crl and ocsp");
+function rejectUnified(): never {
+  throwInvalidRequest(
+    "unified revocation is not supported: it requires performance replication. See crl and ocsp",
+  );
 }

@@ -1,6 +1,6 @@
 // An open mount of pki.
 import type { Random } from "#lib/base/random.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import {
@@ -13,9 +13,9 @@ import {
 } from "#lib/crypto/x509/signer.ts";
 import { rejectChangedKey, withoutManagedKeys } from "#sdk/framework/managed-key-fields.ts";
 import type { Waiting } from "#sdk/logical/awaited-request.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import type { FindManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { KeyWork, MountContext, MountLimits } from "#sdk/logical/mount-context.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { ListCache } from "./revocation/list-cache.ts";
 
 /** A serial number has 20 bytes at most, and must be positive (RFC 5280 §4.1.2.2). */
@@ -27,17 +27,17 @@ export class PkiMount {
   /** Clients judge certificates by the real time of day. */
   readonly wallMs: () => number;
   readonly revocation = new ListCache();
-  readonly outside: Outside;
+  readonly egress: Egress;
   readonly #work: KeyWork;
   readonly #findManagedKey: FindManagedKey;
 
   constructor(context: MountContext, work: KeyWork) {
-    const { limits, random, wallMs, outside, managedKey = withoutManagedKeys } = context;
+    const { limits, random, wallMs, egress, managedKey = withoutManagedKeys } = context;
     this.#findManagedKey = managedKey;
     this.limits = limits;
     this.random = random;
     this.wallMs = wallMs;
-    this.outside = outside;
+    this.egress = egress;
     this.#work = work;
   }
 
@@ -66,7 +66,9 @@ export class PkiMount {
     const managed = this.#findManagedKey({ id });
     const isPss = managed.scheme === "pss";
     if (choice.isPss && !isPss)
-      refuse(`the managed key ${managed.name} does not support PSS signatures: see its mechanism`);
+      throwInvalidRequest(
+        `the managed key ${managed.name} does not support PSS signatures: see its mechanism`,
+      );
     return managedSignerOf(
       key,
       { ...choice, isPss },

@@ -4,8 +4,8 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
 import type { Jwk } from "#lib/crypto/jws.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
-import type { View } from "#sdk/logical/view.ts";
 import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
@@ -50,19 +50,19 @@ export const vaultImport: VaultImport = {
 
 async function fillAuthorities(mount: ImportedMount): Promise<void> {
   const { data } = mount;
-  await mount.change(({ settings }) => forgetReplaced(settings));
+  await mount.change(({ cachedStorage }) => forgetReplaced(cachedStorage));
   for await (const [id, { name = "", private_key }] of data.records("config/key/")) {
     const key = readPrivateKey(private_key);
-    if (key) await mount.change(({ settings }) => addKey(settings, key, name, id));
+    if (key) await mount.change(({ cachedStorage }) => addKey(cachedStorage, key, name, id));
     else mount.left(`the key ${name || id}`, "it is of a type that Coffer does not support");
   }
   for await (const [id, record] of data.records("config/issuer/")) {
-    await mount.change(({ settings }) => writeImportedIssuer(settings, id, record));
+    await mount.change(({ cachedStorage }) => writeImportedIssuer(cachedStorage, id, record));
     mount.came("issuers");
   }
-  const issuers = await mount.change(({ settings }) => allIssuers(settings));
+  const issuers = await mount.change(({ cachedStorage }) => allIssuers(cachedStorage));
   for (const chain of await changedChains(issuers))
-    await mount.change(({ settings }) => writeChain(settings, chain));
+    await mount.change(({ cachedStorage }) => writeChain(cachedStorage, chain));
   const { default: defaultIssuer = "", default_follows_latest_issuer: follows } =
     data.json("config/issuers") ?? {};
   const { default: defaultKey = "" } = data.json("config/keys") ?? {};
@@ -70,27 +70,27 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
   if (defaultIssuer === "" && bundle) await fillBundle(mount, bundle);
   else {
     // A mount without a default issuer issues nothing by itself, and goes on so.
-    await mount.change(({ settings }) => {
-      const catalogue = catalogueOf(settings);
+    await mount.change(({ cachedStorage }) => {
+      const catalogue = catalogueOf(cachedStorage);
       // This cluster may have deleted them since the last import.
-      const hasIssuer = defaultIssuer === "" || issuerById(settings, defaultIssuer);
-      const hasKey = defaultKey === "" || keyById(settings, defaultKey);
+      const hasIssuer = defaultIssuer === "" || issuerById(cachedStorage, defaultIssuer);
+      const hasKey = defaultKey === "" || keyById(cachedStorage, defaultKey);
       const defaults = {
         defaultIssuer: hasIssuer ? defaultIssuer : "",
         defaultKey: hasKey ? defaultKey : "",
       };
-      writeCatalogue(settings, { ...catalogue, ...defaults, defaultFollowsLatest: follows === true });
+      writeCatalogue(cachedStorage, { ...catalogue, ...defaults, defaultFollowsLatest: follows === true });
     });
   }
 }
 
 /** A catalog that this cluster has changed still lists the earlier import's records, which are replaced. */
-function forgetReplaced(settings: View): void {
-  const catalogue = catalogueOf(settings);
-  const issuers = catalogue.issuers.filter(({ id }) => issuerById(settings, id));
-  const keys = catalogue.keys.filter(({ id }) => keyById(settings, id));
+function forgetReplaced(cachedStorage: StorageView): void {
+  const catalogue = catalogueOf(cachedStorage);
+  const issuers = catalogue.issuers.filter(({ id }) => issuerById(cachedStorage, id));
+  const keys = catalogue.keys.filter(({ id }) => keyById(cachedStorage, id));
   if (issuers.length + keys.length < catalogue.issuers.length + catalogue.keys.length)
-    writeCatalogue(settings, { ...catalogue, issuers, keys });
+    writeCatalogue(cachedStorage, { ...catalogue, issuers, keys });
 }
 
 /** Mounts from before Vault 1.11 have one CA. */
@@ -119,14 +119,14 @@ const SIGNATURES: Readonly<Record<number, string>> = {
   15: "SHA512WithRSAPSS",
 };
 
-function writeImportedIssuer(settings: View, id: string, record: VaultRecord): void {
+function writeImportedIssuer(cachedStorage: StorageView, id: string, record: VaultRecord): void {
   const [block] = pemBlocks(record.certificate);
   if (!block) return;
   const { name = "", key_id: keyId = "" } = record;
-  const { issuer } = addIssuerWithoutChain(settings, { id, name, keyId, der: block.der });
+  const { issuer } = addIssuerWithoutChain(cachedStorage, { id, name, keyId, der: block.der });
   const uris = withoutNulls(record.aia_uris ?? {});
   const urls: UrlSettings = { ...NO_URLS, ...uris };
-  writeIssuer(settings, {
+  writeIssuer(cachedStorage, {
     ...issuer,
     manualChain: listOf(record.manual_chain),
     usage: USAGES.filter((_, at) => at === 0 || (record.usage & (USAGE_BITS[at] ?? 0)) !== 0),
@@ -239,8 +239,8 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
   for await (const name of mount.data.names("certs/")) {
     const certificate = readCertificate(mount.data.bytes(`certs/${name}`) ?? EMPTY_BYTES);
     if (!certificate) continue;
-    await mount.change(({ storage, settings }) => {
-      const issuer = issuerOf(allIssuers(settings), certificate);
+    await mount.change(({ storage, cachedStorage }) => {
+      const issuer = issuerOf(allIssuers(cachedStorage), certificate);
       storeCertificate(storage, {
         serial: serialOf(name),
         der: certificate.der,
@@ -256,9 +256,9 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
     const certificate = readCertificate(decodeBase64(record.certificate_bytes) ?? EMPTY_BYTES);
     // Skipping it would remove the certificate from the CRL.
     if (!certificate) throw new Error(`the revoked certificate ${name} cannot be parsed`);
-    await mount.change(({ storage, settings }) => {
+    await mount.change(({ storage, cachedStorage }) => {
       const issuer =
-        findIssuer(settings, record.issuer_id ?? "") ?? issuerOf(allIssuers(settings), certificate);
+        findIssuer(cachedStorage, record.issuer_id ?? "") ?? issuerOf(allIssuers(cachedStorage), certificate);
       const revocation = {
         serial: serialOf(name),
         issuerId: issuer?.id ?? "",

@@ -1,19 +1,19 @@
 // rabbitmq/config/connection, and calls of the management API (rabbitmq.com/docs/management#http-api).
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { type ApiCall, callApi, isFound } from "#sdk/framework/server-api.ts";
 import { kept } from "#sdk/framework/stored-secret.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { definePath } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface RabbitMqMount {
   readonly context: MountContext;
@@ -35,10 +35,10 @@ export async function callRabbitMq(
   { context }: RabbitMqMount,
   { url, username, password }: ConnectionRecord,
   call: ApiCall,
-  act: Pick<Act, "signal">,
+  externalCall: Pick<ExternalCall, "signal">,
 ): Promise<unknown> {
   const headers = { Authorization: `Basic ${encodeBase64(utf8(`${username}:${password}`))}` };
-  return await callApi(context.outside, { product: "RabbitMQ", url, headers }, call, act);
+  return await callApi(context.egress, { product: "RabbitMQ", url, headers }, call, externalCall);
 }
 
 export function userPath(name: string): string {
@@ -65,18 +65,18 @@ export const connectionPath = definePath<RabbitMqMount>()(fields, {
   summary: "RabbitMQ connection configuration.",
   defaults: { verify_connection: true },
   operations: {
-    update: queriesOutside<RabbitMqMount, ConnectionFields, ConnectionRecord>(
+    update: queriesExternal<RabbitMqMount, ConnectionFields, ConnectionRecord>(
       {
-        async ask(mount, { settings, fields: sent }, act) {
-          const connection = changed(settings.read(connectionRecord, KEY), sent);
+        async ask(mount, { cachedStorage, fields: sent }, externalCall) {
+          const connection = changed(cachedStorage.read(connectionRecord, KEY), sent);
           await nameOf(connection, { displayName: "token", role: "role" }, mount.context.wallMs());
-          if (sent.verify_connection ?? true) await verify(mount, connection, act);
+          if (sent.verify_connection ?? true) await verify(mount, connection, externalCall);
           return connection;
         },
-        settle({ context }, connection, { settings, credentials, warn }) {
+        commitOutcome({ context }, connection, { cachedStorage, credentials, warn }) {
           warnOfPolicy(context, connection.passwordPolicy, warn);
-          settings.write(connectionRecord, KEY, connection);
-          credentials.retryRefused(RABBITMQ);
+          cachedStorage.write(connectionRecord, KEY, connection);
+          credentials.retryRejected(RABBITMQ);
           return undefined;
         },
       },
@@ -99,8 +99,11 @@ function warnOfPolicy(
   }
 }
 
-export function requireConnection(settings: ReadView): ConnectionRecord {
-  return settings.read(connectionRecord, KEY) ?? refuse("config/connection is missing: write it first");
+export function requireConnection(cachedStorage: ReadStorageView): ConnectionRecord {
+  return (
+    cachedStorage.read(connectionRecord, KEY) ??
+    throwInvalidRequest("config/connection is missing: write it first")
+  );
 }
 
 export async function nameOf(
@@ -110,7 +113,7 @@ export async function nameOf(
 ): Promise<string> {
   const facts = { DisplayName: displayName, RoleName: role };
   const name = await renderName(usernameTemplate || DEFAULT_NAMES, facts, wallMs);
-  return name || refuse("username_template: the resulting name is empty");
+  return name || throwInvalidRequest("username_template: the resulting name is empty");
 }
 
 /** Settings that the request lacks stay as they were. The password goes to no other server. */
@@ -121,10 +124,10 @@ function changed(
   const { connection_uri: url = before?.url ?? "", username = before?.username ?? "" } = sent;
   const isSame = before?.url === url && before.username === username;
   const password = sent.password ?? kept(isSame, before?.password);
-  if (url === "") refuse("missing connection_uri");
-  if (!isWebAddress(url)) refuse("connection_uri must begin with https:// or http://");
-  if (username === "") refuse("missing username");
-  if (password === "") refuse("missing password");
+  if (url === "") throwInvalidRequest("missing connection_uri");
+  if (!isWebAddress(url)) throwInvalidRequest("connection_uri must begin with https:// or http://");
+  if (username === "") throwInvalidRequest("missing username");
+  if (password === "") throwInvalidRequest("missing password");
   return {
     url,
     username,
@@ -138,13 +141,13 @@ function changed(
 async function verify(
   mount: RabbitMqMount,
   connection: ConnectionRecord,
-  act: { readonly signal: AbortSignal },
+  externalCall: { readonly signal: AbortSignal },
 ): Promise<void> {
   const read = { method: "GET", path: userPath(connection.username) } as const;
   try {
-    await isFound(callRabbitMq(mount, connection, read, act));
+    await isFound(callRabbitMq(mount, connection, read, externalCall));
   } catch (error) {
-    if (!(error instanceof RefusedAct || error instanceof OutsideError)) throw error;
+    if (!(error instanceof RejectedCallError || error instanceof EgressError)) throw error;
     const reason = `failed to validate the connection: ${error.message}`;
     throw new VaultError("invalid_request", reason, { cause: error });
   }

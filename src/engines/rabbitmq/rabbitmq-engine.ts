@@ -1,11 +1,11 @@
 // rabbitmq: users of a RabbitMQ server that live as long as their leases.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { leasePath, leaseTerms } from "#sdk/framework/lease-path.ts";
 import { type ApiCall, afterFirstStep, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall } from "#sdk/logical/path.ts";
@@ -37,38 +37,54 @@ const MADE_NAME = /-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 const nameFields = { name: text("Name of the role.") };
 
-const user = defineOutsideSecret<RabbitMqMount>()({
+const user = defineExternalSecret<RabbitMqMount>()({
   name: "creds",
-  terms: (_mount, _facts: UserFacts, settings) => leaseTerms(settings),
-  async create(mount, { internal: { username }, plan }: { internal: UserFacts; plan: UserPlan }, act) {
+  terms: (_mount, _facts: UserFacts, cachedStorage) => leaseTerms(cachedStorage),
+  async create(
+    mount,
+    { internal: { username }, plan }: { internal: UserFacts; plan: UserPlan },
+    externalCall,
+  ) {
     const { role, password } = plan;
-    const connection = requireConnection(act.settings);
-    const call = (one: ApiCall) => callRabbitMq(mount, connection, one, act);
+    const connection = requireConnection(externalCall.cachedStorage);
+    const call = (one: ApiCall) => callRabbitMq(mount, connection, one, externalCall);
     const path = userPath(username);
     // A template may give the name of somebody else, whose password would change.
     if (await isFound(call({ method: "GET", path })))
-      throw new RefusedAct("taken", `RabbitMQ already has a user ${JSON.stringify(username)}`);
+      throw new RejectedCallError("taken", `RabbitMQ already has a user ${JSON.stringify(username)}`);
     await call({ method: "PUT", path, body: { password, tags: role.tags } });
     await afterFirstStep(async () => {
       for (const one of rightsOf(username, role)) await call(one);
     });
     return { username, password };
   },
-  exists: (mount, { username }, act) =>
+  exists: (mount, { username }, externalCall) =>
     isFound(
-      callRabbitMq(mount, requireConnection(act.settings), { method: "GET", path: userPath(username) }, act),
+      callRabbitMq(
+        mount,
+        requireConnection(externalCall.cachedStorage),
+        { method: "GET", path: userPath(username) },
+        externalCall,
+      ),
     ),
   listing: {
     connections: () => [RABBITMQ],
-    async names(mount, _connection, act) {
+    async names(mount, _connection, externalCall) {
       const call = { method: "GET", path: "/api/users?columns=name" } as const;
-      const users = await callRabbitMq(mount, requireConnection(act.settings), call, act);
+      const users = await callRabbitMq(
+        mount,
+        requireConnection(externalCall.cachedStorage),
+        call,
+        externalCall,
+      );
       return (users as { name: string }[]).map(({ name }) => name).filter((name) => MADE_NAME.test(name));
     },
   },
-  revoke(mount, { username }, act) {
+  revoke(mount, { username }, externalCall) {
     const call = { method: "DELETE", path: userPath(username) } as const;
-    return unlessAbsent(callRabbitMq(mount, requireConnection(act.settings), call, act));
+    return unlessAbsent(
+      callRabbitMq(mount, requireConnection(externalCall.cachedStorage), call, externalCall),
+    );
   },
 });
 
@@ -113,17 +129,17 @@ export const rabbitmqEngine = defineEngine<RabbitMqMount>({
 
 async function prepare(
   { context }: RabbitMqMount,
-  { settings, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
-  const role = storedRoles.find(settings, name);
-  if (!role) refuse(`unknown role: ${name}`);
-  const connection = requireConnection(settings);
+  const role = storedRoles.find(cachedStorage, name);
+  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  const connection = requireConnection(cachedStorage);
   const displayName = caller?.displayName ?? "";
   const username = await nameOf(connection, { displayName, role: name }, context.wallMs());
   return {
     connection: RABBITMQ,
     account: username,
-    ...leaseTerms(settings),
+    ...leaseTerms(cachedStorage),
     renewable: true,
     internal: { username },
     plan: { role, password: context.makePassword(connection.passwordPolicy) },

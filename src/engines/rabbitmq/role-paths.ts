@@ -1,6 +1,6 @@
 // rabbitmq/roles/:name
 import type { JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { json, text } from "#sdk/logical/fields/scalars.ts";
@@ -50,14 +50,15 @@ export const rolePaths = defineRoles<RabbitMqMount>()({
 });
 
 /** Takes the place of the whole role, as in Vault. */
-function saveRole(_mount: RabbitMqMount, { settings, fields: sent }: WriteCall<RoleFields>): undefined {
+function saveRole(_mount: RabbitMqMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
   const vhosts = mapIn("vhosts", sent.vhosts, (rights) => rightsIn("vhosts", rights, VHOST_RIGHTS));
   const topics = mapIn("vhost_topics", sent.vhost_topics, (exchanges) =>
     mapOf("vhost_topics", exchanges, (rights) => rightsIn("vhost_topics", rights, TOPIC_RIGHTS)),
   );
   const { name = "", tags = "" } = sent;
-  if (tags === "" && Object.keys(vhosts).length === 0) refuse("both tags and vhosts not specified");
-  storedRoles.write(settings, name, { tags, vhosts, topics });
+  if (tags === "" && Object.keys(vhosts).length === 0)
+    throwInvalidRequest("both tags and vhosts not specified");
+  storedRoles.write(cachedStorage, name, { tags, vhosts, topics });
 }
 
 /** Clients send JSON, or JSON as a text. */
@@ -67,7 +68,7 @@ function mapIn<T>(field: string, sent: RawJson | undefined, toValue: (value: Jso
     try {
       value = value.trim() === "" ? {} : JSON.parse(value);
     } catch {
-      refuse(`failed to unmarshal ${field}: expected JSON`);
+      throwInvalidRequest(`failed to unmarshal ${field}: expected JSON`);
     }
   }
   return mapOf(field, value, toValue);
@@ -75,7 +76,7 @@ function mapIn<T>(field: string, sent: RawJson | undefined, toValue: (value: Jso
 
 function mapOf<T>(field: string, value: JsonValue | undefined, toValue: (value: JsonValue) => T): ByName<T> {
   if (typeof value !== "object" || value === null || Array.isArray(value))
-    refuse(`${field}: expected an object, such as {"/": …}`);
+    throwInvalidRequest(`${field}: expected an object, such as {"/": …}`);
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, toValue(one)]));
 }
 
@@ -85,11 +86,14 @@ function rightsIn(field: string, value: JsonValue, names: readonly string[]): Ri
   const given = mapOf(field, value, (pattern) =>
     typeof pattern === "string"
       ? pattern
-      : refuse(`${field}: permissions must be regular expression strings`),
+      : throwInvalidRequest(`${field}: permissions must be regular expression strings`),
   );
   const sent = Object.entries(given).map(([name, pattern]) => {
     const known = names.find((one) => one === name.toLowerCase());
-    return [known ?? refuse(`${field}: ${JSON.stringify(name)} is not one of ${names.join(", ")}`), pattern];
+    return [
+      known ?? throwInvalidRequest(`${field}: ${JSON.stringify(name)} is not one of ${names.join(", ")}`),
+      pattern,
+    ];
   });
   return Object.fromEntries([...none, ...sent]);
 }

@@ -2,7 +2,7 @@
 import { decodeBase32 } from "#lib/base/base32.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { formatDuration } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { type Algorithm, type CodeSettings, isAlgorithm, stepAt } from "#sdk/framework/totp/one-time-code.ts";
 import { formatOtpauthUrl, type OtpauthUrl, parseOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
@@ -11,7 +11,7 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";
 import {
@@ -116,7 +116,7 @@ export const totpEngine = defineEngine<TotpMount>({
   open: ({ random, wallMs }) => ({ random, wallMs }),
 });
 
-function showCode({ wallMs }: TotpMount, { storage, fields }: ReadCall<typeof codeFields>): Reply {
+function showCode({ wallMs }: TotpMount, { storage, fields }: ReadCall<typeof codeFields>): Response {
   const key = requireKey(storage, fields.name ?? "");
   const nowMs = wallMs();
   return {
@@ -129,23 +129,24 @@ function showCode({ wallMs }: TotpMount, { storage, fields }: ReadCall<typeof co
   };
 }
 
-function validateCode({ wallMs }: TotpMount, { storage, fields }: WriteCall<typeof codeFields>): Reply {
+function validateCode({ wallMs }: TotpMount, { storage, fields }: WriteCall<typeof codeFields>): Response {
   const { name = "", code = "" } = fields;
   const key = requireKey(storage, name);
-  if (code === "") refuse("the code value is required");
+  if (code === "") throwInvalidRequest("the code value is required");
   // Nothing but digits: with a blank a code would count as another, unused one (CVE-2025-6014).
-  if (!/^[0-9]+$/.test(code) || code.length !== key.digits) refuse("invalid number of digits for the code");
+  if (!/^[0-9]+$/.test(code) || code.length !== key.digits)
+    throwInvalidRequest("invalid number of digits for the code");
   return { data: { valid: useCode(storage, key, { name, code, timeMs: wallMs() }) } };
 }
 
-function showKey(_mount: TotpMount, { storage, fields }: KeyCall): Reply | undefined {
+function showKey(_mount: TotpMount, { storage, fields }: KeyCall): Response | undefined {
   const key = storedKeys.find(storage, fields.name ?? "");
   if (!key) return undefined;
   const { issuer, accountName, periodSeconds, algorithm, digits } = key;
   return { data: { issuer, account_name: accountName, period: periodSeconds, algorithm, digits } };
 }
 
-function makeKey(mount: TotpMount, call: WriteCall<typeof newKeyFields>): Reply | undefined {
+function makeKey(mount: TotpMount, call: WriteCall<typeof newKeyFields>): Response | undefined {
   const { fields, storage, warn } = call;
   const request = checkedNewKey(fields);
   const isKnown = storedKeys.has(storage, fields.name ?? "");
@@ -168,7 +169,7 @@ function secretFor({ random }: TotpMount, { secret }: NewKey): Uint8Array {
 
 function qrPixelsOf({ qr_size: pixels = DEFAULT_QR_PIXELS }: { qr_size?: number }): number {
   if (pixels >= 0 && pixels <= MAX_QR_PIXELS) return pixels;
-  return refuse(`the qr_size value must be from 0 (no QR code) to ${MAX_QR_PIXELS}`);
+  return throwInvalidRequest(`the qr_size value must be from 0 (no QR code) to ${MAX_QR_PIXELS}`);
 }
 
 function exported(key: TotpKey, secret: Uint8Array, qrPixels: number): { url: string; barcode?: string } {
@@ -176,9 +177,11 @@ function exported(key: TotpKey, secret: Uint8Array, qrPixels: number): { url: st
   if (qrPixels === 0) return { url };
   const picture = qrPng(url, qrPixels);
   if (picture === "text too long")
-    refuse("the key does not fit into a QR code: shorten issuer, account_name or key_size, or set qr_size=0");
+    throwInvalidRequest(
+      "the key does not fit into a QR code: shorten issuer, account_name or key_size, or set qr_size=0",
+    );
   if ("smallestPixels" in picture) {
-    refuse(
+    throwInvalidRequest(
       `the qr_size value is too small for this key: it must be at least ${picture.smallestPixels}, or 0`,
     );
   }
@@ -187,13 +190,14 @@ function exported(key: TotpKey, secret: Uint8Array, qrPixels: number): { url: st
 
 function checkedNewKey(fields: Values): NewKey {
   const { generate = false } = fields;
-  if (generate && fields.key) refuse("a key should not be passed if generate is true");
-  if (generate && fields.url) refuse("a url should not be passed if generate is true");
+  if (generate && fields.key) throwInvalidRequest("a key should not be passed if generate is true");
+  if (generate && fields.url) throwInvalidRequest("a url should not be passed if generate is true");
   const url = fields.url ? parseOtpauthUrl(fields.url) : undefined;
   const { issuer = fields.issuer ?? "" } = url ?? {};
   const accountName = url?.accountName ?? fields.account_name ?? "";
-  if (generate && accountName === "") refuse("the account_name value is required for generated keys");
-  if (generate && issuer === "") refuse("the issuer value is required for generated keys");
+  if (generate && accountName === "")
+    throwInvalidRequest("the account_name value is required for generated keys");
+  if (generate && issuer === "") throwInvalidRequest("the issuer value is required for generated keys");
   return {
     secret: generate ? { generatedBytes: keyBytesOf(fields) } : providedSecret(url?.secret ?? fields.key),
     issuer,
@@ -204,32 +208,38 @@ function checkedNewKey(fields: Values): NewKey {
 }
 
 function keyBytesOf({ key_size: size = DEFAULT_KEY_BYTES }: Values): number {
-  if (size < 1 || size > MAX_KEY_BYTES) refuse(`the key_size value must be from 1 to ${MAX_KEY_BYTES}`);
+  if (size < 1 || size > MAX_KEY_BYTES)
+    throwInvalidRequest(`the key_size value must be from 1 to ${MAX_KEY_BYTES}`);
   return size;
 }
 
 function providedSecret(text: string | undefined): Uint8Array {
-  if (!text) refuse("the key value is required: pass key or url, or generate=true for a new key");
+  if (!text)
+    throwInvalidRequest("the key value is required: pass key or url, or generate=true for a new key");
   const secret = decodeBase32(text);
   if (!secret || secret.length === 0)
-    refuse("invalid key value: it must be base32 (letters and the digits 2 to 7)");
+    throwInvalidRequest("invalid key value: it must be base32 (letters and the digits 2 to 7)");
   return secret;
 }
 
 function skewOf({ skew = 1 }: Values): 0 | 1 {
-  return skew === 0 || skew === 1 ? skew : refuse("the skew value must be 0 or 1");
+  return skew === 0 || skew === 1 ? skew : throwInvalidRequest("the skew value must be 0 or 1");
 }
 
 function settingsOf(fields: Values, url: OtpauthUrl | undefined): CodeSettings {
   const digits = url?.digits === undefined ? (fields.digits ?? 6) : Number(url.digits);
-  if (digits !== 6 && digits !== 8) refuse("the digits value can only be 6 or 8");
+  if (digits !== 6 && digits !== 8) throwInvalidRequest("the digits value can only be 6 or 8");
   const periodSeconds = url?.period === undefined ? (fields.period ?? 30) : Number(url.period);
   if (!Number.isInteger(periodSeconds) || periodSeconds <= 0 || periodSeconds > MAX_PERIOD_SECONDS)
-    refuse("the period value must be a whole number of seconds, greater than zero and at most a year");
+    throwInvalidRequest(
+      "the period value must be a whole number of seconds, greater than zero and at most a year",
+    );
   return { algorithm: algorithmOf(url?.algorithm ?? fields.algorithm), digits, periodSeconds };
 }
 
 function algorithmOf(name = "SHA1"): Algorithm {
   const algorithm = name.toUpperCase().replace("SHA-", "SHA");
-  return isAlgorithm(algorithm) ? algorithm : refuse("the algorithm value must be SHA1, SHA256 or SHA512");
+  return isAlgorithm(algorithm)
+    ? algorithm
+    : throwInvalidRequest("the algorithm value must be SHA1, SHA256 or SHA512");
 }

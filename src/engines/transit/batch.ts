@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { json } from "#sdk/logical/fields/scalars.ts";
 
@@ -31,15 +31,15 @@ export class BatchReader<F extends Fields> {
 
   /** Decodes a large batch in slices. */
   read(batch: RawJson): MaybePromise<BatchItem<F>[]> {
-    if (batch.bytes[0] !== OPEN_LIST) throw refusal("expected a list of objects");
+    if (batch.bytes[0] !== OPEN_LIST) throw rejection("expected a list of objects");
     const items: BatchItem<F>[] = [];
     const readFrom = (start: number): MaybePromise<BatchItem<F>[]> => {
       const next = this.#reader.read(batch, start, (members) => {
-        if (!members) throw refusal(`expected an object in [${items.length}]`);
+        if (!members) throw rejection(`expected an object in [${items.length}]`);
         items.push(this.#item(members, items.length));
       });
       if (next !== undefined) return nextTurn().then(() => readFrom(next));
-      return items.length > 0 ? items : refuse("missing batch input to process");
+      return items.length > 0 ? items : throwInvalidRequest("missing batch input to process");
     };
     return readFrom(1);
   }
@@ -53,7 +53,7 @@ export class BatchReader<F extends Fields> {
       const value = field.parse(member);
       if (value !== undefined) values[name] = value;
       else if (isText(member)) problem ??= `${name}: expected ${field.expected}`;
-      else throw refusal(`expected ${field.expected} in [${at}].${name}`);
+      else throw rejection(`expected ${field.expected} in [${at}].${name}`);
     }
     return { values: values as FieldValues<F>, problem, reference: referenceOf(members, at) };
   }
@@ -66,11 +66,11 @@ function isText({ bytes }: RawJson): boolean {
 
 function referenceOf({ reference }: ObjectMembers<string>, at: number): RawJson | undefined {
   if (!reference || reference.isNull) return undefined;
-  if (reference.bytes[0] !== QUOTE) throw refusal(`expected a string in [${at}].reference`);
+  if (reference.bytes[0] !== QUOTE) throw rejection(`expected a string in [${at}].reference`);
   return reference;
 }
 
-function refusal(what: string): VaultError {
+function rejection(what: string): VaultError {
   return new VaultError("invalid_request", `failed to parse batch input: ${what}`);
 }
 

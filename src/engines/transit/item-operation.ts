@@ -1,14 +1,14 @@
 // Runs an operation on the parameters of a request, or on each item of its batch, and writes the answer.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type BatchItem, BatchReader } from "./batch.ts";
 
 /** `Shared` is what all items have in common, such as the key. */
@@ -47,18 +47,18 @@ export class ItemOperation<F extends Fields, Shared, Result> {
   /** @param use gets at least one item; `undefined`: the request has no batch */
   withItems(
     batch: RawJson | undefined,
-    use: (items: BatchItem<F>[] | undefined) => MaybePromise<Reply>,
-  ): MaybePromise<Reply> {
+    use: (items: BatchItem<F>[] | undefined) => MaybePromise<Response>,
+  ): MaybePromise<Response> {
     return andThen(batch && !batch.isNull ? this.#reader.read(batch) : undefined, use);
   }
 
   /** @param items `undefined`: the request's own parameters are the only item */
-  answer(call: Call<F>, items: readonly BatchItem<F>[] | undefined, shared: Shared): MaybePromise<Reply> {
-    if (items) return this.#answerBatch(call, items, shared);
+  respond(call: Call<F>, items: readonly BatchItem<F>[] | undefined, shared: Shared): MaybePromise<Response> {
+    if (items) return this.#respondToBatch(call, items, shared);
     return andThen(this.#work.run(shared, call.fields), (result) => ({ data: this.#work.show(result) }));
   }
 
-  async #answerBatch(call: Call<F>, items: readonly BatchItem<F>[], shared: Shared): Promise<Reply> {
+  async #respondToBatch(call: Call<F>, items: readonly BatchItem<F>[], shared: Shared): Promise<Response> {
     const out = new JsonBytes(items.length * BYTES_AN_ITEM);
     const pause = timeSlices(() => requireAwaited(call.request));
     let failed = 0;
@@ -68,7 +68,7 @@ export class ItemOperation<F extends Fields, Shared, Result> {
       if (paused) await paused;
       out.literal(at === 0 ? "[{" : "},{");
       try {
-        if (item.problem !== undefined) refuse(item.problem);
+        if (item.problem !== undefined) throwInvalidRequest(item.problem);
         const result = this.#work.run(shared, item.values);
         this.#work.write(out, result instanceof Promise ? await result : result);
       } catch (error) {

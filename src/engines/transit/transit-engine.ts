@@ -8,8 +8,8 @@ import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { withoutManagedKeys } from "#sdk/framework/managed-key-fields.ts";
 import { defineEngine, type RotatedKey } from "#sdk/logical/engine.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
-import type { MountViews } from "#sdk/logical/view.ts";
 import { rotateDue } from "./keys/key-rotation.ts";
 import { listKeys, readKey } from "./keys/stored-keys.ts";
 import { newestOf } from "./keys/transit-key.ts";
@@ -55,9 +55,9 @@ const vaultImport: VaultImport = {
   },
 };
 
-async function* rotatedKeys({ settings }: MountViews): AsyncGenerator<RotatedKey> {
-  for (const name of await listKeys(settings, {})) {
-    const key = readKey(settings, name);
+async function* rotatedKeys({ cachedStorage }: MountViews): AsyncGenerator<RotatedKey> {
+  for (const name of await listKeys(cachedStorage, {})) {
+    const key = readKey(cachedStorage, name);
     if (!key) continue;
     const changedMs = newestOf(key).createdMs;
     const { autoRotateSeconds } = key.settings;

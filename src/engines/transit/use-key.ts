@@ -1,8 +1,8 @@
 // Encryption and decryption with a key, shared by several paths.
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Cipher, EncryptionPadding, TransitWork } from "./key-types/key-type.ts";
 import { existingVersion, versionToUse } from "./keys/new-key.ts";
 import type { TransitKey } from "./keys/transit-key.ts";
@@ -13,7 +13,7 @@ const BAD_CIPHERTEXT = "invalid ciphertext";
 
 export interface KeyAccess {
   readonly key: TransitKey;
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   readonly work: TransitWork;
 }
 
@@ -26,19 +26,19 @@ export interface EncryptOptions {
 }
 
 export function encrypt(access: KeyAccess, plaintext: Uint8Array, options: EncryptOptions): VersionedBytes {
-  const { key, settings, work } = access;
+  const { key, cachedStorage, work } = access;
   const cipher = requireCipher(key, "encryption");
   const { context, associatedData, keyVersion, padding } = options;
   requireAssociatedData(key, cipher, associatedData);
   requirePadding(key, cipher, padding);
-  const version = versionToUse(settings, key, keyVersion, "encryption");
+  const version = versionToUse(cachedStorage, key, keyVersion, "encryption");
   const use = { settings: key.settings, version, context, work, padding };
   const bytes = cipher.encrypt(use, plaintext, associatedData);
   return { version: version.number, bytes };
 }
 
 /** The ciphertext, as answers have it. */
-export const ciphertextAnswer = {
+export const ciphertextResponse = {
   show: ({ version, bytes }: VersionedBytes) => ({
     ciphertext: versionPrefix(version) + bytes.toBase64(),
     key_version: version,
@@ -54,16 +54,16 @@ export function decrypt(
   ciphertext: VersionedText,
   { context, associatedData, padding }: Omit<EncryptOptions, "keyVersion">,
 ): MaybePromise<Uint8Array> {
-  const { key, settings, work } = access;
+  const { key, cachedStorage, work } = access;
   const cipher = requireCipher(key, "decryption");
   requireAssociatedData(key, cipher, associatedData);
   requirePadding(key, cipher, padding);
   const { version: number, bytes } = requireReadable(key, ciphertext, BAD_CIPHERTEXT);
-  const version = existingVersion(settings, key, number);
+  const version = existingVersion(cachedStorage, key, number);
   const use = { settings: key.settings, version, context, work, padding };
   const plaintext = cipher.decrypt(use, bytes, associatedData);
   return andThen(plaintext, (opened) => {
-    if (!opened) refuse(BAD_CIPHERTEXT);
+    if (!opened) throwInvalidRequest(BAD_CIPHERTEXT);
     return opened;
   });
 }
@@ -71,15 +71,15 @@ export function decrypt(
 /** @throws VaultError invalid_request for a type of key that cannot encrypt */
 function requireCipher({ type }: TransitKey, purpose: "encryption" | "decryption"): Cipher {
   if (type.cipher) return type.cipher;
-  refuse(`message ${purpose} not supported for key type ${type.name}`);
+  throwInvalidRequest(`message ${purpose} not supported for key type ${type.name}`);
 }
 
 function requireAssociatedData({ type }: TransitKey, cipher: Cipher, data: Uint8Array): void {
   if (data.length === 0 || cipher.takesAssociatedData) return;
-  refuse(`associated_data provided for non-AEAD cipher suite ${type.name}`);
+  throwInvalidRequest(`associated_data provided for non-AEAD cipher suite ${type.name}`);
 }
 
 function requirePadding({ type }: TransitKey, cipher: Cipher, padding: EncryptionPadding | undefined): void {
   if (padding === undefined || cipher.takesPadding) return;
-  refuse(`unsupported key type ${type.name} for padding scheme`);
+  throwInvalidRequest(`unsupported key type ${type.name} for padding scheme`);
 }

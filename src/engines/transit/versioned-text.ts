@@ -2,7 +2,7 @@
 // strict and accepts only what `versionPrefix` writes.
 import { decodeBase64, decodeBase64Url, utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { decodeBase64Bytes } from "#sdk/framework/json/base64.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
@@ -77,9 +77,9 @@ export const decoders = { asn1: decodeBase64, jws: decodeBase64Url } as const;
  * Checks a parsed text against the versions of a key.
  * @throws VaultError invalid_request with the message `refusal` for malformed texts and unknown versions
  */
-export function requireReadable(key: TransitKey, text: VersionedText, refusal: string): VersionedBytes {
-  if (typeof text === "string" || text.version > key.latest) refuse(refusal);
+export function requireReadable(key: TransitKey, text: VersionedText, rejection: string): VersionedBytes {
+  if (typeof text === "string" || text.version > key.latest) throwInvalidRequest(rejection);
   const { minDecryption, minAvailable } = key.settings;
   if (text.version >= Math.max(minDecryption, minAvailable)) return text;
-  refuse("ciphertext or signature version is disallowed by policy (too old)");
+  throwInvalidRequest("ciphertext or signature version is disallowed by policy (too old)");
 }

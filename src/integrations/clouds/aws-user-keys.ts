@@ -3,11 +3,11 @@ import type { AccessKey, ListedKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
 import { userKeysBy } from "./access-keys/user-keys.ts";
 import { type AwsQuery, listAws } from "./aws/aws-query.ts";
-import { explained } from "./refused-call.ts";
-import { ServiceRefusal } from "./service-call.ts";
+import { explained } from "./rejected-call.ts";
+import { ServiceRejection } from "./service-call.ts";
 import { xmlText } from "./xml-text.ts";
 
-/** @throws ServiceRefusal, OutsideError */
+/** @throws ServiceRejection, EgressError */
 export type AwsClient = (query: Omit<AwsQuery, "signal">) => Promise<string>;
 
 export interface KeyClients {
@@ -36,7 +36,7 @@ export function userKeys({ iam, stsWith }: KeyClients, UserName: string): UserKe
   });
 }
 
-/** @throws RefusedAct */
+/** @throws RejectedCallError */
 export async function createKey(
   { iam }: Pick<KeyClients, "iam">,
   UserName: string,
@@ -48,13 +48,13 @@ export async function createKey(
   return { id, secret };
 }
 
-/** A new key works after some seconds. The call needs no rights. @throws OutsideError, ServiceRefusal */
+/** A new key works after some seconds. The call needs no rights. @throws EgressError, ServiceRejection */
 export async function keyWorks({ stsWith }: Pick<KeyClients, "stsWith">, key: AccessKey): Promise<boolean> {
   try {
     await stsWith(key)({ action: "GetCallerIdentity", isRepeatable: true });
     return true;
   } catch (error) {
-    if (error instanceof ServiceRefusal && UNKNOWN_KEY.includes(error.code)) return false;
+    if (error instanceof ServiceRejection && UNKNOWN_KEY.includes(error.code)) return false;
     throw error;
   }
 }
@@ -69,5 +69,5 @@ function listedKey(member: string): ListedKey {
 
 /** Such as a user who was deleted by hand. */
 export function isAbsent(error: unknown): boolean {
-  return error instanceof ServiceRefusal && error.code === "NoSuchEntity";
+  return error instanceof ServiceRejection && error.code === "NoSuchEntity";
 }

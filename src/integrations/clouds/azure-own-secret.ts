@@ -4,8 +4,8 @@ import type { AccessKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
 import { addPassword, removePassword } from "./azure/application.ts";
 import { type Application, type AzureClient, applicationAccount, valuesOf } from "./azure/azure-client.ts";
-import { explained } from "./refused-call.ts";
-import { type CloudContext, ServiceRefusal } from "./service-call.ts";
+import { explained } from "./rejected-call.ts";
+import { type CloudContext, ServiceRejection } from "./service-call.ts";
 
 /** Of a secret that an operator gave: only Azure knows its id, and shows these letters of each. */
 const GIVEN = "begins with ";
@@ -61,7 +61,7 @@ async function isAccepted(account: ReturnType<typeof applicationAccount>): Promi
     await account.credentials();
     return true;
   } catch (error) {
-    if (error instanceof ServiceRefusal && error.isFinal) return false;
+    if (error instanceof ServiceRejection && error.isFinal) return false;
     throw error;
   }
 }

@@ -1,12 +1,12 @@
 // Services that want a bearer token with each call, as Azure's and Google's do (RFC 6750).
 import { utf8Text } from "#lib/base/bytes.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
-import type { OutsideExchangeAnswer, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import type { Granted } from "./cloud-account.ts";
 import { jsonObjectOf } from "./metadata-service.ts";
-import { type ServiceCall, ServiceRefusal } from "./service-call.ts";
+import { type ServiceCall, ServiceRejection } from "./service-call.ts";
 
-export interface BearerRequest extends Omit<OutsideExchangeRequest, "body"> {
+export interface BearerRequest extends Omit<EgressExchangeRequest, "body"> {
   /** Of the service, for messages. */
   readonly service: string;
   /** Makes the JSON of one attempt. */
@@ -25,31 +25,39 @@ export function bearerCall(
   };
   return {
     request: async () => ({ ...request, headers: sent, ...(body && { body: body() }) }),
-    refusalOf: (answer) => jsonRefusal(`${service} at ${new URL(request.url).host}`, answer),
+    rejectionOf: (response) => jsonRejection(`${service} at ${new URL(request.url).host}`, response),
     isRepeatable,
   };
 }
 
-export function isAboutToken({ status }: ServiceRefusal): boolean {
+export function isAboutToken({ status }: ServiceRejection): boolean {
   return status === 401;
 }
 
 /** `{"error": {"code" or "status": …, "message": …}}`, or the form of OAuth (RFC 6749 §5.2). */
-export function jsonRefusal(place: string, answer: OutsideExchangeAnswer): ServiceRefusal | undefined {
-  const { status, bytes } = answer;
+export function jsonRejection(place: string, response: EgressExchangeResponse): ServiceRejection | undefined {
+  const { status, bytes } = response;
   if (status >= 200 && status < 300) return undefined;
   const { error, error_description: description } = jsonObjectOf(new TextDecoder().decode(bytes));
   if (typeof error !== "object" || error === null) {
-    return new ServiceRefusal(place, { status, code: String(error ?? ""), said: String(description ?? "") });
+    return new ServiceRejection(place, {
+      status,
+      code: String(error ?? ""),
+      said: String(description ?? ""),
+    });
   }
   const { status: word, code, message } = error as Record<string, unknown>;
-  return new ServiceRefusal(place, { status, code: String(word ?? code ?? ""), said: String(message ?? "") });
+  return new ServiceRejection(place, {
+    status,
+    code: String(word ?? code ?? ""),
+    said: String(message ?? ""),
+  });
 }
 
 /** The answer of a token endpoint (RFC 6749 §5.1), which is wiped. @throws CredentialError */
-export function grantedToken(source: string, answer: Uint8Array, nowMs: number): Granted<string> {
-  const { access_token: token, expires_in: seconds, expires_on: end } = jsonObjectOf(utf8Text(answer));
-  answer.fill(0);
+export function grantedToken(source: string, response: Uint8Array, nowMs: number): Granted<string> {
+  const { access_token: token, expires_in: seconds, expires_on: end } = jsonObjectOf(utf8Text(response));
+  response.fill(0);
   if (typeof token !== "string" || token === "") throw new CredentialError(`${source} returns no token`);
   const lifeMs = Number(seconds) * 1000;
   if (lifeMs > 0) return { value: token, endsAtMs: nowMs + lifeMs };

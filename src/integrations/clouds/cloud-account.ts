@@ -2,13 +2,13 @@
 // renewed before their end, read again when one of their files changes, and replaced when refused.
 import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
-import { OutsideError, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import { EgressError, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import {
   type CloudContext,
   callService,
   type ServiceCall,
   type ServiceClock,
-  ServiceRefusal,
+  ServiceRejection,
 } from "./service-call.ts";
 
 export interface Granted<C> {
@@ -22,7 +22,7 @@ export interface CredentialSource<C> {
   /** Files that the credentials come from. */
   readonly files: readonly string[];
   /** Whether other credentials may help against a refusal. */
-  isAboutCredentials(refusal: ServiceRefusal): boolean;
+  isAboutCredentials(rejection: ServiceRejection): boolean;
 }
 
 /** Credentials are renewed this long before their end, or after three quarters of a short life. */
@@ -49,17 +49,17 @@ export class CloudAccount<C> {
   }
 
   /** @returns the answer; the caller wipes its secrets. @throws as `callService`, and CredentialError */
-  call(callWith: (credentials: C) => ServiceCall): Promise<OutsideExchangeAnswer> {
+  call(callWith: (credentials: C) => ServiceCall): Promise<EgressExchangeResponse> {
     return this.use((credentials) => callService(callWith(credentials), this.#context, this.#clock));
   }
 
-  /** Repeats refused work once with new credentials. @throws as `work`; CredentialError, OutsideError */
+  /** Repeats refused work once with new credentials. @throws as `work`; CredentialError, EgressError */
   async use<T>(work: (credentials: C) => Promise<T>): Promise<T> {
     const credentials = await this.#credentialsForUse();
     try {
       return await work(credentials);
     } catch (error) {
-      if (!(error instanceof ServiceRefusal && this.#source.isAboutCredentials(error))) throw error;
+      if (!(error instanceof ServiceRejection && this.#source.isAboutCredentials(error))) throw error;
       if (this.#held?.value === credentials) this.#held = undefined;
       return await work(await this.#credentialsForUse());
     }
@@ -70,9 +70,9 @@ export class CloudAccount<C> {
     try {
       return await this.credentials();
     } catch (error) {
-      if (error instanceof ServiceRefusal && error.isFinal) throw new CredentialError(error.message);
-      if (error instanceof ServiceRefusal || error instanceof OutsideError)
-        throw new OutsideError("unreachable", error.message, { cause: error });
+      if (error instanceof ServiceRejection && error.isFinal) throw new CredentialError(error.message);
+      if (error instanceof ServiceRejection || error instanceof EgressError)
+        throw new EgressError("unreachable", error.message, { cause: error });
       throw error;
     }
   }

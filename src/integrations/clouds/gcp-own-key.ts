@@ -6,8 +6,8 @@ import { accountKeyFacts } from "./gcp/account-key.ts";
 import { gcpTokenSource } from "./gcp/gcp-token.ts";
 import { type GoogleApi, SCOPE } from "./gcp/google-api.ts";
 import { createKey, deleteKey } from "./gcp/service-accounts.ts";
-import { explained } from "./refused-call.ts";
-import { type CloudContext, ServiceRefusal } from "./service-call.ts";
+import { explained } from "./rejected-call.ts";
+import { type CloudContext, ServiceRejection } from "./service-call.ts";
 
 /** @param keyFile its JSON. @throws VaultError invalid_request when it is none */
 export function givenKey(keyFile: string, nowMs: number, warn?: (warning: string) => void): AccessKey {
@@ -44,7 +44,7 @@ async function isAccepted(keyFile: string, context: CloudContext): Promise<boole
     await gcpTokenSource({ accountKey, metadataAddress: undefined }, SCOPE, context).obtain();
     return true;
   } catch (error) {
-    if (error instanceof ServiceRefusal && error.isFinal) return false;
+    if (error instanceof ServiceRejection && error.isFinal) return false;
     throw error;
   }
 }

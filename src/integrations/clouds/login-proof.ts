@@ -18,7 +18,7 @@ export interface ProofOptions {
   readonly serverId: string;
 }
 
-/** @returns parameters of the login. @throws CredentialError, ServiceRefusal, OutsideError */
+/** @returns parameters of the login. @throws CredentialError, ServiceRejection, EgressError */
 export async function proveByCloud(
   credentials: CloudCredentials,
   { region, serverId }: ProofOptions,

@@ -2,8 +2,8 @@
 // session was opened where the cloud knows sessions.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, parseJson } from "#lib/client/json-text.ts";
-import { OutsideError, type OutsideExchange, type OutsideExchangeRequest } from "#sdk/logical/outside.ts";
-import { ServiceRefusal } from "./service-call.ts";
+import { EgressError, type EgressExchange, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
+import { ServiceRejection } from "./service-call.ts";
 
 export interface MetadataSession {
   /** Header of the session; that of its life has `-ttl-seconds` behind it. */
@@ -14,12 +14,12 @@ export interface MetadataSession {
 
 export type ReadMetadata = (path: string) => Promise<string | undefined>;
 
-/** @returns reads the text at a path; `undefined` for none. @throws OutsideError, ServiceRefusal */
+/** @returns reads the text at a path; `undefined` for none. @throws EgressError, ServiceRejection */
 export async function openMetadata(
-  outside: OutsideExchange,
+  egress: EgressExchange,
   { header, base }: MetadataSession,
 ): Promise<ReadMetadata> {
-  const asked = outside.exchange({
+  const asked = egress.exchange({
     method: "PUT",
     url: `${base}/api/token`,
     isNearby: true,
@@ -27,23 +27,23 @@ export async function openMetadata(
   });
   // The answer may not reach a container, since it is not forwarded beyond the machine by default.
   const session = await asked.catch((error: unknown) => {
-    if (error instanceof OutsideError && error.failure === "timed out") return undefined;
+    if (error instanceof EgressError && error.failure === "timed out") return undefined;
     throw error;
   });
   // Machines that were not told to demand sessions may not know them.
   const headers = session?.status === 200 ? { [header]: utf8Text(session.bytes).trim() } : {};
-  return (path) => askNearby(outside, { method: "GET", url: `${base}/${path}`, headers });
+  return (path) => askNearby(egress, { method: "GET", url: `${base}/${path}`, headers });
 }
 
-/** `undefined`: there is nothing at this address. @throws OutsideError, ServiceRefusal */
+/** `undefined`: there is nothing at this address. @throws EgressError, ServiceRejection */
 export async function askNearby(
-  outside: OutsideExchange,
-  request: OutsideExchangeRequest,
+  egress: EgressExchange,
+  request: EgressExchangeRequest,
 ): Promise<string | undefined> {
-  const { status, bytes } = await outside.exchange({ ...request, isNearby: true });
+  const { status, bytes } = await egress.exchange({ ...request, isNearby: true });
   if (status === 404) return undefined;
   if (status === 200) return utf8Text(bytes);
-  throw new ServiceRefusal(`the service at ${new URL(request.url).host}`, { status, code: "", said: "" });
+  throw new ServiceRejection(`the service at ${new URL(request.url).host}`, { status, code: "", said: "" });
 }
 
 /** An object without members for anything else. */
@@ -58,9 +58,9 @@ export function jsonObjectOf(text: string | undefined): Record<string, unknown> 
 
 /**
  * The JSON of a service's answer, whose bytes are wiped. Some answers are empty.
- * @throws OutsideError for anything else, such as a proxy's page: it says nothing about what the service did
+ * @throws EgressError for anything else, such as a proxy's page: it says nothing about what the service did
  */
-export function answeredObject(service: string, bytes: Uint8Array): Record<string, unknown> {
+export function responseObject(service: string, bytes: Uint8Array): Record<string, unknown> {
   if (bytes.length === 0) return {};
   try {
     const value = parseJson(utf8Text(bytes));
@@ -70,5 +70,5 @@ export function answeredObject(service: string, bytes: Uint8Array): Record<strin
   } finally {
     bytes.fill(0);
   }
-  throw new OutsideError("unusable answer", `${service} did not return JSON: check for a proxy in between`);
+  throw new EgressError("unusable answer", `${service} did not return JSON: check for a proxy in between`);
 }

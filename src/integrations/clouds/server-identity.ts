@@ -1,10 +1,10 @@
 // The server's own identity at a cloud, as the credentials of a mount that was given none.
 
 import { CredentialError } from "#sdk/framework/secret-location.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { CredentialSource } from "./cloud-account.ts";
-import { isCloudFailure } from "./refused-call.ts";
-import { ServiceRefusal } from "./service-call.ts";
+import { isCloudFailure } from "./rejected-call.ts";
+import { ServiceRejection } from "./service-call.ts";
 
 /** @param missing what the mount lacks, for messages, such as `config has no client_secret` */
 export function serverIdentity<C>(
@@ -25,8 +25,8 @@ export function serverIdentity<C>(
 function explained(missing: string, error: unknown): unknown {
   if (!isCloudFailure(error)) return error;
   const reason = `${missing}, and the server has no cloud identity: ${error.message}`;
-  if (error instanceof OutsideError) return new OutsideError(error.failure, reason, { cause: error });
-  if (error instanceof ServiceRefusal && !error.isFinal)
-    return new OutsideError("unusable answer", reason, { cause: error });
+  if (error instanceof EgressError) return new EgressError(error.failure, reason, { cause: error });
+  if (error instanceof ServiceRejection && !error.isFinal)
+    return new EgressError("unusable answer", reason, { cause: error });
   return new CredentialError(reason);
 }

@@ -4,29 +4,29 @@
 import type { Pause } from "#lib/base/clock.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import {
-  OutsideError,
-  type OutsideExchange,
-  type OutsideExchangeAnswer,
-  type OutsideExchangeRequest,
-} from "#sdk/logical/outside.ts";
+  EgressError,
+  type EgressExchange,
+  type EgressExchangeRequest,
+  type EgressExchangeResponse,
+} from "#sdk/logical/egress.ts";
 
 /** The surroundings of calls. The context of a mount has them all. */
 export interface CloudContext {
-  readonly outside: OutsideExchange;
+  readonly egress: EgressExchange;
   readonly pause: Pause;
   /** For the date of signatures; may differ from the service's. */
   readonly wallMs: () => number;
 }
 
 /** The service has answered, and refused. */
-export class ServiceRefusal extends Error {
+export class ServiceRejection extends Error {
   readonly status: number;
   /** The service's own word for the reason, such as `ThrottlingException`. */
   readonly code: string;
 
   constructor(service: string, { status, code, said }: { status: number; code: string; said: string }) {
     super(plainReason(`${service} returned ${status} ${code}: ${said || "no reason given"}`));
-    this.name = "ServiceRefusal";
+    this.name = "ServiceRejection";
     this.status = status;
     this.code = code;
   }
@@ -44,7 +44,7 @@ export class ServiceRefusal extends Error {
 
 /** Whether the service does not know what the call names. */
 export function isAbsent(error: unknown): boolean {
-  return error instanceof ServiceRefusal && error.status === 404;
+  return error instanceof ServiceRejection && error.status === 404;
 }
 
 /** @returns whether it was there */
@@ -60,16 +60,16 @@ export async function unlessAbsent(work: Promise<unknown>): Promise<boolean> {
 
 export interface ServiceCall {
   /** Makes one attempt's request, as of this time by the service's clock. Its body is wiped after sending. */
-  readonly request: (nowMs: number) => Promise<OutsideExchangeRequest>;
+  readonly request: (nowMs: number) => Promise<EgressExchangeRequest>;
   /** `undefined` for an answer that is none. */
-  readonly refusalOf: (answer: OutsideExchangeAnswer) => ServiceRefusal | undefined;
+  readonly rejectionOf: (response: EgressExchangeResponse) => ServiceRejection | undefined;
   /**
    * Sent twice, the call changes nothing more than once. Others are tried again only when the service has
    * surely not executed them.
    */
   readonly isRepeatable: boolean;
   /** Whether a refusal passes automatically, though its status does not say so. */
-  readonly mayPass?: (refusal: ServiceRefusal) => boolean;
+  readonly mayPass?: (rejection: ServiceRejection) => boolean;
 }
 
 /** How far the clock of a cloud is ahead of this machine's, as refusals have shown it. Calls adjust it. */
@@ -87,30 +87,30 @@ const THROTTLED =
 /** Signatures are valid for 15 minutes on either side; clocks that differ by less are left alone. */
 const NOTABLE_SKEW_MS = 4 * 60_000;
 
-/** @returns the answer; the caller wipes secrets. @throws ServiceRefusal, OutsideError, and as `request` */
+/** @returns the answer; the caller wipes secrets. @throws ServiceRejection, EgressError, and as `request` */
 export async function callService(
-  { request, refusalOf, isRepeatable, mayPass = () => false }: ServiceCall,
-  { outside, pause, wallMs }: CloudContext,
+  { request, rejectionOf, isRepeatable, mayPass = () => false }: ServiceCall,
+  { egress, pause, wallMs }: CloudContext,
   clock: ServiceClock = { skewMs: 0 },
-): Promise<OutsideExchangeAnswer> {
+): Promise<EgressExchangeResponse> {
   for (let attempt = 1; ; attempt++) {
     const made = await request(wallMs() + clock.skewMs);
-    let failure: ServiceRefusal | OutsideError;
+    let failure: ServiceRejection | EgressError;
     let askedMs = 0;
     try {
-      const answer = await outside.exchange(made).finally(() => made.body?.fill(0));
-      const refusal = refusalOf(answer);
-      if (!refusal) return answer;
-      failure = refusal;
-      askedMs = wantedWaitMs(answer, wallMs());
+      const response = await egress.exchange(made).finally(() => made.body?.fill(0));
+      const rejection = rejectionOf(response);
+      if (!rejection) return response;
+      failure = rejection;
+      askedMs = wantedWaitMs(response, wallMs());
       // Of a service that is out of order, nobody knows what it has done.
-      if (adoptClock(clock, answer, wallMs()) && refusal.isFinal && attempt < ATTEMPTS) continue;
+      if (adoptClock(clock, response, wallMs()) && rejection.isFinal && attempt < ATTEMPTS) continue;
     } catch (error) {
-      if (!(error instanceof OutsideError)) throw error;
+      if (!(error instanceof EgressError)) throw error;
       failure = error;
     }
     const isWorthIt =
-      isPassing(failure, isRepeatable) || (failure instanceof ServiceRefusal && mayPass(failure));
+      isPassing(failure, isRepeatable) || (failure instanceof ServiceRejection && mayPass(failure));
     if (attempt === ATTEMPTS || !isWorthIt || askedMs > LONGEST_WAIT_MS) throw failure;
     const firstMs = isThrottled(failure) ? FIRST_THROTTLED_WAIT_MS : FIRST_WAIT_MS;
     await pause(askedMs + Math.random() * firstMs * 2 ** (attempt - 1), made.signal);
@@ -118,14 +118,14 @@ export async function callService(
 }
 
 /** What a service asks for with its refusal (RFC 9110 §10.2.3). */
-function wantedWaitMs({ headers }: OutsideExchangeAnswer, nowMs: number): number {
+function wantedWaitMs({ headers }: EgressExchangeResponse, nowMs: number): number {
   const wanted = String(headers["retry-after"] ?? "");
   const waitMs = /^\d+$/.test(wanted) ? Number(wanted) * 1000 : Date.parse(wanted) - nowMs;
   return Math.max(0, waitMs || 0);
 }
 
 /** A refusal may come from a clock that is wrong. @returns whether the service's clock was news */
-function adoptClock(clock: ServiceClock, { headers }: OutsideExchangeAnswer, nowMs: number): boolean {
+function adoptClock(clock: ServiceClock, { headers }: EgressExchangeResponse, nowMs: number): boolean {
   const serviceMs = Date.parse(String(headers.date ?? ""));
   if (Number.isNaN(serviceMs) || Math.abs(serviceMs - nowMs - clock.skewMs) < NOTABLE_SKEW_MS) return false;
   clock.skewMs = serviceMs - nowMs;
@@ -133,12 +133,12 @@ function adoptClock(clock: ServiceClock, { headers }: OutsideExchangeAnswer, now
 }
 
 /** A timeout has used up the time that a caller waits. */
-function isPassing(failure: ServiceRefusal | OutsideError, isRepeatable: boolean): boolean {
+function isPassing(failure: ServiceRejection | EgressError, isRepeatable: boolean): boolean {
   if (isThrottled(failure)) return true;
-  if (failure instanceof ServiceRefusal) return isRepeatable && failure.status >= 500;
+  if (failure instanceof ServiceRejection) return isRepeatable && failure.status >= 500;
   return failure.failure === "unreachable" || (isRepeatable && failure.failure === "unusable answer");
 }
 
-function isThrottled(failure: ServiceRefusal | OutsideError): boolean {
-  return failure instanceof ServiceRefusal && failure.isThrottled;
+function isThrottled(failure: ServiceRejection | EgressError): boolean {
+  return failure instanceof ServiceRejection && failure.isThrottled;
 }

@@ -1,7 +1,7 @@
 // Repeats a request while a cloud has too much to do. It has not executed it then. The waits grow, as in the
 // clouds' own clients.
 import type { Pause } from "#lib/base/clock.ts";
-import { ServiceRefusal } from "./service-call.ts";
+import { ServiceRejection } from "./service-call.ts";
 
 export interface Repetition {
   readonly pause: Pause;
@@ -28,7 +28,7 @@ export async function whileThrottled<T>(
     try {
       return await send();
     } catch (error) {
-      const isThrottled = error instanceof ServiceRefusal && error.isThrottled;
+      const isThrottled = error instanceof ServiceRejection && error.isThrottled;
       if (!isThrottled || waitedMs >= patienceMs || isClosed()) throw error;
     }
     const waitMs = nextMs * (0.5 + Math.random() / 2);

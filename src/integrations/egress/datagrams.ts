@@ -4,7 +4,7 @@ import type { LookupAddress } from "node:dns";
 import { lookup } from "node:dns/promises";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
-import { type DatagramExchange, OutsideError } from "#sdk/logical/outside.ts";
+import { type DatagramExchange, EgressError } from "#sdk/logical/egress.ts";
 
 const AGAIN_MS = 1000;
 
@@ -12,7 +12,7 @@ type FindAddresses = (host: string) => Promise<readonly LookupAddress[]>;
 
 /**
  * Asks the addresses of the name one after the other, until one answers. Silent ones share the time.
- * @throws OutsideError
+ * @throws EgressError
  */
 export async function exchangeDatagrams(
   exchange: DatagramExchange,
@@ -21,7 +21,7 @@ export async function exchangeDatagrams(
   const { host, port } = exchange;
   const addresses = await findAddresses(host).catch((error: Error) => {
     const place = formatHostPort({ host, port });
-    throw new OutsideError("unreachable", `${place} cannot be found: ${error.message}`, { cause: error });
+    throw new EgressError("unreachable", `${place} cannot be found: ${error.message}`, { cause: error });
   });
   const endsAtMs = performance.now() + Math.min(exchange.timeoutMs, MAX_TIMER_MS);
   let failure: unknown;
@@ -38,22 +38,22 @@ export async function exchangeDatagrams(
 
 async function ask(
   { address, family }: LookupAddress,
-  { host, port, message, isAnswer, timeoutMs }: DatagramExchange,
+  { host, port, message, isResponse, timeoutMs }: DatagramExchange,
   shareMs: number,
 ): Promise<Uint8Array> {
   const place = formatHostPort({ host, port });
   const socket = createSocket(family === 6 ? "udp6" : "udp4");
   const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
   const failed = (error: Error) =>
-    reject(new OutsideError("unreachable", `${place} cannot be reached: ${error.message}`, { cause: error }));
+    reject(new EgressError("unreachable", `${place} cannot be reached: ${error.message}`, { cause: error }));
   socket.on("error", failed);
-  socket.on("message", (answer) => {
-    if (isAnswer(answer)) resolve(answer);
+  socket.on("message", (response) => {
+    if (isResponse(response)) resolve(response);
   });
   const send = (): void => socket.send(message);
   const again = setInterval(send, AGAIN_MS);
   const deadline = setTimeout(
-    () => reject(new OutsideError("timed out", `${place} did not respond within ${timeoutMs / 1000} s`)),
+    () => reject(new EgressError("timed out", `${place} did not respond within ${timeoutMs / 1000} s`)),
     shareMs,
   );
   try {

@@ -11,9 +11,9 @@ import {
   type DirectorySearch,
   type DirectoryServer,
   type DirectoryValues,
-  OutsideError,
-  type OutsideFailure,
-} from "#sdk/logical/outside.ts";
+  EgressError,
+  type EgressFailure,
+} from "#sdk/logical/egress.ts";
 
 /**
  * Results of a bind that speak of name and password (RFC 4511 appendix A): constraintViolation (too many
@@ -46,7 +46,7 @@ const ADVICE: Readonly<Record<number, string>> = {
   50: "the account has insufficient access rights",
 };
 
-/** @throws OutsideError */
+/** @throws EgressError */
 export async function withDirectory<T>(
   server: DirectoryServer,
   work: (directory: Directory) => Promise<T>,
@@ -217,11 +217,11 @@ class DirectoryConnection implements Directory {
     }
   }
 
-  #failure(error: unknown, failure = failureOf(error)): OutsideError {
+  #failure(error: unknown, failure = failureOf(error)): EgressError {
     const reason = error instanceof Error ? error.message : String(error);
     const advice = error instanceof ResultCodeError ? ADVICE[error.code] : undefined;
     const said = advice ? `${advice} (${reason})` : reason;
-    return new OutsideError(failure, `${this.#server.url}: ${said}`, { cause: error });
+    return new EgressError(failure, `${this.#server.url}: ${said}`, { cause: error });
   }
 }
 
@@ -230,18 +230,18 @@ function isRemoval(change: DirectoryChange): boolean {
 }
 
 /** An answer about the change itself, and not about the server's state. */
-function isRefusal(error: unknown): boolean {
+function isRejection(error: unknown): boolean {
   return error instanceof ResultCodeError && !NOT_NOW.includes(error.code);
 }
 
 /** Without an answer a change may have been made: it must not go to another server like a new one. */
-function failureOfChange(error: unknown): OutsideFailure {
+function failureOfChange(error: unknown): EgressFailure {
   if (!(error instanceof ResultCodeError)) return "unusable answer";
-  return isRefusal(error) ? "refused" : "unreachable";
+  return isRejection(error) ? "refused" : "unreachable";
 }
 
-function failureOf(error: unknown): OutsideFailure {
-  return isRefusal(error) ? "unusable answer" : "unreachable";
+function failureOf(error: unknown): EgressFailure {
+  return isRejection(error) ? "unusable answer" : "unreachable";
 }
 
 function textOf(value: string | Buffer): string {

@@ -4,7 +4,7 @@ import { isIP, Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
-import type { SocketPlace } from "#sdk/logical/outside.ts";
+import type { SocketPlace } from "#sdk/logical/egress.ts";
 
 export function openDriverSocket(place: SocketPlace): Socket {
   const socket = new PlacedSocket(place);

@@ -7,8 +7,8 @@ import { request as httpsRequest } from "node:https";
 import { BlockList, isIP } from "node:net";
 import { connect } from "node:tls";
 import { utf8 } from "#lib/base/bytes.ts";
-import { type HostProof, OutsideError, type ProofRules } from "#sdk/logical/outside.ts";
-import { isInternalAddress } from "./named-by-answers.ts";
+import { EgressError, type HostProof, type ProofRules } from "#sdk/logical/egress.ts";
+import { isInternalAddress } from "./named-by-responses.ts";
 
 export interface ProofPorts {
   readonly http: number;
@@ -21,7 +21,7 @@ const MAX_BYTES = 8192;
 const MAX_REDIRECTS = 5;
 const MAX_ADDRESSES = 2;
 
-/** @throws OutsideError */
+/** @throws EgressError */
 export async function readProof(
   proof: HostProof,
   rules: ProofRules,
@@ -40,10 +40,10 @@ export async function readProof(
         return [await readCertificate(proof, { rules, ports, signal })];
     }
   } catch (error) {
-    if (error instanceof OutsideError) throw error;
+    if (error instanceof EgressError) throw error;
     if (signal.aborted)
-      throw new OutsideError("timed out", `${proof.host} did not respond within ${TIMEOUT_MS / 1000} s`);
-    throw new OutsideError("unreachable", `${proof.host}: ${(error as Error).message}`, { cause: error });
+      throw new EgressError("timed out", `${proof.host} did not respond within ${TIMEOUT_MS / 1000} s`);
+    throw new EgressError("unreachable", `${proof.host}: ${(error as Error).message}`, { cause: error });
   }
 }
 
@@ -63,15 +63,15 @@ function resolverFor({ dnsResolver }: ProofRules): Resolver {
   return resolver;
 }
 
-/** Addresses that may be called. @throws OutsideError when one of the host's addresses may not */
+/** Addresses that may be called. @throws EgressError when one of the host's addresses may not */
 async function addressesOf(host: string, rules: ProofRules): Promise<readonly string[]> {
   const addresses = isIP(host) === 0 ? await resolve(host, rules) : [host];
   if (addresses.some(isIn(rules.excludedNetworks))) {
-    throw new OutsideError("forbidden", `${host} is in a network that the configuration excludes`);
+    throw new EgressError("forbidden", `${host} is in a network that the configuration excludes`);
   }
   const isPermitted = isIn(rules.permittedNetworks);
   if (addresses.some((address) => isInternalAddress(address) && !isPermitted(address))) {
-    throw new OutsideError(
+    throw new EgressError(
       "forbidden",
       `${host} is a loopback, link-local or metadata service address, which is blocked unless the configuration permits it`,
     );
@@ -93,9 +93,9 @@ async function resolve(host: string, rules: ProofRules): Promise<readonly string
   if (rules.dnsResolver === "") return (await lookup(host, { all: true })).map(({ address }) => address);
   const resolver = resolverFor(rules);
   const found = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
-  const addresses = found.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
+  const addresses = found.flatMap((response) => (response.status === "fulfilled" ? response.value : []));
   if (addresses.length > 0) return addresses;
-  throw new OutsideError("unreachable", `${host} has no address`);
+  throw new EgressError("unreachable", `${host} has no address`);
 }
 
 /** The first address that answers. */
@@ -117,20 +117,20 @@ async function readFile(first: URL, reading: Reading): Promise<Uint8Array> {
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
     const host = url.hostname.replace(/^\[|\]$/g, "");
     const addresses = await addressesOf(host, reading.rules);
-    const answer = await firstOf(addresses, (address) => get(url, address, reading));
-    const { location } = answer.headers;
-    if (answer.statusCode === 200) return readBytes(answer);
-    answer.destroy();
-    const isRedirect = (answer.statusCode ?? 0) >= 300 && (answer.statusCode ?? 0) < 400;
+    const response = await firstOf(addresses, (address) => get(url, address, reading));
+    const { location } = response.headers;
+    if (response.statusCode === 200) return readBytes(response);
+    response.destroy();
+    const isRedirect = (response.statusCode ?? 0) >= 300 && (response.statusCode ?? 0) < 400;
     if (!isRedirect || !location || !URL.canParse(location, url)) {
-      throw new OutsideError("unusable answer", `${url.href} responded with status ${answer.statusCode}`);
+      throw new EgressError("unusable answer", `${url.href} responded with status ${response.statusCode}`);
     }
     url = new URL(location, url);
     if (!/^https?:$/.test(url.protocol) || url.port !== "") {
-      throw new OutsideError("redirected", `${first.href} redirects to a port other than 80 and 443`);
+      throw new EgressError("redirected", `${first.href} redirects to a port other than 80 and 443`);
     }
   }
-  throw new OutsideError("redirected", `${first.href} redirects too many times`);
+  throw new EgressError("redirected", `${first.href} redirects too many times`);
 }
 
 function get(url: URL, address: string, { ports, signal }: Reading): Promise<IncomingMessage> {
@@ -151,13 +151,13 @@ function get(url: URL, address: string, { ports, signal }: Reading): Promise<Inc
   });
 }
 
-async function readBytes(answer: IncomingMessage): Promise<Uint8Array> {
+async function readBytes(response: IncomingMessage): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let length = 0;
-  for await (const chunk of answer) {
+  for await (const chunk of response) {
     length += chunk.length;
     if (length > MAX_BYTES)
-      throw new OutsideError("unusable answer", `a challenge response can be at most ${MAX_BYTES} bytes`);
+      throw new EgressError("unusable answer", `a challenge response can be at most ${MAX_BYTES} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
@@ -183,7 +183,7 @@ async function readCertificate(
       socket.once("error", reject);
       socket.once("secureConnect", () => {
         if (socket.alpnProtocol === proof.protocol) resolve(new Uint8Array(socket.getPeerCertificate().raw));
-        else reject(new OutsideError("unusable answer", `${proof.host} does not support ${proof.protocol}`));
+        else reject(new EgressError("unusable answer", `${proof.host} does not support ${proof.protocol}`));
       });
     });
     return read.finally(() => {

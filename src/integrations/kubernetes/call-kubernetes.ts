@@ -34,9 +34,9 @@ export class KubernetesError extends Error {
   }
 }
 
-export class TooLargeAnswerError extends Error {
+export class TooLargeResponseError extends Error {
   constructor() {
-    super(`the response of the Kubernetes API is larger than ${MAX_ANSWER_BYTES} bytes`);
+    super(`the response of the Kubernetes API is larger than ${MAX_RESPONSE_BYTES} bytes`);
   }
 }
 
@@ -44,7 +44,7 @@ export class TooLargeAnswerError extends Error {
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TIMEOUT_MS = 5000;
 /** A pod has some kilobytes, so a list of hundreds fits. */
-const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 /** Limit of the API's message that an error shows. */
 const SHOWN_CHARACTERS = 200;
 
@@ -125,7 +125,7 @@ async function textOf(incoming: IncomingMessage): Promise<string> {
   let bytes = 0;
   for await (const chunk of incoming) {
     bytes += (chunk as Buffer).length;
-    if (bytes > MAX_ANSWER_BYTES) throw new TooLargeAnswerError();
+    if (bytes > MAX_RESPONSE_BYTES) throw new TooLargeResponseError();
     chunks.push(chunk as Buffer);
   }
   return Buffer.concat(chunks).toString("utf8");

@@ -3,10 +3,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
-  type AnswerMessage,
-  type AnswerOf,
   type OperationName,
   type QuestionMessage,
+  type ResponseMessage,
+  type ResponseOf,
   TokenError,
   type TokenQuestion,
 } from "./token-work.ts";
@@ -16,12 +16,12 @@ export interface TokenModuleOptions {
   readonly program: URL;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Time for one question. Default: 20 s. */
-  readonly answerMs?: number;
+  readonly responseMs?: number;
   /** Default: 5 minutes. */
   readonly idleMs?: number;
 }
 
-const ANSWER_MS = 20_000;
+const RESPONSE_MS = 20_000;
 /** Of devices that make the primes of an RSA key of 4096 bits themselves. */
 const MAKE_MS = 120_000;
 /** The process loads Node and the library, which may have to find its device in the network. */
@@ -45,7 +45,7 @@ export class TokenModule {
   readonly #options: TokenModuleOptions;
   /** In the order of their questions, which the process answers one by one. */
   readonly #waiting = new Map<number, Waiting>();
-  readonly #refusedPins = new Set<string>();
+  readonly #rejectedPins = new Set<string>();
   #child: ChildProcess | undefined;
   #questions = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -56,8 +56,8 @@ export class TokenModule {
   }
 
   /** @throws TokenError */
-  ask<K extends OperationName>(question: TokenQuestion<K>): Promise<AnswerOf<K>> {
-    const { answerMs = ANSWER_MS } = this.#options;
+  ask<K extends OperationName>(question: TokenQuestion<K>): Promise<ResponseOf<K>> {
+    const { responseMs = RESPONSE_MS } = this.#options;
     if (this.#waiting.size >= MAX_WAITING)
       return Promise.reject(
         new TokenError("away", `${MAX_WAITING} calls are already waiting for the PKCS#11 library`),
@@ -66,10 +66,10 @@ export class TokenModule {
     this.#child ??= this.#start();
     const child = this.#child;
     const id = ++this.#questions;
-    const limitMs = (question.operation === "make" ? MAKE_MS : answerMs) + (isNew ? START_MS : 0);
+    const limitMs = (question.operation === "make" ? MAKE_MS : responseMs) + (isNew ? START_MS : 0);
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { limitMs, resolve: resolve as Waiting["resolve"], reject });
-      const message: QuestionMessage = { ...question, id, refusedPins: [...this.#refusedPins] };
+      const message: QuestionMessage = { ...question, id, rejectedPins: [...this.#rejectedPins] };
       // A process that has just ended is reported by its exit.
       child.send(message, () => {});
       if (this.#waiting.size === 1) this.#watch();
@@ -94,7 +94,7 @@ export class TokenModule {
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       serialization: "advanced",
     });
-    child.on("message", (answer: AnswerMessage) => this.#settle(answer));
+    child.on("message", (response: ResponseMessage) => this.#settle(response));
     child.on("error", (error) => this.#ended(child, `cannot run: ${error.message}`));
     child.on("exit", (code, signal) => this.#ended(child, `exited with ${signal ?? `code ${code}`}`));
     // Whoever waits for an answer keeps this process alive by its deadline.
@@ -103,18 +103,18 @@ export class TokenModule {
     return child;
   }
 
-  #settle(answer: AnswerMessage): void {
-    const waiting = this.#waiting.get(answer.id);
-    this.#waiting.delete(answer.id);
+  #settle(response: ResponseMessage): void {
+    const waiting = this.#waiting.get(response.id);
+    this.#waiting.delete(response.id);
     this.#watch();
-    if ("value" in answer) {
-      waiting?.resolve(answer.value);
+    if ("value" in response) {
+      waiting?.resolve(response.value);
       return;
     }
-    if (answer.refusedPin !== undefined) this.#refusedPins.add(answer.refusedPin);
+    if (response.rejectedPin !== undefined) this.#rejectedPins.add(response.rejectedPin);
     // Some libraries see a token that has returned only in a new process.
-    if (answer.failure === "away" && this.#waiting.size === 0) this.close();
-    waiting?.reject(new TokenError(answer.failure, answer.message));
+    if (response.failure === "away" && this.#waiting.size === 0) this.close();
+    waiting?.reject(new TokenError(response.failure, response.message));
   }
 
   /** The time of a question begins when the one before it is answered. */
@@ -152,7 +152,7 @@ export class TokenModules {
   }
 
   /** @throws TokenError */
-  ask<K extends OperationName>(library: string, question: TokenQuestion<K>): Promise<AnswerOf<K>> {
+  ask<K extends OperationName>(library: string, question: TokenQuestion<K>): Promise<ResponseOf<K>> {
     const module = this.#modules.get(library) ?? new TokenModule(library, this.#options);
     this.#modules.set(library, module);
     return module.ask(question);

@@ -65,7 +65,7 @@ export interface TokenOperations {
 
 export type OperationName = keyof TokenOperations;
 type ArgumentOf<K extends OperationName> = Parameters<TokenOperations[K]>[0];
-export type AnswerOf<K extends OperationName> = ReturnType<TokenOperations[K]>;
+export type ResponseOf<K extends OperationName> = ReturnType<TokenOperations[K]>;
 
 export interface TokenQuestion<K extends OperationName = OperationName> {
   readonly access: TokenAccess;
@@ -77,7 +77,7 @@ export interface TokenQuestion<K extends OperationName = OperationName> {
 export interface QuestionMessage extends TokenQuestion {
   readonly id: number;
   /** Names of PINs that tokens have refused: they are not sent to them again. */
-  readonly refusedPins: readonly string[];
+  readonly rejectedPins: readonly string[];
 }
 
 export type TokenFailure =
@@ -90,9 +90,9 @@ export type TokenFailure =
   | "refused";
 
 /** From the program. */
-export type AnswerMessage = { readonly id: number } & (
+export type ResponseMessage = { readonly id: number } & (
   | { readonly value: unknown }
-  | { readonly failure: TokenFailure; readonly message: string; readonly refusedPin?: string | undefined }
+  | { readonly failure: TokenFailure; readonly message: string; readonly rejectedPin?: string | undefined }
 );
 
 /** The message names tokens and keys, and holds no secret. */

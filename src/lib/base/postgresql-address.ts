@@ -1,5 +1,5 @@
 // The words of a connection_url of PostgreSQL, by libpq's names. Hosts and ports are lists with commas.
-import { refuse } from "./vault-error.ts";
+import { throwInvalidRequest } from "./vault-error.ts";
 
 const URL_FORM =
   /^postgres(?:ql)?:\/\/(?:(?<user>[^:@/?]*)(?::(?<password>[^@/?]*))?@)?(?<hosts>[^/?@]*)(?:\/(?<database>[^?]*))?(?:\?(?<query>.*))?$/;
@@ -7,14 +7,14 @@ const PLACE = /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>\d*))?$/;
 const KEYWORD = /^\s*([a-z_]+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s'\\]|\\.)*))(?=\s|$)/;
 
 export function addressWords(address: string): Map<string, string> {
-  if (address === "") refuse("connection_url cannot be empty");
+  if (address === "") throwInvalidRequest("connection_url cannot be empty");
   return /^[a-z]+:\/\//.test(address) ? wordsOfUrl(address) : wordsOfKeywords(address);
 }
 
 function wordsOfUrl(url: string): Map<string, string> {
-  const { user, password, hosts = "", database, query } = URL_FORM.exec(url)?.groups ?? refuseForm();
+  const { user, password, hosts = "", database, query } = URL_FORM.exec(url)?.groups ?? rejectForm();
   const words = new Map<string, string>();
-  const places = hosts.split(",").map((place) => PLACE.exec(place)?.groups ?? refuseForm());
+  const places = hosts.split(",").map((place) => PLACE.exec(place)?.groups ?? rejectForm());
   if (hosts !== "") {
     words.set("host", places.map(({ host = "" }) => decoded(host.replace(/^\[|\]$/g, ""))).join());
     const ports = places.map(({ port = "" }) => port).join();
@@ -31,7 +31,7 @@ function wordsOfUrl(url: string): Map<string, string> {
 function wordsOfKeywords(text: string): Map<string, string> {
   const words = new Map<string, string>();
   for (let rest = text; rest.trim() !== ""; ) {
-    const [whole = "", name = "", quoted, plain = ""] = KEYWORD.exec(rest) ?? refuseForm();
+    const [whole = "", name = "", quoted, plain = ""] = KEYWORD.exec(rest) ?? rejectForm();
     words.set(name, (quoted ?? plain).replace(/\\(.)/g, "$1"));
     rest = rest.slice(whole.length);
   }
@@ -42,11 +42,11 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return refuse("connection_url: a % must be followed by two hexadecimal digits");
+    return throwInvalidRequest("connection_url: a % must be followed by two hexadecimal digits");
   }
 }
 
 /** Never repeats the text, which may hold a password. */
-function refuseForm(): never {
-  refuse("connection_url: expected postgresql://{{username}}:{{password}}@host:5432/database");
+function rejectForm(): never {
+  throwInvalidRequest("connection_url: expected postgresql://{{username}}:{{password}}@host:5432/database");
 }

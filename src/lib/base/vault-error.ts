@@ -1,7 +1,7 @@
 // The one error a caller may see. Refusals are thrown; an absent value is `undefined`; broken invariants are
 // assertions (assert.ts) and never become answers.
 
-/** Each reason to refuse a request. `http-api/write-answer.ts` maps it to a status; a test walks the list. */
+/** Each reason to refuse a request. `http-api/write-response.ts` maps it to a status; a test walks the list. */
 export type ErrorCode =
   | "invalid_request"
   /** A failed login: counted by the lockout. */
@@ -62,7 +62,7 @@ export class VaultError extends Error {
 }
 
 /** Refuses what a client sent: status 400. @throws VaultError invalid_request */
-export function refuse(message: string): never {
+export function throwInvalidRequest(message: string): never {
   throw new VaultError("invalid_request", message);
 }
 

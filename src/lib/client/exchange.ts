@@ -1,6 +1,6 @@
 // Sends one request for the caller: rate limit, retries, at most one redirect, and one time limit for all.
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
-import { ApiError, apiErrorOf, readBody } from "./answer.ts";
+import { ApiError, apiErrorOf, readBody } from "./response.ts";
 import type { ServerAddress } from "./server-address.ts";
 import {
   type BodySource,
@@ -43,7 +43,7 @@ export interface ExchangeOptions {
   readonly retries: number;
   readonly followRedirects: boolean;
   readonly rateLimit: RateLimit | undefined;
-  readonly maxAnswerBytes: number;
+  readonly maxResponseBytes: number;
 }
 
 export interface OutgoingRequest {
@@ -107,7 +107,7 @@ export class Exchange {
     try {
       const response = await this.#sendFollowing(request);
       if (response.status < 400 || request.expected(response.status)) return response;
-      const bytes = await readBody(response, this.#options.maxAnswerBytes, requestLineOf(request));
+      const bytes = await readBody(response, this.#options.maxResponseBytes, requestLineOf(request));
       return { outcome: response, error: apiErrorOf(requestLineOf(request), response.status, bytes) };
     } catch (error) {
       if (!(error instanceof TransportError) || isPermanent(error)) throw error;

@@ -2,9 +2,9 @@
 // login before it expires.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { ApiError } from "./answer.ts";
 import type { AuthInfo, Envelope } from "./envelope.ts";
 import { isCapped, RENEWAL_FRACTION } from "./renewal.ts";
+import { ApiError } from "./response.ts";
 import type { VaultClient } from "./vault-client.ts";
 
 /** What a program needs to continue with a login after a restart. */
@@ -138,8 +138,8 @@ export class LoginSession {
 }
 
 /** @throws Error when the answer holds no token */
-export function tokenIn(answer: Envelope | undefined, path: string): AuthInfo {
-  const auth = answer?.auth;
+export function tokenIn(response: Envelope | undefined, path: string): AuthInfo {
+  const auth = response?.auth;
   if (auth && auth.clientToken !== "") return auth;
   const reason = auth?.mfaRequirement
     ? "requires MFA, which an unattended client cannot provide"

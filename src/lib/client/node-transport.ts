@@ -25,7 +25,7 @@ export interface NodeTransportOptions {
    * No connection is used again after a refused upload: servers that have not read all of it close it, and
    * some without a word, so that the next request would be lost.
    */
-  readonly leavesRefusing?: boolean;
+  readonly leavesRejecting?: boolean;
   /** Absent: the system resolves names of hosts. */
   readonly lookup?: LookupFunction | undefined;
 }
@@ -74,15 +74,15 @@ export class NodeTransport implements Transport {
       });
       outgoing.once("error", (error) => reject(transportErrorOf(error, { request, reached })));
       outgoing.once("response", (incoming) => {
-        const isRefused = request.body !== undefined && (incoming.statusCode ?? 0) >= 400;
-        if (isRefused && this.#options.leavesRefusing === true) outgoing.shouldKeepAlive = false;
-        resolve(answerOf(incoming));
+        const isRejected = request.body !== undefined && (incoming.statusCode ?? 0) >= 400;
+        if (isRejected && this.#options.leavesRejecting === true) outgoing.shouldKeepAlive = false;
+        resolve(responseOf(incoming));
       });
       // Without a listener Node ends a connection whose server changes the protocol unasked.
       if (request.headers.some(([name]) => name.toLowerCase() === "upgrade")) {
         outgoing.once("upgrade", (incoming, channel, head) => {
           channel.unshift(head);
-          resolve({ ...answerOf(incoming), channel });
+          resolve({ ...responseOf(incoming), channel });
         });
       }
       sendBody(outgoing, request);
@@ -264,7 +264,7 @@ function passOn(body: Readable, outgoing: ClientRequest): void {
   body.pipe(outgoing);
 }
 
-function answerOf(incoming: IncomingMessage): WireResponse {
+function responseOf(incoming: IncomingMessage): WireResponse {
   return { status: incoming.statusCode ?? 0, headers: incoming.headers, body: incoming };
 }
 

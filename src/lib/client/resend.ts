@@ -60,7 +60,7 @@ function askedWaitMs(retryAfter: string | undefined, nowMs: number): number | un
   return Math.min(Math.max(waitMs, 0), MAX_ASKED_WAIT_MS);
 }
 
-export interface RedirectAnswer {
+export interface RedirectResponse {
   readonly status: number;
   readonly location: string | undefined;
   readonly from: ServerAddress;
@@ -81,7 +81,7 @@ const REDIRECTS = new Set([301, 302, 307, 308]);
  * path on another host, so that an open redirect in an engine cannot carry a token away. @returns `undefined`
  * if the answer is no redirect. @throws TypeError with the reason for a refusal
  */
-export function redirectOf(question: RedirectAnswer): Redirect | undefined {
+export function redirectOf(question: RedirectResponse): Redirect | undefined {
   const { status, location, from, target } = question;
   if (!REDIRECTS.has(status) || location === undefined) return undefined;
   if (location.startsWith("/") && !location.startsWith("//")) return { address: from, target: location };

@@ -1,11 +1,12 @@
 // Secrets that a workload reads repeatedly. Those that the server creates for it (accounts with a lease,
 // certificates) are cached and renewed, so that each read does not create another one. All others are read
 // each time.
-import { ApiError } from "./answer.ts";
+
 import type { Envelope } from "./envelope.ts";
 import { type JsonObject, numberOf } from "./json-text.ts";
 import type { LoginSession } from "./login-session.ts";
 import { isCapped, RENEWAL_FRACTION } from "./renewal.ts";
+import { ApiError } from "./response.ts";
 import type { Query } from "./server-address.ts";
 import type { VaultClient } from "./vault-client.ts";
 
@@ -106,12 +107,12 @@ export class SecretCache {
 
 async function ask(client: VaultClient, question: SecretQuestion): Promise<Envelope> {
   const { method, path, query, data } = question;
-  const answer =
+  const response =
     method === "GET" && data === undefined
       ? await client.read(path, query)
       : await client.envelope({ method, path, query, json: data ?? {} });
-  if (answer?.data || answer?.auth || answer?.wrapInfo) return answer;
-  const warnings = answer?.warnings?.join("; ") ?? "";
+  if (response?.data || response?.auth || response?.wrapInfo) return response;
+  const warnings = response?.warnings?.join("; ") ?? "";
   throw new Error(`there is no secret at ${path}${warnings === "" ? "" : `: ${warnings}`}`);
 }
 

@@ -3,12 +3,12 @@
 import type { Readable } from "node:stream";
 import type { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { apiErrorOf, readBody, readJson } from "./answer.ts";
 import { type Envelope, readEnvelope } from "./envelope.ts";
 import { Exchange, type OutgoingRequest, type RateLimit } from "./exchange.ts";
 import { isJsonObject, type Json, stringifyJson } from "./json-text.ts";
 import { NodeTransport } from "./node-transport.ts";
 import type { ProxySettings } from "./proxy-settings.ts";
+import { apiErrorOf, readBody, readJson } from "./response.ts";
 import {
   originOf,
   parseServerAddress,
@@ -36,7 +36,7 @@ export interface ClientOptions {
   /** Follows one redirect (resend.ts). Default: true. */
   readonly followRedirects?: boolean | undefined;
   /** Default: 128 MiB. Streams have no limit. */
-  readonly maxAnswerBytes?: number | undefined;
+  readonly maxResponseBytes?: number | undefined;
   readonly transport?: Transport | undefined;
 }
 
@@ -62,19 +62,19 @@ export interface RelayedRequest {
   readonly body: Uint8Array | undefined;
 }
 
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly bytes: Uint8Array;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
 const DEFAULT_RETRIES = 2;
-const DEFAULT_MAX_ANSWER_BYTES = 128 * 1024 * 1024;
+const DEFAULT_MAX_RESPONSE_BYTES = 128 * 1024 * 1024;
 
 export class VaultClient implements Disposable {
   readonly #address: ServerAddress;
   readonly #namespace: string | undefined;
-  readonly #maxAnswerBytes: number;
+  readonly #maxResponseBytes: number;
   readonly #options: ClientOptions;
   readonly #transport: Transport;
   readonly #exchange: Exchange;
@@ -84,7 +84,7 @@ export class VaultClient implements Disposable {
     this.#options = options;
     this.#address = parseServerAddress(options.address);
     this.#namespace = normalNamespace(options.namespace);
-    this.#maxAnswerBytes = options.maxAnswerBytes ?? DEFAULT_MAX_ANSWER_BYTES;
+    this.#maxResponseBytes = options.maxResponseBytes ?? DEFAULT_MAX_RESPONSE_BYTES;
     this.#transport = options.transport ?? new NodeTransport({ tls: options.tls, proxy: options.proxy });
     this.#exchange = new Exchange({
       transport: this.#transport,
@@ -92,7 +92,7 @@ export class VaultClient implements Disposable {
       retries: options.retries ?? DEFAULT_RETRIES,
       followRedirects: options.followRedirects ?? true,
       rateLimit: options.rateLimit,
-      maxAnswerBytes: this.#maxAnswerBytes,
+      maxResponseBytes: this.#maxResponseBytes,
     });
   }
 
@@ -150,10 +150,10 @@ export class VaultClient implements Disposable {
   }
 
   /** @throws ApiError, TransportError */
-  async call(request: ApiRequest): Promise<ApiAnswer> {
+  async call(request: ApiRequest): Promise<ApiResponse> {
     return await this.#exchange.run(this.#outgoing(request), async (response) => ({
       status: response.status,
-      bytes: await readBody(response, this.#maxAnswerBytes, this.#askedFor(request)),
+      bytes: await readBody(response, this.#maxResponseBytes, this.#askedFor(request)),
     }));
   }
 

@@ -49,7 +49,7 @@ export function ignored(why: string, details: Details = {}): KeyRule {
 }
 
 /** @param why completes "is rejected: …" */
-export function refused(why: string, details: Details = {}): KeyRule {
+export function rejected(why: string, details: Details = {}): KeyRule {
   return { use: "refused", description: why, ...details };
 }
 

@@ -6,7 +6,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type CrossOriginRules, evaluateOrigin } from "./cross-origin.ts";
-import type { AnswerExchange, Exchange, HttpAnswer } from "./exchange.ts";
+import type { Exchange, ExchangeHandler, HttpResponse } from "./exchange.ts";
 import { checkFraming, FramingError } from "./framing.ts";
 import type { RequestLog } from "./request-log.ts";
 import { rawPathOf } from "./request-target.ts";
@@ -15,11 +15,11 @@ import { closeAfterwards, leaveUnread } from "./streamed-body.ts";
 
 export interface AppOptions {
   /** Answers every request that no route takes. It checks the framing itself. */
-  answer: AnswerExchange;
+  respond: ExchangeHandler;
   /** By Hono's patterns, the first that fits wins. One with `/*` also takes the path of the folder itself. */
-  routes?: ReadonlyMap<string, AnswerExchange>;
+  routes?: ReadonlyMap<string, ExchangeHandler>;
   /** Writes a refusal. @param target of the request line */
-  refusal(error: unknown, target: string | undefined): HttpAnswer;
+  rejection(error: unknown, target: string | undefined): HttpResponse;
   headers: ResponseHeaderOptions;
   logger: Logger;
   /** Rules for the origin that a browser names; `undefined` while CORS is off. */
@@ -28,7 +28,7 @@ export interface AppOptions {
   refreshCrossOrigin?: (() => MaybePromise<unknown>) | undefined;
   requestLog?: RequestLog;
   /** Called with the status of every answer. */
-  answered?(status: number, url: string | undefined): void;
+  responded?(status: number, url: string | undefined): void;
 }
 
 type ResponseBody = ConstructorParameters<typeof Response>[0];
@@ -40,10 +40,11 @@ export function buildApp(options: AppOptions): App {
   const app = new Hono<Bindings>({
     getPath: (_request, given) => rawPathOf(given?.env?.incoming.url ?? "/"),
   });
-  const serve = (path: string, answer: AnswerExchange) =>
-    app.all(path, ({ env }) => responder.respond(env as unknown as Exchange, answer));
-  for (const [path, answer] of options.routes ?? []) serve(path, (exchange) => answer(wellFramed(exchange)));
-  serve("*", options.answer);
+  const serve = (path: string, respond: ExchangeHandler) =>
+    app.all(path, ({ env }) => responder.respond(env as unknown as Exchange, respond));
+  for (const [path, respond] of options.routes ?? [])
+    serve(path, (exchange) => respond(wellFramed(exchange)));
+  serve("*", options.respond);
   return app;
 }
 
@@ -56,30 +57,30 @@ class Responder {
     this.#headers = new ResponseHeaders(options.headers);
   }
 
-  respond(exchange: Exchange, route: AnswerExchange): MaybePromise<Response> {
+  respond(exchange: Exchange, route: ExchangeHandler): MaybePromise<Response> {
     const { requestLog } = this.#options;
     return requestLog
       ? requestLog.follow(exchange.incoming, () => this.#respond(exchange, route))
       : this.#respond(exchange, route);
   }
 
-  #respond(exchange: Exchange, route: AnswerExchange): MaybePromise<Response> {
+  #respond(exchange: Exchange, route: ExchangeHandler): MaybePromise<Response> {
     try {
       const refreshed = exchange.incoming.headers.origin ? this.#options.refreshCrossOrigin?.() : undefined;
-      const answer = isPromise(refreshed)
+      const response = isPromise(refreshed)
         ? refreshed.then(() => this.#preflight(exchange) ?? route(exchange))
         : (this.#preflight(exchange) ?? route(exchange));
-      if (!isPromise(answer)) return this.#responseOf(exchange, answer);
-      return answer.then(
+      if (!isPromise(response)) return this.#responseOf(exchange, response);
+      return response.then(
         (given) => this.#responseOf(exchange, given),
-        (error: unknown) => this.#refuse(exchange, error),
+        (error: unknown) => this.#reject(exchange, error),
       );
     } catch (error) {
-      return this.#refuse(exchange, error);
+      return this.#reject(exchange, error);
     }
   }
 
-  #preflight(exchange: Exchange): HttpAnswer | undefined {
+  #preflight(exchange: Exchange): HttpResponse | undefined {
     const { crossOrigin } = this.#options;
     // Only browsers name an origin: for all others nothing is looked up.
     const { origin } = exchange.incoming.headers;
@@ -87,23 +88,23 @@ class Responder {
     return rules && evaluateOrigin(exchange, rules);
   }
 
-  #refuse(exchange: Exchange, error: unknown): Response {
+  #reject(exchange: Exchange, error: unknown): Response {
     const { incoming, outgoing } = exchange;
-    logRefusal(error, incoming.method, this.#options.logger);
+    logRejection(error, incoming.method, this.#options.logger);
     if (error instanceof FramingError) closeAfterwards(incoming, outgoing);
     // The client's next connection may lead to another node, as through a Service of Kubernetes.
     if (error instanceof VaultError && error.code === "sealed") outgoing.shouldKeepAlive = false;
-    return this.#responseOf(exchange, this.#options.refusal(error, incoming.url));
+    return this.#responseOf(exchange, this.#options.rejection(error, incoming.url));
   }
 
-  #responseOf({ incoming, outgoing }: Exchange, answer: HttpAnswer): Response {
+  #responseOf({ incoming, outgoing }: Exchange, result: HttpResponse): Response {
     if (!incoming.complete) leaveUnread(incoming, outgoing);
-    const { status } = answer;
-    this.#options.answered?.(status, incoming.url);
-    const headers = this.#headers.of(answer, incoming.headers);
-    const body = incoming.method === "HEAD" ? null : ((answer.body ?? null) as ResponseBody);
+    const { status } = result;
+    this.#options.responded?.(status, incoming.url);
+    const headers = this.#headers.of(result, incoming.headers);
+    const body = incoming.method === "HEAD" ? null : ((result.body ?? null) as ResponseBody);
     const response = new Response(body, { status, headers: headers as Record<string, string> });
-    if (answer.cookies) for (const cookie of answer.cookies) response.headers.append("set-cookie", cookie);
+    if (result.cookies) for (const cookie of result.cookies) response.headers.append("set-cookie", cookie);
     return response;
   }
 }
@@ -116,7 +117,7 @@ function wellFramed(exchange: Exchange): Exchange {
 }
 
 /** A refusal is the client's business. Any other error is a bug or damage, and the operator must see it. */
-function logRefusal(error: unknown, method: string | undefined, logger: Logger): void {
+function logRejection(error: unknown, method: string | undefined, logger: Logger): void {
   if (error instanceof VaultError) {
     if (error.cause !== undefined)
       logger.debug("request rejected", { code: error.code, reason: String(error.cause) });

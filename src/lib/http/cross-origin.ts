@@ -1,7 +1,7 @@
 // Requests from pages of other origins (CORS), answered as Vault does: the origin alone decides, before the
 // request is read, and a preflight gets its whole answer here.
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { Exchange, HttpAnswer } from "./exchange.ts";
+import type { Exchange, HttpResponse } from "./exchange.ts";
 import { checkFraming } from "./framing.ts";
 
 export interface CrossOriginRules {
@@ -15,7 +15,7 @@ const METHODS = ["DELETE", "GET", "OPTIONS", "POST", "PUT", "PATCH", "LIST", "SC
 /** How long browsers may keep the answer to a preflight. */
 const MAX_AGE_SECONDS = 300;
 /** An empty body, not none: without one the answer would have no length and come in chunks. */
-const PREFLIGHT_ANSWER: HttpAnswer = { status: 200, contentType: undefined, body: new Uint8Array(0) };
+const PREFLIGHT_RESPONSE: HttpResponse = { status: 200, contentType: undefined, body: new Uint8Array(0) };
 
 /**
  * Refuses origins that are not allowed. For others it sets the headers that let a browser show the answer to
@@ -26,7 +26,7 @@ const PREFLIGHT_ANSWER: HttpAnswer = { status: 200, contentType: undefined, body
 export function evaluateOrigin(
   { incoming, outgoing }: Exchange,
   { origins, headers }: CrossOriginRules,
-): HttpAnswer | undefined {
+): HttpResponse | undefined {
   const { host, "transfer-encoding": transferEncoding } = incoming.headers;
   checkFraming(incoming, { host, transferEncoding });
   const { origin = "", "access-control-request-method": method = "" } = incoming.headers;
@@ -46,5 +46,5 @@ export function evaluateOrigin(
   outgoing.setHeader("Access-Control-Allow-Methods", METHODS.join(","));
   outgoing.setHeader("Access-Control-Allow-Headers", headers.join(","));
   outgoing.setHeader("Access-Control-Max-Age", String(MAX_AGE_SECONDS));
-  return PREFLIGHT_ANSWER;
+  return PREFLIGHT_RESPONSE;
 }

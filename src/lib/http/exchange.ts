@@ -7,7 +7,7 @@ export interface Exchange {
   outgoing: ServerResponse;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   status: number;
   contentType: string | undefined;
   body: Uint8Array | ReadableStream<Uint8Array> | undefined;
@@ -17,4 +17,4 @@ export interface HttpAnswer {
 }
 
 /** Answers one request. @throws VaultError for every refusal */
-export type AnswerExchange = (exchange: Exchange) => MaybePromise<HttpAnswer>;
+export type ExchangeHandler = (exchange: Exchange) => MaybePromise<HttpResponse>;

@@ -8,7 +8,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { assert } from "#lib/base/assert.ts";
 import { MAX_HEADER_BYTES } from "./limits.ts";
 import { errorListenerOf, type HttpSocket, restartParser } from "./node-internals.ts";
-import { type ParserError, refuseConnection } from "./refuse-connection.ts";
+import { type ParserError, rejectConnection } from "./reject-connection.ts";
 
 interface Rescue {
   word: string;
@@ -55,7 +55,7 @@ class MethodAdapter {
 
   onError(error: ParserError, socket: HttpSocket): void {
     const bytes = error.code === "HPE_INVALID_METHOD" ? this.#fromWord(error, socket) : undefined;
-    if (!bytes || !socket.parser || !socket.writable) refuseConnection(error, socket);
+    if (!bytes || !socket.parser || !socket.writable) rejectConnection(error, socket);
     else if (this.#feeding.has(socket)) this.#feeding.set(socket, bytes);
     else this.#feed(socket, bytes);
   }
@@ -109,7 +109,7 @@ class MethodAdapter {
     if (!rescue) {
       const mayBecomeOne = EXTRA_METHODS.some(({ word }) => `${word} `.startsWith(start));
       if (mayBecomeOne) this.#held.set(socket, Buffer.from(bytes));
-      else refuseConnection(unknownMethod(bytes), socket);
+      else rejectConnection(unknownMethod(bytes), socket);
       return false;
     }
     // The packet is a copy that node made for the error.

@@ -22,7 +22,7 @@ import { shortenHostAddress } from "./framing.ts";
 import { MAX_HEADER_BYTES, MAX_HEADERS } from "./limits.ts";
 import { acceptListMethod, proveListMethod } from "./list-method.ts";
 import { listen } from "./listen.ts";
-import { answerHalfClosed } from "./node-internals.ts";
+import { respondToHalfClosed } from "./node-internals.ts";
 import { drain, OpenConnections } from "./open-connections.ts";
 import {
   noticeProxyHeader,
@@ -30,7 +30,7 @@ import {
   type ProxyProtocolRules,
   readProxyHeaders,
 } from "./proxy-protocol.ts";
-import { answerMalformed, refuseConnect, refuseExpectation } from "./refuse-connection.ts";
+import { rejectConnect, rejectExpectation, respondToMalformed } from "./reject-connection.ts";
 import { Http2Response, JoinedResponse } from "./responses.ts";
 import { secureContextOf, type TlsOptions } from "./tls-options.ts";
 import { TurnQueue } from "./turn-queue.ts";
@@ -135,21 +135,21 @@ export class Listener {
     const listener = getRequestListener(app.fetch as never, {
       // For requests without Host, which the app refuses. The name has no effect.
       hostname: "coffer",
-      errorHandler: answerMalformed,
+      errorHandler: respondToMalformed,
       // The app deals with unread bodies itself (streamed-body.ts).
       autoCleanupIncoming: false,
     });
-    const answer = ({ incoming, outgoing }: Exchange): void =>
+    const respond = ({ incoming, outgoing }: Exchange): void =>
       void listener(incoming as never, outgoing as never);
-    const arrived = new TurnQueue({ schedule: setImmediate, take: answer });
+    const arrived = new TurnQueue({ schedule: setImmediate, take: respond });
     const begin = (exchange: Exchange): void => {
       // The size of the first chunk can only be read now (read-body.ts).
-      if (exchange.incoming.headers["transfer-encoding"] !== undefined) answer(exchange);
+      if (exchange.incoming.headers["transfer-encoding"] !== undefined) respond(exchange);
       else arrived.add(exchange);
     };
     const attend = (incoming: IncomingMessage, outgoing: ServerResponse): void => {
       if (incoming.method === "OPTIONS" && incoming.url === "*") {
-        answerPing(outgoing);
+        respondToPing(outgoing);
         return;
       }
       if (incoming.httpVersionMajor === 1 && !isHost(incoming.headers.host)) outgoing.shouldKeepAlive = false;
@@ -170,8 +170,8 @@ export class Listener {
     server.on("checkContinue", (incoming: IncomingMessage, outgoing: ServerResponse) => {
       server.emit("request", incoming, outgoing);
     });
-    server.on("checkExpectation", refuseExpectation);
-    server.on("connect", (incoming, place) => refuseConnect(incoming, place as never));
+    server.on("checkExpectation", rejectExpectation);
+    server.on("connect", (incoming, place) => rejectConnect(incoming, place as never));
   }
 
   #watchSessions(): void {
@@ -191,7 +191,7 @@ export class Listener {
     const limit = (socket: Socket): void => {
       socket.once("end", () => socket.setTimeout(timeoutMs, () => socket.destroy()));
     };
-    answerHalfClosed(server);
+    respondToHalfClosed(server);
     server.on("secureConnection", (socket: TLSSocket) => {
       // A session of HTTP/2 ends as a whole.
       socket.allowHalfOpen = socket.alpnProtocol !== "h2";
@@ -263,7 +263,7 @@ function isHost(host: string | undefined): boolean {
 }
 
 /** `OPTIONS *` asks whether the server is there (RFC 9110 §9.3.7), as load balancers do. */
-function answerPing(outgoing: ServerResponse): void {
+function respondToPing(outgoing: ServerResponse): void {
   outgoing.writeHead(200, { "Content-Length": 0 });
   outgoing.end();
 }

@@ -67,7 +67,7 @@ function connectionsOf(server: Server): unknown {
 }
 
 /** A client may end its side after its request, as `nc -N` and socat do, and still gets the answer. */
-export function answerHalfClosed(server: Server): void {
+export function respondToHalfClosed(server: Server): void {
   Object.assign(server, { httpAllowHalfOpen: true });
 }
 

@@ -2,7 +2,7 @@
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { buildApp } from "./app.ts";
-import type { AnswerExchange } from "./exchange.ts";
+import type { ExchangeHandler } from "./exchange.ts";
 import { Listener } from "./listener.ts";
 import { NO_HEADER_RULES } from "./response-headers.ts";
 
@@ -18,18 +18,18 @@ export interface ProbeOptions {
 }
 
 export function probeListener({ host, port, isReady, logger }: ProbeOptions): Listener {
-  const answer =
-    (isFit: () => boolean): AnswerExchange =>
+  const respond =
+    (isFit: () => boolean): ExchangeHandler =>
     () => ({ status: isFit() ? 204 : 503, contentType: undefined, body: undefined });
   const app = buildApp({
-    answer: () => {
+    respond: () => {
       throw new VaultError("not_found", "404 page not found");
     },
     routes: new Map([
-      ["/health/live", answer(() => true)],
-      ["/health/ready", answer(isReady)],
+      ["/health/live", respond(() => true)],
+      ["/health/ready", respond(isReady)],
     ]),
-    refusal: () => ({ status: 404, contentType: undefined, body: undefined }),
+    rejection: () => ({ status: 404, contentType: undefined, body: undefined }),
     headers: { rules: () => NO_HEADER_RULES, node: {} },
     logger,
   });

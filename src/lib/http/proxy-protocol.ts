@@ -2,7 +2,7 @@
 import { type BlockList, isIP, type Server, type Socket } from "node:net";
 import { addressList, includesAddress } from "./address-list.ts";
 import type { HttpSocket } from "./node-internals.ts";
-import type { ParserError } from "./refuse-connection.ts";
+import type { ParserError } from "./reject-connection.ts";
 
 export interface ProxyProtocolRules {
   /** Whose header counts: all, or `authorizedCidrs`. Others are refused, or served as if without one. */

@@ -107,9 +107,9 @@ function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyR
     let most = limit;
     const declared = declaredLength(incoming) ?? 0;
     const body = new GatheredBytes(declared > SMALL_BODY_BYTES && declared <= most.bytes ? declared : 0);
-    let isRefused = false;
-    const refuse = (error: unknown): void => {
-      isRefused = true;
+    let isRejected = false;
+    const fail = (error: unknown): void => {
+      isRejected = true;
       body.forget();
       // A client that still sends would not read the answer.
       incoming.resume();
@@ -123,10 +123,10 @@ function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyR
       incoming.resume();
     };
     incoming.on("data", (chunk: Uint8Array) => {
-      if (isRefused) return;
-      if (body.length + chunk.length > most.bytes) return refuse(bodyTooLarge(most));
+      if (isRejected) return;
+      if (body.length + chunk.length > most.bytes) return fail(bodyTooLarge(most));
       body.add(chunk);
-      if (!isAgreed && body.length > SMALL_BODY_BYTES) askFirst().catch(refuse);
+      if (!isAgreed && body.length > SMALL_BODY_BYTES) askFirst().catch(fail);
     });
     let isWhole = false;
     incoming.on("end", () => {

@@ -1,5 +1,5 @@
 // The target of a request line (RFC 9112 §3.2): its parts as they came, and the canonical path of it.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { MAX_PATH_BYTES } from "./limits.ts";
 
 /** Without the query, and without scheme and host of the absolute form: this server is no proxy. */
@@ -28,13 +28,13 @@ export function originFormOf(target: string): string {
 export function percentDecode(raw: string, what: string): string {
   for (let at = raw.indexOf("%"); at >= 0; at = raw.indexOf("%", at + 1)) {
     if (!isHexDigit(raw.charCodeAt(at + 1)) || !isHexDigit(raw.charCodeAt(at + 2))) {
-      refuse(`${what} has a malformed percent-escape`);
+      throwInvalidRequest(`${what} has a malformed percent-escape`);
     }
   }
   try {
     return decodeURIComponent(raw);
   } catch {
-    refuse(`${what} is not valid UTF-8`);
+    throwInvalidRequest(`${what} is not valid UTF-8`);
   }
 }
 
@@ -77,15 +77,15 @@ const ENCODED_TWICE = /%(?:2e|2f|5c|00|25)/i;
  */
 export function canonicalPath(raw: string, endsWithBase64: (path: string) => boolean = () => false): string {
   const path = raw.includes("%") ? percentDecode(raw, "path") : raw;
-  if (!SIMPLE.test(path)) refuseStrangeLetters(raw, path);
+  if (!SIMPLE.test(path)) rejectStrangeLetters(raw, path);
   if (path.length > MAX_PATH_BYTES || (path !== raw && Buffer.byteLength(path) > MAX_PATH_BYTES)) {
-    refuse(`key is too large: a path has at most ${MAX_PATH_BYTES} bytes`);
+    throwInvalidRequest(`key is too large: a path has at most ${MAX_PATH_BYTES} bytes`);
   }
   if (hasEmptySegment(path) && !endsWithBase64(path)) {
     if (hasEmptySegment(raw)) throw new EmptySegmentError();
-    refuse(EMPTY_SEGMENT);
+    throwInvalidRequest(EMPTY_SEGMENT);
   }
-  if (path.includes(".") && HAS_DOTS.test(path)) refuseDots(path);
+  if (path.includes(".") && HAS_DOTS.test(path)) rejectDots(path);
   return path;
 }
 
@@ -97,24 +97,25 @@ function hasEmptySegment(path: string): boolean {
 const BETWEEN_SEGMENTS = /[/\\]/;
 const HAS_DOTS = /(?:^|[/\\])\.\.?(?:[/\\]|$)/;
 
-function refuseDots(path: string): void {
+function rejectDots(path: string): void {
   for (const segment of path.split(BETWEEN_SEGMENTS)) {
-    if (segment === "..") refuse("path cannot contain parent references");
-    if (segment === ".") refuse("non-canonical path: relative path segment");
+    if (segment === "..") throwInvalidRequest("path cannot contain parent references");
+    if (segment === ".") throwInvalidRequest("non-canonical path: relative path segment");
   }
 }
 
-function refuseStrangeLetters(raw: string, path: string): void {
+function rejectStrangeLetters(raw: string, path: string): void {
   for (let at = 0; at < path.length; at++) {
     const letter = path.charCodeAt(at);
     if (letter < 0x20 || (letter >= 0x7f && letter < 0xa0)) {
-      refuse("path cannot contain control characters");
+      throwInvalidRequest("path cannot contain control characters");
     }
   }
-  if (raw.includes("\\")) refuse(PLAIN_BACKSLASH);
-  if (ENCODED_TWICE.test(path)) refuse("non-canonical path: encoded twice");
+  if (raw.includes("\\")) throwInvalidRequest(PLAIN_BACKSLASH);
+  if (ENCODED_TWICE.test(path)) throwInvalidRequest("non-canonical path: encoded twice");
   // Node reads bytes beyond ASCII as Latin-1, which differs from what their escapes mean.
   for (let at = 0; at < raw.length; at++) {
-    if (raw.charCodeAt(at) >= 0x80) refuse("non-canonical path: letters beyond ASCII must be escaped");
+    if (raw.charCodeAt(at) >= 0x80)
+      throwInvalidRequest("non-canonical path: letters beyond ASCII must be escaped");
   }
 }

@@ -1,6 +1,6 @@
 // The headers of a listener's answers. Few combinations occur, so each is put together once and then shared.
 import type { IncomingHttpHeaders } from "node:http";
-import type { HttpAnswer } from "./exchange.ts";
+import type { HttpResponse } from "./exchange.ts";
 
 /**
  * Custom headers: names to values, by `default`, by class (`2xx` … `5xx`) or by status number. The most
@@ -42,7 +42,7 @@ export class ResponseHeaders {
   }
 
   /** The caller must not change them. */
-  of({ status, contentType, headers }: HttpAnswer, asked: IncomingHttpHeaders): Headers {
+  of({ status, contentType, headers }: HttpResponse, asked: IncomingHttpHeaders): Headers {
     const shared = this.#shared(status, contentType);
     const repeated = asked[this.#repeated];
     if (!headers && repeated === undefined) return shared;

@@ -6,7 +6,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { constants, type Http2ServerRequest } from "node:http2";
 import type { Socket } from "node:net";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { Deadlines } from "./deadlines.ts";
 import { hasBody } from "./read-body.ts";
 
@@ -45,7 +45,7 @@ export function bodyTimedOut(): VaultError {
 }
 
 function brokenOff(): never {
-  refuse("the request body ended early");
+  throwInvalidRequest("the request body ended early");
 }
 
 /** A shorter rest of a body is skipped, and the connection stays open. */

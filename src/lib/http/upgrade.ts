@@ -3,7 +3,7 @@ import { type IncomingMessage, type Server, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import type { HttpAnswer } from "./exchange.ts";
+import type { HttpResponse } from "./exchange.ts";
 
 /** Takes over the connection. `head`: what the client has sent beyond its request. */
 export type TakeChannel = (channel: Duplex, head: Buffer) => void;
@@ -12,7 +12,7 @@ export interface UpgradeOptions {
   /** Paths with WebSockets. Elsewhere an offer to change the protocol is ignored (RFC 9110 §7.8). */
   readonly serves: (path: string) => boolean;
   /** Never rejects. An answer is a refusal. */
-  readonly upgrade: (incoming: IncomingMessage) => MaybePromise<HttpAnswer | TakeChannel>;
+  readonly upgrade: (incoming: IncomingMessage) => MaybePromise<HttpResponse | TakeChannel>;
 }
 
 export function wantsWebSocket(
@@ -29,7 +29,7 @@ export function handleUpgrades(server: Server, { upgrade }: UpgradeOptions): voi
     const outcome = await upgrade(incoming);
     if (channel.destroyed) return;
     if (typeof outcome !== "function") {
-      refuseChannel(channel, outcome);
+      rejectChannel(channel, outcome);
       return;
     }
     channel.off("error", broken);
@@ -39,7 +39,7 @@ export function handleUpgrades(server: Server, { upgrade }: UpgradeOptions): voi
 }
 
 /** Answers on a connection that Node has given away, and closes it. */
-export function refuseChannel(channel: Duplex, { status, contentType, body, headers }: HttpAnswer): void {
+export function rejectChannel(channel: Duplex, { status, contentType, body, headers }: HttpResponse): void {
   const bytes = body instanceof Uint8Array ? body : new Uint8Array();
   const lines = Object.entries({
     "Cache-Control": "no-store",

@@ -9,7 +9,7 @@ export interface SocketListener {
   /** It can be written to again. */
   drained(): void;
   /** A ping was answered. */
-  answered(): void;
+  responded(): void;
   closed(): void;
 }
 
@@ -25,9 +25,9 @@ export class MessageSocket {
     socket.on("error", () => {});
   }
 
-  attend({ drained, answered, closed }: SocketListener): void {
+  attend({ drained, responded, closed }: SocketListener): void {
     this.#channel.on("drain", drained);
-    this.#socket.on("pong", answered);
+    this.#socket.on("pong", responded);
     this.#socket.once("close", closed);
   }
 

@@ -25,7 +25,7 @@ export class InjectionMetrics {
     labelNames: ["namespace", "injection_type"],
     registers: [this.#registry],
   });
-  readonly #refusals = new Counter({
+  readonly #rejections = new Counter({
     name: `${PREFIX}_failed_injections_by_namespace_total`,
     help: "Pods rejected",
     labelNames: ["namespace"],
@@ -46,8 +46,8 @@ export class InjectionMetrics {
     this.#injections.inc({ namespace, injection_type: type });
   }
 
-  refused(namespace: string): void {
-    this.#refusals.inc({ namespace });
+  rejected(namespace: string): void {
+    this.#rejections.inc({ namespace });
   }
 
   text(): Promise<string> {

@@ -1,9 +1,9 @@
 // What templates use: Vault, the environment, files and the clock. The caller of `render` provides it.
-import type { VaultAnswer, VaultDependency } from "./vault/dependency.ts";
+import type { VaultDependency, VaultResponse } from "./vault/dependency.ts";
 
 export interface TemplatePorts {
   /** Vault's answer; undefined until it has arrived. */
-  vaultAnswer(dependency: VaultDependency): VaultAnswer | undefined;
+  vaultResponse(dependency: VaultDependency): VaultResponse | undefined;
   environmentVariable(name: string): string | undefined;
   files: TemplateFiles;
   /** Milliseconds since the Unix epoch. */

@@ -2,14 +2,14 @@
 import { fromBytes } from "./text/byte-text.ts";
 import { textOf } from "./values/kinds.ts";
 import { Dict, List, type Value } from "./values/value.ts";
-import type { VaultAnswer } from "./vault/dependency.ts";
+import type { VaultResponse } from "./vault/dependency.ts";
 
 const MARK = "[redacted]";
 /** Shorter values may be part of other words, so they are replaced only in quotes and as separate words. */
 const MIN_BARE = 5;
 
-export function redact(message: string, answers: readonly VaultAnswer[]): string {
-  const values = new Set(answers.flatMap((answer) => [...textsOf(answer)]));
+export function redact(message: string, responses: readonly VaultResponse[]): string {
+  const values = new Set(responses.flatMap((response) => [...textsOf(response)]));
   const longestFirst = [...values].filter((value) => value !== "").sort((a, b) => b.length - a.length);
   return longestFirst.reduce(hide, message);
 }
@@ -32,12 +32,12 @@ function withoutWord(message: string, value: string): string {
   return message.slice(0, reasonAt) + message.slice(reasonAt).replace(word, MARK);
 }
 
-function* textsOf(answer: VaultAnswer): Generator<string> {
-  if (answer.kind === "certificate") yield answer.privateKey;
-  else if (answer.kind === "secret") {
-    yield* leavesOf(answer.secret?.data);
-    yield answer.secret?.auth?.clientToken ?? "";
-    yield answer.secret?.wrapping?.token ?? "";
+function* textsOf(response: VaultResponse): Generator<string> {
+  if (response.kind === "certificate") yield response.privateKey;
+  else if (response.kind === "secret") {
+    yield* leavesOf(response.secret?.data);
+    yield response.secret?.auth?.clientToken ?? "";
+    yield response.secret?.wrapping?.token ?? "";
   }
 }
 

@@ -1,5 +1,5 @@
 // Renders names and other texts of new accounts from templates.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { NameFacts, NameTemplate } from "./name-template.ts";
 
 const MAX_TEXT_BYTES = 64 * 1024;
@@ -31,7 +31,7 @@ async function render(
   try {
     return use(known.get(template) ?? (await parse(template)));
   } catch (error) {
-    return refuse(`invalid ${what}: ${(error as Error).message}`);
+    return throwInvalidRequest(`invalid ${what}: ${(error as Error).message}`);
   }
 }
 

@@ -9,7 +9,7 @@ import { parseTemplate, type Templates } from "./language/parser.ts";
 import type { TemplatePorts } from "./ports.ts";
 import { redact } from "./redact.ts";
 import { ofBuffer, toBuffer, toBytes } from "./text/byte-text.ts";
-import { nameOfDependency, type VaultAnswer, type VaultDependency } from "./vault/dependency.ts";
+import { nameOfDependency, type VaultDependency, type VaultResponse } from "./vault/dependency.ts";
 
 export interface TemplateOptions {
   /** Name for messages, usually the file. */
@@ -51,18 +51,21 @@ export class Template {
 
   /** @throws TemplateError with line and column; its message contains no value of a secret */
   render(ports: TemplatePorts): Rendering {
-    const dependencies = new Map<string, { dependency: VaultDependency; answer: VaultAnswer | undefined }>();
-    const findAnswer = (dependency: VaultDependency): VaultAnswer | undefined => {
+    const dependencies = new Map<
+      string,
+      { dependency: VaultDependency; response: VaultResponse | undefined }
+    >();
+    const findResponse = (dependency: VaultDependency): VaultResponse | undefined => {
       const name = nameOfDependency(dependency);
       const known = dependencies.get(name);
-      if (known) return known.answer;
-      const answer = ports.vaultAnswer(dependency);
-      dependencies.set(name, { dependency, answer });
-      return answer;
+      if (known) return known.response;
+      const response = ports.vaultResponse(dependency);
+      dependencies.set(name, { dependency, response });
+      return response;
     };
     const offered = functionsFor({
       ports,
-      findAnswer,
+      findResponse,
       hasTemplate: (name) => this.#templates.has(name),
       runTemplate: (name, dot) => execute(execution, name, dot),
     });
@@ -75,11 +78,11 @@ export class Template {
       redact: (message) =>
         redact(
           message,
-          [...dependencies.values()].flatMap(({ answer }) => answer ?? []),
+          [...dependencies.values()].flatMap(({ response }) => response ?? []),
         ),
     };
     const output = toBuffer(execute(execution, this.#name, undefined));
-    const missing = [...dependencies.values()].filter(({ answer }) => answer === undefined);
+    const missing = [...dependencies.values()].filter(({ response }) => response === undefined);
     return { output, missing: missing.map(({ dependency }) => dependency) };
   }
 }

@@ -4,7 +4,7 @@ import { encodedPath, withoutSlashes } from "#lib/base/slashes.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { besideCheck } from "../beside-check.ts";
 import { classifyBy } from "../fault-of.ts";
-import { HttpAccess, type HttpAccessOptions, type StoreAnswer, type StoreRequest } from "../http-access.ts";
+import { HttpAccess, type HttpAccessOptions, type StoreRequest, type StoreResponse } from "../http-access.ts";
 
 export interface ConsulStoreOptions extends HttpAccessOptions {
   /** Prefix of all keys. */
@@ -15,7 +15,7 @@ export interface ConsulStoreOptions extends HttpAccessOptions {
 /** The default of `kv_max_value_size`. */
 const MAX_VALUE_BYTES = 512 * 1024;
 const NOT_FOUND = 404;
-const SIGNS = { full: /no space/, refusing: /permission denied|ACL|token|byte limit/i };
+const SIGNS = { full: /no space/, rejecting: /permission denied|ACL|token|byte limit/i };
 
 interface ConsulRecord {
   readonly Key: string;
@@ -87,17 +87,17 @@ export class ConsulStore implements SharedStore {
   }
 
   async #find(key: string): Promise<ConsulRecord | undefined> {
-    const answer = await this.#send({ method: "GET", target: `${this.#target(key)}?consistent` });
-    if (answer.status === NOT_FOUND) return undefined;
-    return (JSON.parse(utf8Text(answer.body)) as ConsulRecord[])[0];
+    const response = await this.#send({ method: "GET", target: `${this.#target(key)}?consistent` });
+    if (response.status === NOT_FOUND) return undefined;
+    return (JSON.parse(utf8Text(response.body)) as ConsulRecord[])[0];
   }
 
   /** All keys in the folder of `key`, sorted. */
   async #keys(key: string): Promise<string[]> {
     const folder = key.slice(0, key.indexOf("/") + 1);
-    const answer = await this.#send({ method: "GET", target: `${this.#target(folder)}?keys&consistent` });
-    if (answer.status === NOT_FOUND) return [];
-    return (JSON.parse(utf8Text(answer.body)) as string[])
+    const response = await this.#send({ method: "GET", target: `${this.#target(folder)}?keys&consistent` });
+    if (response.status === NOT_FOUND) return [];
+    return (JSON.parse(utf8Text(response.body)) as string[])
       .map((name) => name.slice(this.#root.length))
       .sort();
   }
@@ -111,10 +111,10 @@ export class ConsulStore implements SharedStore {
     return `/v1/kv/${encodedPath(this.#root + key)}`;
   }
 
-  async #send(request: Omit<StoreRequest, "headers">): Promise<StoreAnswer> {
-    const answer = await this.#access.send({ ...request, headers: this.#headers });
-    if (answer.status === 200 || answer.status === NOT_FOUND) return answer;
-    throw new Error(`Consul: ${utf8Text(answer.body).trim().slice(0, 200) || `status ${answer.status}`}`);
+  async #send(request: Omit<StoreRequest, "headers">): Promise<StoreResponse> {
+    const response = await this.#access.send({ ...request, headers: this.#headers });
+    if (response.status === 200 || response.status === NOT_FOUND) return response;
+    throw new Error(`Consul: ${utf8Text(response.body).trim().slice(0, 200) || `status ${response.status}`}`);
   }
 }
 

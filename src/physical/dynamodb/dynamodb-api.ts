@@ -2,7 +2,7 @@
 // while the capacity of the table is exceeded.
 
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { PATIENCE_MS, whileThrottled } from "#integrations/clouds/while-throttled.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
@@ -26,20 +26,26 @@ export class DynamodbApi {
     this.#pause = options.context.pause;
   }
 
-  /** A call that is about the table. @throws ServiceRefusal, TransportError */
-  call<Answer>(action: string, input: object, patienceMs = PATIENCE_MS.short): Promise<Answer> {
-    return this.#repeated(patienceMs, () => this.#send<Answer>(action, { TableName: this.#table, ...input }));
+  /** A call that is about the table. @throws ServiceRejection, TransportError */
+  call<ServerResponse>(
+    action: string,
+    input: object,
+    patienceMs = PATIENCE_MS.short,
+  ): Promise<ServerResponse> {
+    return this.#repeated(patienceMs, () =>
+      this.#send<ServerResponse>(action, { TableName: this.#table, ...input }),
+    );
   }
 
   /** @param requests at most 25 @throws as `call` */
   async writeBatch(requests: readonly object[]): Promise<void> {
     let left = requests;
     await this.#repeated(PATIENCE_MS.long, async () => {
-      const { UnprocessedItems: rest = {} } = await this.#send<BatchAnswer>("BatchWriteItem", {
+      const { UnprocessedItems: rest = {} } = await this.#send<BatchResponse>("BatchWriteItem", {
         RequestItems: { [this.#table]: left },
       });
       left = rest[this.#table] ?? [];
-      if (left.length > 0) throw new ServiceRefusal("DynamoDB", UNPROCESSED);
+      if (left.length > 0) throw new ServiceRejection("DynamoDB", UNPROCESSED);
     });
   }
 
@@ -48,11 +54,14 @@ export class DynamodbApi {
     this.#access.close();
   }
 
-  #repeated<Answer>(patienceMs: number, send: () => Promise<Answer>): Promise<Answer> {
+  #repeated<ServerResponse>(
+    patienceMs: number,
+    send: () => Promise<ServerResponse>,
+  ): Promise<ServerResponse> {
     return whileThrottled({ pause: this.#pause, patienceMs, isClosed: () => this.#isClosed }, send);
   }
 
-  async #send<Answer>(action: string, input: object): Promise<Answer> {
+  async #send<ServerResponse>(action: string, input: object): Promise<ServerResponse> {
     const { body } = await this.#access.send({
       method: "POST",
       target: "/",
@@ -62,11 +71,11 @@ export class DynamodbApi {
       ],
       body: utf8(JSON.stringify(input)),
     });
-    return JSON.parse(utf8Text(body)) as Answer;
+    return JSON.parse(utf8Text(body)) as ServerResponse;
   }
 }
 
-interface BatchAnswer {
+interface BatchResponse {
   readonly UnprocessedItems?: Readonly<Record<string, readonly object[]>>;
 }
 

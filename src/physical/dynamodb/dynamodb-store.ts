@@ -1,6 +1,6 @@
 // The shared log in a table of DynamoDB, with Vault's layout: the keys `Path` and `Key`, bytes in `Value`.
 
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { PATIENCE_MS } from "#integrations/clouds/while-throttled.ts";
 import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
@@ -39,7 +39,7 @@ interface Page {
 const MAX_VALUE_BYTES = 384 * 1024;
 /** Number of items that one request can delete. */
 const MAX_BATCH = 25;
-const SIGNS = { refusing: /returned 4\d\d|credentials/ };
+const SIGNS = { rejecting: /returned 4\d\d|credentials/ };
 const ROOT = "coffer/";
 /** Keys must not be empty. This sorts before all names. */
 const BEFORE_ALL = " ";
@@ -122,7 +122,7 @@ export class DynamodbStore implements SharedStore {
       await this.get("cluster/lease");
       return true;
     } catch (error) {
-      const code = error instanceof ServiceRefusal ? error.code : "";
+      const code = error instanceof ServiceRejection ? error.code : "";
       if (code === "ResourceNotFoundException") return false;
       if (code !== "ValidationException") throw error;
       const layout = "its partition key must be Path and its sort key Key, both strings";
@@ -143,7 +143,7 @@ export class DynamodbStore implements SharedStore {
       await this.#api.call("PutItem", { Item: itemOf(key, value), ...condition });
       return true;
     } catch (error) {
-      if (error instanceof ServiceRefusal && error.code === "ConditionalCheckFailedException") return false;
+      if (error instanceof ServiceRejection && error.code === "ConditionalCheckFailedException") return false;
       throw error;
     }
   }
@@ -229,7 +229,7 @@ async function makeTable(
   try {
     await api.call("CreateTable", { ...LAYOUT, ...billing }, PATIENCE_MS.long);
   } catch (error) {
-    if (!(error instanceof ServiceRefusal)) throw error;
+    if (!(error instanceof ServiceRejection)) throw error;
     if (error.code === IN_USE) return;
     if (!error.code.startsWith("AccessDenied")) throw error;
     throw new Error(

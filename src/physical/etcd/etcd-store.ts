@@ -19,10 +19,10 @@ const OUTDATED_TOKEN = "revision of auth store is old";
 /** Then writes fail until the alarm is disarmed (https://etcd.io/docs/v3.6/op-guide/maintenance). */
 const FULL = "database space exceeded";
 const MAKE_ROOM = "compact and defragment it, then run: etcdctl alarm disarm";
-const SIGNS = { full: new RegExp(FULL), refusing: /permission denied|authentication|auth token|user name/ };
+const SIGNS = { full: new RegExp(FULL), rejecting: /permission denied|authentication|auth token|user name/ };
 const JSON_HEADERS = [["Content-Type", "application/json"]] as const;
 
-interface EtcdAnswer {
+interface EtcdResponse {
   readonly kvs?: readonly { readonly key: string; readonly value?: string }[];
   readonly succeeded?: boolean;
   readonly token?: string;
@@ -115,11 +115,11 @@ export class EtcdStore implements SharedStore {
   }
 
   /** Logs in again if the token is invalid, as after a restart of etcd or a change of its users. */
-  async #request(call: string, body: object): Promise<EtcdAnswer> {
+  async #request(call: string, body: object): Promise<EtcdResponse> {
     const { username } = this.#options;
     if (username !== undefined) this.#token ??= await this.#logIn();
-    const answer = await this.#send(call, body);
-    if (username === undefined || !isOfToken(answer)) return required(answer);
+    const response = await this.#send(call, body);
+    if (username === undefined || !isOfToken(response)) return required(response);
     this.#token = await this.#logIn();
     return required(await this.#send(call, body));
   }
@@ -132,7 +132,7 @@ export class EtcdStore implements SharedStore {
     return token;
   }
 
-  async #send(call: string, body: object): Promise<EtcdAnswer> {
+  async #send(call: string, body: object): Promise<EtcdResponse> {
     const token = this.#token;
     const headers = [...JSON_HEADERS, ...(token ? [["Authorization", token] as const] : [])];
     const { status, body: content } = await this.#access.send({
@@ -142,7 +142,7 @@ export class EtcdStore implements SharedStore {
       body: utf8(JSON.stringify(body)),
     });
     try {
-      return JSON.parse(utf8Text(content)) as EtcdAnswer;
+      return JSON.parse(utf8Text(content)) as EtcdResponse;
     } catch {
       throw new Error(
         `the response of etcd (status ${status}) is not JSON: is its gRPC gateway disabled, or is there a proxy in front of it?`,
@@ -152,14 +152,14 @@ export class EtcdStore implements SharedStore {
 }
 
 /** Refused because of its token alone, so not carried out. */
-function isOfToken({ code, message = "" }: EtcdAnswer): boolean {
+function isOfToken({ code, message = "" }: EtcdResponse): boolean {
   return code === UNAUTHENTICATED || message.includes(OUTDATED_TOKEN);
 }
 
-function required(answer: EtcdAnswer): EtcdAnswer {
-  const { code = 0, message = `code ${code}` } = answer;
+function required(response: EtcdResponse): EtcdResponse {
+  const { code = 0, message = `code ${code}` } = response;
   if (code !== 0) throw new Error(`etcd: ${message}${message.includes(FULL) ? `: ${MAKE_ROOM}` : ""}`);
-  return answer;
+  return response;
 }
 
 function decoded(text: string): Uint8Array {

@@ -33,7 +33,7 @@ const NO_SUCH_TABLE = [1146, 1049];
 const NO_RIGHTS = [1044, 1142];
 
 /** By number in MySQL's error reference: login, rights, a replica, a missing table. */
-const SIGNS = { full: / (1114|1021) /, refusing: / (1040|1044|1045|1049|1142|1146|1290|1836) / };
+const SIGNS = { full: / (1114|1021) /, rejecting: / (1040|1044|1045|1049|1142|1146|1290|1836) / };
 
 export class MysqlStore implements SharedStore {
   readonly faultOf = classifyBy(SIGNS);
@@ -160,10 +160,10 @@ export class MysqlStore implements SharedStore {
       `CREATE DATABASE IF NOT EXISTS ${quoted(database)}`,
       `CREATE TABLE IF NOT EXISTS ${this.#table} (vault_key VARBINARY(512), vault_value MEDIUMBLOB, PRIMARY KEY (vault_key))`,
     ];
-    let refusal: unknown;
+    let rejection: unknown;
     for (const statement of statements) {
       // An account of one database may create tables but no databases.
-      refusal = await this.#run(statement).then(
+      rejection = await this.#run(statement).then(
         () => undefined,
         (error) => {
           if (NO_RIGHTS.includes(error.errno)) return error;
@@ -171,7 +171,7 @@ export class MysqlStore implements SharedStore {
         },
       );
     }
-    if (refusal === undefined) return;
+    if (rejection === undefined) return;
     throw new Error(
       `table ${database}.${table} does not exist or is not accessible, and this account may not create it. Run: ${statements.join("; ")};`,
     );

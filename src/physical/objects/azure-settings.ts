@@ -4,7 +4,7 @@ import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#integrations/cloud
 import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { overriddenByForeign, refused, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import { overriddenByForeign, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
 
@@ -40,7 +40,7 @@ export const AZURE_STORAGE = {
     endpoint: used("Blob service URL.", {
       defaultValue: "`https://<accountName>.blob.core.windows.net`",
     }),
-    arm_endpoint: refused("set endpoint to the URL of the blob service instead"),
+    arm_endpoint: rejected("set endpoint to the URL of the blob service instead"),
     ...AZURE_CREDENTIAL_KEYS,
     ...COMMON_KEYS,
   },

@@ -1,12 +1,12 @@
 // Azure Blob Storage (https://learn.microsoft.com/rest/api/storageservices/blob-service-rest-api).
 
-import { type AzureProof, blobHeaders, blobRefusal } from "#integrations/clouds/azure/blob-service.ts";
-import type { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { type AzureProof, blobHeaders, blobRejection } from "#integrations/clouds/azure/blob-service.ts";
+import type { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CloudAccess, type StoreAccount, type StoreHeaders } from "../cloud-access.ts";
-import type { StoreAnswer, StoreBody, StoreRequest } from "../http-access.ts";
+import type { StoreBody, StoreRequest, StoreResponse } from "../http-access.ts";
 import { afterPrefix, ListingProgress, unescapedXml } from "./listing.ts";
 import type {
   ObjectCalls,
@@ -42,7 +42,7 @@ const CONDITION_CODES = ["BlobAlreadyExists", "ConditionNotMet"];
 const MAX_PAGE = 5000;
 
 export class BlobContainer implements ObjectCalls {
-  readonly faults = { refusing: /returned 4\d\d|credentials/ };
+  readonly faults = { rejecting: /returned 4\d\d|credentials/ };
   readonly foreignVersion = '"0x0"';
   readonly #access: CloudAccess<AzureProof>;
   readonly #container: string;
@@ -57,7 +57,7 @@ export class BlobContainer implements ObjectCalls {
       address,
       headersOf: async ({ method, target, headers = [], body }, proof) =>
         blobHeaders(name, proof, { method, url: address + target, headers, bodyBytes: body?.length ?? 0 }),
-      refusalOf,
+      rejectionOf,
     });
   }
 
@@ -68,8 +68,8 @@ export class BlobContainer implements ObjectCalls {
   }
 
   async read(name: string): Promise<StoredObject | undefined> {
-    const answer = await this.#access.send({ method: "GET", target: this.#at(name) }, [NOT_FOUND]);
-    return answer.status === NOT_FOUND ? undefined : { version: versionIn(answer), value: answer.body };
+    const response = await this.#access.send({ method: "GET", target: this.#at(name) }, [NOT_FOUND]);
+    return response.status === NOT_FOUND ? undefined : { version: versionIn(response), value: response.body };
   }
 
   open(name: string): Promise<AsyncIterable<Uint8Array>> {
@@ -79,11 +79,11 @@ export class BlobContainer implements ObjectCalls {
   async write(name: string, value: StoreBody, condition: WriteCondition): Promise<ObjectVersion | undefined> {
     const headers: StoreHeaders = [["x-ms-blob-type", "BlockBlob"], ...headersOf(condition)];
     const request: StoreRequest = { method: "PUT", target: this.#at(name), headers, body: value };
-    const answer = await this.#access.send(request, [CONFLICT, PRECONDITION_FAILED]);
-    if (answer.status !== CONFLICT && answer.status !== PRECONDITION_FAILED) return versionIn(answer);
-    const refusal = refusalOf(answer);
-    if (CONDITION_CODES.includes(refusal.code)) return undefined;
-    throw refusal;
+    const response = await this.#access.send(request, [CONFLICT, PRECONDITION_FAILED]);
+    if (response.status !== CONFLICT && response.status !== PRECONDITION_FAILED) return versionIn(response);
+    const rejection = rejectionOf(response);
+    if (CONDITION_CODES.includes(rejection.code)) return undefined;
+    throw rejection;
   }
 
   /** Azure can only begin with a folder's first name or after a page, so the last list's place is kept. */
@@ -142,10 +142,10 @@ function headersOf(condition: WriteCondition): StoreHeaders {
   return condition === "nothing" ? [["If-None-Match", "*"]] : [["If-Match", condition.version]];
 }
 
-function versionIn({ headers }: StoreAnswer): ObjectVersion {
+function versionIn({ headers }: StoreResponse): ObjectVersion {
   return String(headers.etag);
 }
 
-function refusalOf({ status, headers, body }: StoreAnswer): ServiceRefusal {
-  return blobRefusal({ status, headers, bytes: body });
+function rejectionOf({ status, headers, body }: StoreResponse): ServiceRejection {
+  return blobRejection({ status, headers, bytes: body });
 }

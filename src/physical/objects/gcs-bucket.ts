@@ -1,11 +1,11 @@
 // A bucket of Google Cloud Storage (https://docs.cloud.google.com/storage/docs/json_api/v1/objects). The
 // generation of an object is its version.
 
-import { jsonRefusal } from "#integrations/clouds/bearer-token.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { jsonRejection } from "#integrations/clouds/bearer-token.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { CloudAccess, type StoreAccount } from "../cloud-access.ts";
-import type { StoreAnswer, StoreBody } from "../http-access.ts";
+import type { StoreBody, StoreResponse } from "../http-access.ts";
 import { ListingProgress } from "./listing.ts";
 import type {
   ObjectCalls,
@@ -32,7 +32,7 @@ const PRECONDITION_FAILED = 412;
 const MAX_PAGE = 1000;
 
 export class GcsBucket implements ObjectCalls {
-  readonly faults = { refusing: /returned 4\d\d|credentials/ };
+  readonly faults = { rejecting: /returned 4\d\d|credentials/ };
   readonly foreignVersion = "1";
   /** An object can be written once a second (https://docs.cloud.google.com/storage/quotas). */
   readonly leaseTimes = { durationMs: 5000, renewalMs: 1100 };
@@ -46,7 +46,7 @@ export class GcsBucket implements ObjectCalls {
       ...options,
       address: options.endpoint,
       headersOf: async ({ headers = [] }, token) => [...headers, ["Authorization", `Bearer ${token}`]],
-      refusalOf,
+      rejectionOf,
     });
   }
 
@@ -111,8 +111,8 @@ export class GcsBucket implements ObjectCalls {
 }
 
 /** Refusals to give the content of an object are plain text. */
-function refusalOf({ status, headers, body }: StoreAnswer): ServiceRefusal {
+function rejectionOf({ status, headers, body }: StoreResponse): ServiceRejection {
   const isText = String(headers["content-type"]).startsWith("text/plain");
-  const refusal = isText ? undefined : jsonRefusal(NAME, { status, headers, bytes: body });
-  return refusal ?? new ServiceRefusal(NAME, { status, code: "", said: new TextDecoder().decode(body) });
+  const rejection = isText ? undefined : jsonRejection(NAME, { status, headers, bytes: body });
+  return rejection ?? new ServiceRejection(NAME, { status, code: "", said: new TextDecoder().decode(body) });
 }

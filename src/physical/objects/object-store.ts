@@ -37,7 +37,7 @@ export interface ObjectCalls {
   /** Creates what objects need, if this account may do that. */
   prepare?(): Promise<void>;
   read(name: string): Promise<StoredObject | undefined>;
-  /** As `read`, for content that is too large for memory. @throws ServiceRefusal if it is not there */
+  /** As `read`, for content that is too large for memory. @throws ServiceRejection if it is not there */
   open(name: string): Promise<AsyncIterable<Uint8Array>>;
   /** @returns the new version; `undefined`: the condition is not met */
   write(name: string, value: StoreBody, condition: WriteCondition): Promise<ObjectVersion | undefined>;

@@ -8,7 +8,7 @@ import { encodedPath } from "#lib/base/slashes.ts";
 import { md5OfAll } from "#lib/crypto/hash-function.ts";
 import { type AwsAccount, awsAccess } from "../aws-access.ts";
 import type { CloudAccess, StoreHeaders } from "../cloud-access.ts";
-import type { LargeBody, StoreAnswer, StoreBody } from "../http-access.ts";
+import type { LargeBody, StoreBody, StoreResponse } from "../http-access.ts";
 import { afterPrefix, ListingProgress, unescapedXml } from "./listing.ts";
 import type {
   ObjectCalls,
@@ -40,7 +40,7 @@ export class S3Bucket implements ObjectCalls {
   /** Patterns for the status or code in an error message. */
   readonly faults = {
     full: /returned 507|QuotaExceeded|StorageFull/,
-    refusing: /returned 4\d\d|credentials/,
+    rejecting: /returned 4\d\d|credentials/,
   };
   readonly foreignVersion = '"0"';
   readonly #access: CloudAccess<AwsCredentials>;
@@ -58,8 +58,8 @@ export class S3Bucket implements ObjectCalls {
   }
 
   async read(name: string): Promise<StoredObject | undefined> {
-    const answer = await this.#access.send({ method: "GET", target: targetOf(name) }, [NOT_FOUND]);
-    return answer.status === NOT_FOUND ? undefined : { version: versionIn(answer), value: answer.body };
+    const response = await this.#access.send({ method: "GET", target: targetOf(name) }, [NOT_FOUND]);
+    return response.status === NOT_FOUND ? undefined : { version: versionIn(response), value: response.body };
   }
 
   open(name: string): Promise<AsyncIterable<Uint8Array>> {
@@ -69,17 +69,17 @@ export class S3Bucket implements ObjectCalls {
   async write(name: string, value: StoreBody, condition: WriteCondition): Promise<ObjectVersion | undefined> {
     if (!(value instanceof Uint8Array) && value.length > this.#partBytes)
       return await this.#writeParts(name, value);
-    const { headers, refused } = conditional(condition);
-    const answer = await this.#access.send(
+    const { headers, rejected } = conditional(condition);
+    const response = await this.#access.send(
       {
         method: "PUT",
         target: targetOf(name),
         headers: [...headers, ...this.#encryption, ...(await sumOf(value))],
         body: value,
       },
-      refused,
+      rejected,
     );
-    return refused.includes(answer.status) ? undefined : versionIn(answer);
+    return rejected.includes(response.status) ? undefined : versionIn(response);
   }
 
   /** The object appears with the last step, and nothing of it is kept after a failure. */
@@ -90,8 +90,8 @@ export class S3Bucket implements ObjectCalls {
       const content = body
         ? { body: { length: body.length, open: () => Readable.from([body]) } }
         : { headers: this.#encryption };
-      const answer = await this.#access.send({ method: "POST", target: `${target}?${query}`, ...content });
-      return utf8Text(answer.body);
+      const response = await this.#access.send({ method: "POST", target: `${target}?${query}`, ...content });
+      return utf8Text(response.body);
     };
     const upload = new URLSearchParams({ uploadId: xmlText(await post("uploads="), "UploadId") ?? "" });
     try {
@@ -106,9 +106,9 @@ export class S3Bucket implements ObjectCalls {
           headers: await sumOf(body),
           body,
         } as const;
-        const answer = await this.#access.send(put);
+        const response = await this.#access.send(put);
         parts.push(
-          `<Part><PartNumber>${parts.length + 1}</PartNumber><ETag>${versionIn(answer)}</ETag></Part>`,
+          `<Part><PartNumber>${parts.length + 1}</PartNumber><ETag>${versionIn(response)}</ETag></Part>`,
         );
       }
       const list = `<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`;
@@ -159,11 +159,11 @@ export class S3Bucket implements ObjectCalls {
 /** `refused`: the statuses that say that it is not met. */
 function conditional(condition: WriteCondition): {
   readonly headers: StoreHeaders;
-  readonly refused: readonly number[];
+  readonly rejected: readonly number[];
 } {
-  if (condition === "anything") return { headers: [], refused: [] };
-  if (condition === "nothing") return { headers: [["If-None-Match", "*"]], refused: [PRECONDITION_FAILED] };
-  return { headers: [["If-Match", condition.version]], refused: [PRECONDITION_FAILED, NOT_FOUND] };
+  if (condition === "anything") return { headers: [], rejected: [] };
+  if (condition === "nothing") return { headers: [["If-None-Match", "*"]], rejected: [PRECONDITION_FAILED] };
+  return { headers: [["If-Match", condition.version]], rejected: [PRECONDITION_FAILED, NOT_FOUND] };
 }
 
 /** A bucket whose objects are locked takes none without it. The signature holds for small ones only. */
@@ -171,7 +171,7 @@ async function sumOf(body: StoreBody): Promise<StoreHeaders> {
   return body instanceof Uint8Array ? [] : [["Content-MD5", encodeBase64(await md5OfAll(body.open()))]];
 }
 
-function versionIn({ headers }: StoreAnswer): ObjectVersion {
+function versionIn({ headers }: StoreResponse): ObjectVersion {
   return String(headers.etag);
 }
 

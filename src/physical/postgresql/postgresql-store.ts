@@ -28,7 +28,7 @@ const MADE_BY_ANOTHER = ["23505", "42P07"];
 const READ_ONLY = "25006";
 
 /** By SQLSTATE (appendix A of PostgreSQL's manual): login, rights, a standby, a missing table. */
-const SIGNS = { full: /^53100 /, refusing: /^(28\w{3}|42501|42P01|3D000|25006|53300) / };
+const SIGNS = { full: /^53100 /, rejecting: /^(28\w{3}|42501|42P01|3D000|25006|53300) / };
 
 export class PostgresqlStore implements SharedStore {
   readonly faultOf = classifyBy(SIGNS);
@@ -142,8 +142,8 @@ export class PostgresqlStore implements SharedStore {
   /** Switches to the next server, since only one is the primary. Reads changed certificates again. */
   #moveOn(error: unknown): void {
     const code = (error as { readonly code?: string }).code ?? "";
-    const isAnswer = /^[0-9A-Z]{5}$/.test(code) && !code.startsWith("57P") && !code.startsWith("08");
-    const isElsewhere = this.#places > 1 && (!isAnswer || code === READ_ONLY);
+    const isResponse = /^[0-9A-Z]{5}$/.test(code) && !code.startsWith("57P") && !code.startsWith("08");
+    const isElsewhere = this.#places > 1 && (!isResponse || code === READ_ONLY);
     if (!this.#tlsFiles.haveChanged() && !isElsewhere) return;
     const left = this.#pool;
     const place = isElsewhere ? (this.#place + 1) % this.#places : this.#place;

@@ -7,8 +7,8 @@ import { sha256 } from "#lib/crypto/sha256.ts";
 import * as dbplugin from "#proto/plugin-database_pb.js";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import type { PooledProcess, ProcessPool } from "../host/process-pool.ts";
-import { toActError } from "../mount/act-error.ts";
-import { type CallOptions, type Method, PluginRefusal } from "../program/plugin-client.ts";
+import { toExternalCallError } from "../mount/external-call-error.ts";
+import { type CallOptions, type Method, PluginRejection } from "../program/plugin-client.ts";
 import type { PluginProgram } from "../program/plugin-process.ts";
 
 const INITIALIZE = ofDatabase(
@@ -67,13 +67,13 @@ export class DatabaseInstances {
       if (method === "verify") return await this.#verify(key, program, { config, timeoutMs });
       const { pooled, multiplexId } = await this.#instanceOf(key, program, { config, timeoutMs });
       if (method === "open") return {};
-      const answer = await pooled.process.client.call<DescMessage, DescMessage>(METHODS[method], message, {
+      const response = await pooled.process.client.call<DescMessage, DescMessage>(METHODS[method], message, {
         timeoutMs,
         multiplexId,
       });
-      return { ...answer } as JsonObject;
+      return { ...response } as JsonObject;
     } catch (error) {
-      throw error instanceof PluginRefusal ? toActError(error.message, error) : error;
+      throw error instanceof PluginRejection ? toExternalCallError(error.message, error) : error;
     }
   }
 

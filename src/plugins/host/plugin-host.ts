@@ -3,14 +3,14 @@
 import type { Pause } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { DatabaseInstances } from "../database/database-instances.ts";
 import { BackendInstance, type InstanceFacts } from "../mount/backend-instance.ts";
 import { type MountServices, NO_SERVICES } from "../mount/mount-services.ts";
-import type { MountId, PluginAnswer, PluginCall, PluginPort } from "../mount/plugin-port.ts";
+import type { MountId, PluginCall, PluginPort, PluginResult } from "../mount/plugin-port.ts";
 import { requireRolledBack, rollbackRequest } from "../mount/rollback.ts";
 import type { PluginFolder } from "../program/plugin-folder.ts";
 import type { PluginProgram } from "../program/plugin-process.ts";
@@ -104,14 +104,14 @@ export class PluginHost implements PluginPort {
     });
   }
 
-  async handle({ mount, request, timeoutMs }: PluginCall): Promise<PluginAnswer> {
+  async handle({ mount, request, timeoutMs }: PluginCall): Promise<PluginResult> {
     const { monotonicMs } = this.#options;
     const untilMs = monotonicMs() + timeoutMs;
     const instance = await this.#instanceOf(mount, timeoutMs);
     try {
       return await instance.handle(request, Math.max(1, untilMs - monotonicMs()));
     } catch (error) {
-      const failure = error instanceof OutsideError ? error.failure : undefined;
+      const failure = error instanceof EgressError ? error.failure : undefined;
       if (failure === "timed out") void this.#killIfHung(mount, instance);
       // Whoever hears of a crash can rely on a new process.
       if (failure === "given up") await Promise.race([instance.exited, this.#options.pause(EXIT_MS)]);
@@ -149,7 +149,7 @@ export class PluginHost implements PluginPort {
         await instance.close();
         const { facts } = instance;
         if (facts.kind === type) return facts;
-        refuse(`plugin ${program.name} is not of type ${type}: register it as ${facts.kind}`);
+        throwInvalidRequest(`plugin ${program.name} is not of type ${type}: register it as ${facts.kind}`);
       } finally {
         void taken.release();
       }
@@ -223,7 +223,7 @@ export class PluginHost implements PluginPort {
       this.#failed.delete(uuid);
     } catch (error) {
       // The plugin is restarted soon, which has been logged already.
-      if (error instanceof OutsideError && error.failure === "busy") return;
+      if (error instanceof EgressError && error.failure === "busy") return;
       const { message } = error as Error;
       if (this.#failed.get(uuid)?.message !== message)
         this.#options.logger.warn("the plugin of a mount is not running, so its requests fail", {
@@ -237,18 +237,18 @@ export class PluginHost implements PluginPort {
   async #instanceOf(id: MountId, timeoutMs: number): Promise<BackendInstance> {
     await this.#requireLeading(timeoutMs);
     const mount = this.#options.find(id);
-    if (!mount) throw new OutsideError("busy", "the mount no longer exists");
+    if (!mount) throw new EgressError("busy", "the mount no longer exists");
     return this.#openMount(mount).instance;
   }
 
-  /** Waits until a new leader has started its plugins. @throws OutsideError */
+  /** Waits until a new leader has started its plugins. @throws EgressError */
   async #requireLeading(timeoutMs: number): Promise<void> {
     const { pause, holdReason } = this.#options;
     if (!this.#isLeading && holdReason() === undefined)
       await Promise.race([this.#leading.promise, pause(timeoutMs)]);
     const held = holdReason();
-    if (held !== undefined) throw new OutsideError("busy", held);
-    if (!this.#isLeading) throw new OutsideError("busy", "this node has not started its plugins yet");
+    if (held !== undefined) throw new EgressError("busy", held);
+    if (!this.#isLeading) throw new EgressError("busy", "this node has not started its plugins yet");
   }
 
   /** The running instance, or a new one if there is none or the mount was reloaded. */
@@ -288,9 +288,9 @@ export class PluginHost implements PluginPort {
         // The process may go on to serve other mounts.
         await instance?.close();
         void release();
-        if (error instanceof VaultError || error instanceof OutsideError) throw error;
+        if (error instanceof VaultError || error instanceof EgressError) throw error;
         const reason = `plugin ${program.name} cannot serve ${mount.path}: ${(error as Error).message}`;
-        throw new OutsideError("unreachable", reason, { cause: error });
+        throw new EgressError("unreachable", reason, { cause: error });
       }
     };
     const instance = begin();

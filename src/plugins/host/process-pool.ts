@@ -2,7 +2,7 @@
 // failing program are delayed more and more.
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { PluginFolder } from "../program/plugin-folder.ts";
 import { type PluginProcess, type PluginProgram, startPlugin } from "../program/plugin-process.ts";
 
@@ -52,7 +52,7 @@ export class ProcessPool {
 
   /**
    * @param epoch only mounts with the same epoch share a process; a reload changes it
-   * @throws VaultError if the file is refused, OutsideError if the program does not start
+   * @throws VaultError if the file is refused, EgressError if the program does not start
    */
   async acquire(program: PluginProgram, epoch = ""): Promise<PooledProcess> {
     const key = JSON.stringify([program, epoch]);
@@ -87,7 +87,7 @@ export class ProcessPool {
     const starting = startPlugin(program, { ...this.#options, logger: named }).then((process) => {
       if (generation === this.#generation) return process;
       process.kill();
-      throw new OutsideError("given up", "this node is no longer the leader");
+      throw new EgressError("given up", "this node is no longer the leader");
     });
     const shared = { starting, users: 1 };
     if (!this.#shared.has(key)) this.#shared.set(key, shared);
@@ -97,7 +97,7 @@ export class ProcessPool {
       process = await starting;
     } catch (error) {
       this.#forget(key, shared);
-      if (error instanceof OutsideError) this.#failed(key);
+      if (error instanceof EgressError) this.#failed(key);
       throw error;
     }
     if (!process.isMultiplexed) this.#forget(key, shared);
@@ -142,6 +142,6 @@ export class ProcessPool {
     if (leftMs <= 0) return;
     const seconds = Math.ceil(leftMs / 1000);
     const why = `plugin ${command} has failed ${count} times and will be restarted in ${seconds} s`;
-    throw new OutsideError("busy", `${why}: see its output in the server's log`);
+    throw new EgressError("busy", `${why}: see its output in the server's log`);
   }
 }

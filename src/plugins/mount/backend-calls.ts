@@ -22,12 +22,12 @@ export class BackendCalls {
     options: Partial<CallOptions> = {},
   ): Promise<MessageShape<B>> {
     const callOptions = { timeoutMs: DEFAULT_TIMEOUT_MS, multiplexId: this.#multiplexId, ...options };
-    const answer = this.process.client.call(method, message, callOptions);
-    this.#running.add(answer);
+    const response = this.process.client.call(method, message, callOptions);
+    this.#running.add(response);
     try {
-      return await answer;
+      return await response;
     } finally {
-      this.#running.delete(answer);
+      this.#running.delete(response);
     }
   }
 

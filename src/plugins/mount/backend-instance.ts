@@ -5,12 +5,12 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { EmptySchema, VersionReplySchema } from "#proto/plugin_pb.js";
 import * as pb from "#proto/plugin-backend_pb.js";
 import type { HostSocket } from "../program/broker.ts";
-import { type Method, PluginRefusal } from "../program/plugin-client.ts";
+import { type Method, PluginRejection } from "../program/plugin-client.ts";
 import type { PluginProcess } from "../program/plugin-process.ts";
 import { BackendCalls } from "./backend-calls.ts";
 import { isLeased } from "./leased.ts";
 import type { MountServices } from "./mount-services.ts";
-import type { PluginAnswer, PluginRequest } from "./plugin-port.ts";
+import type { PluginRequest, PluginResult } from "./plugin-port.ts";
 import { RotationJobs, rotationInfo } from "./rotation-jobs.ts";
 import { hostServices, type MountParts } from "./serve-host.ts";
 import { WalEntries } from "./wal-entries.ts";
@@ -104,11 +104,11 @@ export class BackendInstance {
       const { err } = await this.#calls.call(INITIALIZE, {});
       if (err) throw new Error(`its initialization failed: ${err.errMsg}`);
     } catch (error) {
-      if (!(error instanceof PluginRefusal && error.isUnimplemented)) throw error;
+      if (!(error instanceof PluginRejection && error.isUnimplemented)) throw error;
     }
   }
 
-  async handle(request: PluginRequest, timeoutMs: number): Promise<PluginAnswer> {
+  async handle(request: PluginRequest, timeoutMs: number): Promise<PluginResult> {
     const { walEntries } = this.#host;
     const tag = request.id ?? "";
     if (request.operation === "rollback") walEntries.beginRollback();
@@ -146,7 +146,7 @@ export class BackendInstance {
   async exists(request: PluginRequest, timeoutMs: number): Promise<boolean> {
     const input = { request: { ...request, operation: "create" } };
     const { err, checkFound, exists } = await this.#calls.call(EXISTS, input, { timeoutMs });
-    if (err) throw new PluginRefusal(err.errMsg, false);
+    if (err) throw new PluginRejection(err.errMsg, false);
     return !checkFound || exists;
   }
 
@@ -162,7 +162,7 @@ export class BackendInstance {
         ({ fault }) => fault?.message,
         (error: Error) => error.message,
       );
-      await rotations.settle(job, failure === undefined ? after : undefined);
+      await rotations.commitOutcome(job, failure === undefined ? after : undefined);
       if (failure !== undefined) failures.push(`${job.path}: ${failure}`);
     }
     return failures;

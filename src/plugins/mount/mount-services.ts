@@ -49,7 +49,7 @@ export interface MountServices {
   entityOf(id: string): MessageInitShape<typeof EntitySchema> | undefined;
   groupsOf(entityId: string): readonly MessageInitShape<typeof GroupSchema>[];
   /** Publishes an event of the plugin. */
-  announce(event: PluginEvent): void;
+  emitEvent(event: PluginEvent): void;
   /** Stores data in the cubbyhole of a new single-use token. */
   wrap(wanted: WrappingRequest): Promise<WrappedData>;
   identityToken(wanted: IdentityTokenRequest): Promise<IdentityToken>;
@@ -76,7 +76,7 @@ export const NO_SERVICES: MountServices = {
   makePassword: () => "",
   entityOf: () => undefined,
   groupsOf: () => [],
-  announce: () => {},
+  emitEvent: () => {},
   wrap: () => Promise.reject(new Error(READ_ONLY)),
   identityToken: () => Promise.reject(new Error(READ_ONLY)),
   cluster: () => ({ name: "", id: "" }),

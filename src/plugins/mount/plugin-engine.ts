@@ -4,39 +4,39 @@ import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
 import { defineDelegatedSecret, delegates } from "#sdk/logical/effects/delegated.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { ExtendedSecret, Extension } from "#sdk/logical/effects/leased-secret.ts";
 import { defineEngine, type Engine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import { toActError } from "./act-error.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import { toExternalCallError } from "./external-call-error.ts";
 import { isLeased } from "./leased.ts";
 import { pluginImport } from "./plugin-import.ts";
 import {
   type MountId,
   nanoseconds,
   PLUGIN_DATA,
-  type PluginAnswer,
   type PluginPort,
   type PluginRequest,
+  type PluginResult,
   timestampOf,
 } from "./plugin-port.ts";
-import { asVaultError, refusalOf } from "./plugin-refusal.ts";
-import { authGrant, PLUGIN_SECRET, replyOf, type StoredSecret, storedSecret } from "./plugin-reply.ts";
+import { asVaultError, rejectionOf } from "./plugin-rejection.ts";
 import { mountOf, pluginRequest } from "./plugin-request.ts";
+import { authGrant, PLUGIN_SECRET, responseOf, type StoredSecret, storedSecret } from "./plugin-response.ts";
 
 /** Timeout of calls without a time limit of their own. */
 const TIMEOUT_MS = 30_000;
 
 /** A successful response and its parsed data. */
-interface Answered {
+interface Received {
   /** Relative to the mount. */
   readonly path: string;
-  readonly answer: PluginAnswer;
+  readonly result: PluginResult;
   readonly data: unknown;
 }
 
@@ -61,40 +61,40 @@ class PluginMount {
     }
   }
 
-  ask(call: ReadCall, act: Act): Promise<Answered> {
+  ask(call: ReadCall, externalCall: ExternalCall): Promise<Received> {
     return this.#send(
       { ...pluginRequest(call, this.#context), operation: call.operation },
-      act.remainingMs(),
+      externalCall.remainingMs(),
     );
   }
 
-  settle(call: WriteCall, { answer, data, path }: Answered): Reply | undefined {
-    for (const key of answer.walKeys) call.storage.delete(PLUGIN_DATA + key);
-    return replyOf({
+  commitOutcome(call: WriteCall, { result, data, path }: Received): Response | undefined {
+    for (const key of result.walKeys) call.storage.delete(PLUGIN_DATA + key);
+    return responseOf({
       operation: call.operation,
       path,
-      response: answer.response,
+      response: result.response,
       data,
-      answeredAtMs: this.#context.wallMs(),
+      respondedAtMs: this.#context.wallMs(),
     });
   }
 
-  async withdraw({ path, answer: { response } }: Answered, act: Act): Promise<void> {
+  async withdraw({ path, result: { response } }: Received, externalCall: ExternalCall): Promise<void> {
     if (!response || !isLeased(response)) return;
-    await this.revoke(storedSecret(path, response, this.#context.wallMs()), act);
+    await this.revoke(storedSecret(path, response, this.#context.wallMs()), externalCall);
   }
 
-  async revoke(secret: StoredSecret, act: Act): Promise<void> {
-    await this.#ofLease("revoke", secret, act, {});
+  async revoke(secret: StoredSecret, externalCall: ExternalCall): Promise<void> {
+    await this.#ofLease("revoke", secret, externalCall, {});
   }
 
   async extend(
     secret: StoredSecret,
     { incrementSeconds, issuedAtWallMs }: Extension,
-    act: Act,
+    externalCall: ExternalCall,
   ): Promise<ExtendedSecret> {
     const more = { increment: nanoseconds(incrementSeconds), issueTime: timestampOf(issuedAtWallMs) };
-    const { response } = (await this.#ofLease("renew", secret, act, more)).answer;
+    const { response } = (await this.#ofLease("renew", secret, externalCall, more)).result;
     const renewed = response?.secret ? storedSecret(secret.path, response, issuedAtWallMs) : secret;
     // Plugins need the original data to revoke the secret.
     const internal = { ...renewed, data: secret.data };
@@ -109,8 +109,8 @@ class PluginMount {
     const terms = { ...leaseOptions, increment: 0n, issueTime: timestampOf(issuedAtMs) };
     const request = { operation: "renew", path: String(path), auth: { ...login, leaseOptions: terms } };
     try {
-      const { answer } = await this.#send(this.#internal(request as PluginRequest), TIMEOUT_MS);
-      const renewed = answer.response?.auth;
+      const { result } = await this.#send(this.#internal(request as PluginRequest), TIMEOUT_MS);
+      const renewed = result.response?.auth;
       return renewed && { ...authGrant(String(path), renewed, issuedAtMs), replacesInternal: true };
     } catch (error) {
       throw asVaultError(error);
@@ -126,8 +126,13 @@ class PluginMount {
     }
   }
 
-  /** @throws RefusedAct with the plugin's message */
-  async #ofLease(operation: string, secret: StoredSecret, act: Act, more: object): Promise<Answered> {
+  /** @throws RejectedCallError with the plugin's message */
+  async #ofLease(
+    operation: string,
+    secret: StoredSecret,
+    externalCall: ExternalCall,
+    more: object,
+  ): Promise<Received> {
     const { path, data, internalData, ttlSeconds, maxTtlSeconds, renewable, issuedAtWallMs } = secret;
     const leaseOptions = {
       TTL: nanoseconds(ttlSeconds),
@@ -138,9 +143,9 @@ class PluginMount {
     };
     const request = { operation, path, data: utf8(data), secret: { internalData, leaseOptions } };
     try {
-      return await this.#send(this.#internal(request), act.remainingMs());
+      return await this.#send(this.#internal(request), externalCall.remainingMs());
     } catch (error) {
-      throw error instanceof VaultError ? toActError(error.message, error) : error;
+      throw error instanceof VaultError ? toExternalCallError(error.message, error) : error;
     }
   }
 
@@ -149,28 +154,29 @@ class PluginMount {
   }
 
   /** @throws VaultError if the plugin refuses the request */
-  async #send(request: PluginRequest, timeoutMs: number): Promise<Answered> {
-    const answer = await this.#port.handle({ mount: this.#id, request, timeoutMs });
-    const bytes = answer.response?.data;
+  async #send(request: PluginRequest, timeoutMs: number): Promise<Received> {
+    const result = await this.#port.handle({ mount: this.#id, request, timeoutMs });
+    const bytes = result.response?.data;
     const data = bytes && bytes.length > 0 ? JSON.parse(utf8Text(bytes)) : undefined;
-    const refusal = refusalOf(answer, data);
-    if (refusal) throw refusal;
-    return { path: request.path ?? "", answer, data };
+    const rejection = rejectionOf(result, data);
+    if (rejection) throw rejection;
+    return { path: request.path ?? "", result, data };
   }
 }
 
 const secret = defineDelegatedSecret<PluginMount>({
   name: PLUGIN_SECRET,
-  revoke: (mount, internal, act) => mount.revoke(internal as StoredSecret, act),
-  extend: (mount, internal, wanted, act) => mount.extend(internal as StoredSecret, wanted, act),
+  revoke: (mount, internal, externalCall) => mount.revoke(internal as StoredSecret, externalCall),
+  extend: (mount, internal, wanted, externalCall) =>
+    mount.extend(internal as StoredSecret, wanted, externalCall),
 });
 
 const fields = { path: text("Path within the mount.") };
 
-const handled = delegates<PluginMount, typeof fields, Answered>({
-  ask: (mount, call, act) => mount.ask(call, act),
-  settle: (mount, answered, call) => mount.settle(call, answered),
-  withdraw: (mount, answered, act) => mount.withdraw(answered, act),
+const handled = delegates<PluginMount, typeof fields, Received>({
+  ask: (mount, call, externalCall) => mount.ask(call, externalCall),
+  commitOutcome: (mount, received, call) => mount.commitOutcome(call, received),
+  withdraw: (mount, received, externalCall) => mount.withdraw(received, externalCall),
 });
 
 /** One for secrets engines, one for auth methods. */

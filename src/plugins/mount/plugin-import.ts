@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { ImportedMount, VaultImport, VaultLease, VaultLogin } from "#sdk/logical/vault-import.ts";
 import { PLUGIN_DATA } from "./plugin-port.ts";
-import { PLUGIN_SECRET, type StoredSecret } from "./plugin-reply.ts";
+import { PLUGIN_SECRET, type StoredSecret } from "./plugin-response.ts";
 
 /** Limits of one write, so that it fits into a log entry. */
 const MAX_RECORDS = 200;

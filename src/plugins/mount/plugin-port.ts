@@ -15,7 +15,7 @@ export interface PluginFault {
   readonly code: number;
 }
 
-export interface PluginAnswer {
+export interface PluginResult {
   readonly response: PluginResponse | undefined;
   readonly fault: PluginFault | undefined;
   /** Keys of the plugin's storage to delete together with the commit of the response (wal-entries.ts). */
@@ -34,8 +34,8 @@ export interface PluginCall {
 }
 
 export interface PluginPort {
-  /** Sends the request once. @throws OutsideError for no response, VaultError if the plugin fails to start */
-  handle(asking: PluginCall): Promise<PluginAnswer>;
+  /** Sends the request once. @throws EgressError for no response, VaultError if the plugin fails to start */
+  handle(asking: PluginCall): Promise<PluginResult>;
   /** Whether the object exists that a request writes. @throws as `handle` */
   exists(asking: PluginCall): Promise<boolean>;
   /** For the database engine. @throws as `DatabasePrograms.call` */

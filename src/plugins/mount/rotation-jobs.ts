@@ -1,6 +1,6 @@
 // Scheduled rotations of credentials. A plugin registers them, and the server calls the plugin when a
 // rotation is due. The jobs are stored, so that a new leader continues them.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import {
   NO_ROTATION,
@@ -74,9 +74,9 @@ export class RotationJobs {
   /** Updates the schedule of an existing job. @throws VaultError invalid_request */
   async register(wanted: RotationRequest): Promise<RotationJob> {
     const { path, cron, windowSeconds, periodSeconds, policy, firstAtMs } = wanted;
-    if (path === "") refuse("a rotation requires the path of its credential");
+    if (path === "") throwInvalidRequest("a rotation requires the path of its credential");
     if (policy !== "")
-      refuse(`rotation policy ${JSON.stringify(policy)} does not exist: omit rotation_policy`);
+      throwInvalidRequest(`rotation policy ${JSON.stringify(policy)} does not exist: omit rotation_policy`);
     const schedule = withRotationFields(NO_ROTATION, {
       rotation_period: periodSeconds,
       rotation_schedule: cron,
@@ -84,7 +84,7 @@ export class RotationJobs {
     });
     const nowMs = this.#options.wallMs();
     const nextMs = nextRotationMs(schedule, { changedAtMs: nowMs, nowMs });
-    if (nextMs === undefined) refuse("a rotation requires rotation_schedule or rotation_period");
+    if (nextMs === undefined) throwInvalidRequest("a rotation requires rotation_schedule or rotation_period");
     const before = (await this.#all()).get(path);
     const dueAtMs = firstAtMs > 0 ? firstAtMs : nextMs;
     return this.#write({
@@ -121,7 +121,7 @@ export class RotationJobs {
   }
 
   /** Records a result. @param before the job at the start: if the plugin changed it since, it is ignored */
-  async settle(before: RotationJob, after: RotationJob | undefined): Promise<void> {
+  async commitOutcome(before: RotationJob, after: RotationJob | undefined): Promise<void> {
     if ((await this.#all()).get(before.path) !== before) return;
     await this.#write(after ?? failed(before, this.wallMs()));
   }

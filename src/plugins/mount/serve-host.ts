@@ -28,7 +28,7 @@ export function hostServices({ services, walEntries, rotations }: MountParts): R
       SendEvent: serves(pb.SendEventRequestSchema, pb.EmptySchema, ({ eventType, event }) => {
         const metadata = textsOf(event?.metadata ?? {});
         const { data_path: dataPath = "", ...more } = metadata;
-        services.announce({ type: eventType, dataPath, metadata: more });
+        services.emitEvent({ type: eventType, dataPath, metadata: more });
         return {};
       }),
     },
@@ -46,7 +46,7 @@ function textsOf(metadata: JsonObject): Record<string, string> {
   return Object.fromEntries(texts);
 }
 
-async function withErrorReply<T extends object>(work: () => Promise<T> | T): Promise<T | { err: string }> {
+async function withErrorResponse<T extends object>(work: () => Promise<T> | T): Promise<T | { err: string }> {
   try {
     return await work();
   } catch (error) {
@@ -66,13 +66,13 @@ function storageService({ storage }: MountServices, walEntries: WalEntries): Ser
   };
   return {
     Get: serves(pb.StorageGetArgsSchema, pb.StorageGetReplySchema, ({ key }) =>
-      withErrorReply(() => {
+      withErrorResponse(() => {
         const value = walEntries.isDeleted(key) ? undefined : storage.get(key);
         return value ? { entry: { key, value } } : {};
       }),
     ),
     Put: serves(pb.StoragePutArgsSchema, pb.StorageReplySchema, ({ entry }, tag) =>
-      withErrorReply(async () => {
+      withErrorResponse(async () => {
         const key = entry?.key ?? "";
         walEntries.wrote(key, tag);
         await storage.put(key, Uint8Array.from(entry?.value ?? []));
@@ -80,17 +80,17 @@ function storageService({ storage }: MountServices, walEntries: WalEntries): Ser
       }),
     ),
     Delete: serves(pb.StorageDeleteArgsSchema, pb.StorageReplySchema, ({ key }, tag) =>
-      withErrorReply(async () => {
+      withErrorResponse(async () => {
         if (!walEntries.hold(key, tag)) await storage.delete(key);
         return {};
       }),
     ),
     List: serves(pb.StorageListArgsSchema, pb.StorageListReplySchema, ({ prefix }) =>
-      withErrorReply(async () => ({ keys: await list(prefix) })),
+      withErrorResponse(async () => ({ keys: await list(prefix) })),
     ),
     // Called only by plugins built with OpenBao's SDK.
     ListPage: serves(pb.StorageListPageArgsSchema, pb.StorageListReplySchema, ({ prefix, after, limit }) =>
-      withErrorReply(async () => {
+      withErrorResponse(async () => {
         const keys = (await list(prefix)).filter((key) => after === "" || key > after);
         return { keys: limit > 0 ? keys.slice(0, limit) : keys };
       }),
@@ -140,13 +140,13 @@ function systemView(services: MountServices): Service {
       return { clusterName: name, clusterId: id };
     }),
     EntityInfo: serves(pb.EntityInfoArgsSchema, pb.EntityInfoReplySchema, ({ entityId }) =>
-      withErrorReply(() => {
+      withErrorResponse(() => {
         const entity = services.entityOf(entityId);
         return entity ? { entity } : {};
       }),
     ),
     GroupsForEntity: serves(pb.EntityInfoArgsSchema, pb.GroupsForEntityReplySchema, ({ entityId }) =>
-      withErrorReply(() => ({ groups: [...services.groupsOf(entityId)] })),
+      withErrorResponse(() => ({ groups: [...services.groupsOf(entityId)] })),
     ),
     GeneratePasswordFromPolicy: serves(
       pb.GeneratePasswordFromPolicyRequestSchema,
@@ -154,7 +154,7 @@ function systemView(services: MountServices): Service {
       ({ policyName }) => ({ password: services.makePassword(policyName) }),
     ),
     ResponseWrapData: serves(pb.ResponseWrapDataArgsSchema, pb.ResponseWrapDataReplySchema, (asked) =>
-      withErrorReply(async () => ({ wrapInfo: await wrap(services, asked) })),
+      withErrorResponse(async () => ({ wrapInfo: await wrap(services, asked) })),
     ),
     GenerateIdentityToken: serves(
       pb.GenerateIdentityTokenRequestSchema,

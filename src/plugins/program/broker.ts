@@ -55,13 +55,13 @@ export interface HostSocket {
 
 export class Broker {
   readonly #options: BrokerOptions;
-  readonly #announce: (socket: MessageInitShape<typeof ConnInfoSchema>) => void;
+  readonly #emitEvent: (socket: MessageInitShape<typeof ConnInfoSchema>) => void;
   readonly #servers = new Set<Server>();
   #last = 0;
 
   constructor(client: PluginClient, options: BrokerOptions) {
     this.#options = options;
-    this.#announce = client.stream("/plugin.GRPCBroker/StartStream", ConnInfoSchema);
+    this.#emitEvent = client.stream("/plugin.GRPCBroker/StartStream", ConnInfoSchema);
   }
 
   async serve(services: Readonly<Record<string, Service>>): Promise<HostSocket> {
@@ -87,7 +87,7 @@ export class Broker {
     });
     // Only the server and the plugin can access the directory, perhaps as two users.
     await chmod(address, 0o666);
-    this.#announce({ serviceId: id, network: "unix", address });
+    this.#emitEvent({ serviceId: id, network: "unix", address });
     this.#servers.add(server);
     const close = (): void => {
       this.#servers.delete(server);
@@ -116,11 +116,11 @@ function definitionOf(path: string, { requestType, responseType }: Served) {
 }
 
 function handlerOf({ run }: Served): UntypedHandleCall {
-  return async (call: ServerUnaryCall<unknown, unknown>, reply: sendUnaryData<unknown>) => {
+  return async (call: ServerUnaryCall<unknown, unknown>, respond: sendUnaryData<unknown>) => {
     try {
-      reply(null, await run(call.request, String(call.metadata.get(TAG)[0] ?? "")));
+      respond(null, await run(call.request, String(call.metadata.get(TAG)[0] ?? "")));
     } catch (error) {
-      reply(error as Error);
+      respond(error as Error);
     }
   };
 }

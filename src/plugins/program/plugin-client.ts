@@ -9,7 +9,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 
 export interface Method<A extends DescMessage, B extends DescMessage> {
   /** Such as `/pb.Backend/HandleRequest`. */
@@ -63,7 +63,7 @@ export class PluginClient {
     });
   }
 
-  /** @throws OutsideError if there is no response, PluginRefusal if the plugin returns an error */
+  /** @throws EgressError if there is no response, PluginRejection if the plugin returns an error */
   call<A extends DescMessage, B extends DescMessage>(
     { path, requestType, responseType }: Method<A, B>,
     message: MessageInitShape<A>,
@@ -85,8 +85,8 @@ export class PluginClient {
         message,
         metadata,
         { deadline: Date.now() + timeoutMs },
-        (error: ServiceError | null, answer?: MessageShape<B>) =>
-          error ? reject(failureOf(error, timeoutMs)) : resolve(answer as MessageShape<B>),
+        (error: ServiceError | null, response?: MessageShape<B>) =>
+          error ? reject(failureOf(error, timeoutMs)) : resolve(response as MessageShape<B>),
       );
     });
   }
@@ -94,10 +94,10 @@ export class PluginClient {
   /** Calls `received` for each message of a stream, until the plugin ends. */
   receive<B extends DescMessage>(
     path: string,
-    answers: B,
+    responses: B,
     received: (message: MessageShape<B>) => void,
   ): void {
-    const stream = this.#client.makeServerStreamRequest(path, () => Buffer.alloc(0), decoder(answers), {});
+    const stream = this.#client.makeServerStreamRequest(path, () => Buffer.alloc(0), decoder(responses), {});
     stream.on("data", received);
     stream.on("error", () => {});
   }
@@ -118,24 +118,24 @@ export class PluginClient {
 export const TAG = "index_state_cluster_id";
 
 /** An error that the plugin returned, such as that of a database. */
-export class PluginRefusal extends OutsideError {
+export class PluginRejection extends EgressError {
   /** The plugin does not have this method. */
   readonly isUnimplemented: boolean;
 
   constructor(message: string, isUnimplemented: boolean) {
     super("refused", message);
-    this.name = "PluginRefusal";
+    this.name = "PluginRejection";
     this.isUnimplemented = isUnimplemented;
   }
 }
 
 function failureOf({ code, details }: ServiceError, timeoutMs: number): Error {
   if (code === status.DEADLINE_EXCEEDED)
-    return new OutsideError(
+    return new EgressError(
       "timed out",
       `the plugin did not respond within ${Math.round(timeoutMs / 1000)} s`,
     );
   if (code === status.UNAVAILABLE || code === status.CANCELLED)
-    return new OutsideError("given up", "the plugin exited before it responded");
-  return new PluginRefusal(details, code === status.UNIMPLEMENTED);
+    return new EgressError("given up", "the plugin exited before it responded");
+  return new PluginRejection(details, code === status.UNIMPLEMENTED);
 }

@@ -3,7 +3,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
 import { faultOfFile, faultOfOwner, type PluginFolder } from "./plugin-folder.ts";
@@ -24,16 +24,16 @@ export async function openPluginFile(
 ): Promise<FileHandle> {
   const path = await findIn(plugins, command);
   const file = await open(path, constants.O_RDONLY).catch((error: Error) =>
-    refuseFile(command, error.message),
+    rejectFile(command, error.message),
   );
   try {
     const stats = await file.stat();
-    if (!stats.isFile()) refuseFile(command, "it is not a regular file");
+    if (!stats.isFile()) rejectFile(command, "it is not a regular file");
     const fault = faultOfFile(stats, plugins);
-    if (fault !== undefined) refuseFile(command, fault);
+    if (fault !== undefined) rejectFile(command, fault);
     const found = await hashOf(file);
     if (!equalSecrets(found, sha256)) {
-      refuseFile(command, `checksums did not match: its SHA-256 is ${found}, but ${sha256} is registered`);
+      rejectFile(command, `checksums did not match: its SHA-256 is ${found}, but ${sha256} is registered`);
     }
     return file;
   } catch (error) {
@@ -45,15 +45,15 @@ export async function openPluginFile(
 /** Links are followed within the plugin directory. */
 async function findIn({ directory, files }: PluginFolder, command: string): Promise<string> {
   const folder = await realpath(directory).catch((error: Error) =>
-    refuse(`cannot read the plugin directory: ${error.message}`),
+    throwInvalidRequest(`cannot read the plugin directory: ${error.message}`),
   );
   const fault = files && faultOfOwner(await stat(folder), files);
-  if (fault !== undefined) refuse(`the plugin directory ${directory}: ${fault}`);
+  if (fault !== undefined) throwInvalidRequest(`the plugin directory ${directory}: ${fault}`);
   const path = await realpath(join(folder, command)).catch((error: NodeJS.ErrnoException) =>
-    refuseFile(command, error.code === "ENOENT" ? `not found in ${directory} on this node` : error.message),
+    rejectFile(command, error.code === "ENOENT" ? `not found in ${directory} on this node` : error.message),
   );
   if (!path.startsWith(folder + sep))
-    refuseFile(command, "it is a link to a file outside the plugin directory");
+    rejectFile(command, "it is a link to a file outside the plugin directory");
   return path;
 }
 
@@ -68,6 +68,6 @@ async function hashOf(file: FileHandle): Promise<string> {
   }
 }
 
-function refuseFile(command: string, reason: string): never {
-  refuse(`plugin file ${JSON.stringify(command)}: ${reason}`);
+function rejectFile(command: string, reason: string): never {
+  throwInvalidRequest(`plugin file ${JSON.stringify(command)}: ${reason}`);
 }

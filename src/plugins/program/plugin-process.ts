@@ -6,10 +6,10 @@ import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { EmptySchema, MultiplexingSupportResponseSchema, StdioDataSchema } from "#proto/plugin_pb.js";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { Broker } from "./broker.ts";
 import { type Handshake, parseHandshake } from "./handshake.ts";
-import { type HostCertificate, PluginClient, PluginRefusal } from "./plugin-client.ts";
+import { type HostCertificate, PluginClient, PluginRejection } from "./plugin-client.ts";
 import { openPluginFile, type PluginFile } from "./plugin-file.ts";
 import type { PluginFolder } from "./plugin-folder.ts";
 import { PluginLog } from "./plugin-log.ts";
@@ -92,12 +92,12 @@ export class PluginProcess {
     };
     return this.client.call(health, {}, { timeoutMs: CALL_MS }).then(
       () => false,
-      (error) => error instanceof OutsideError && error.failure === "timed out",
+      (error) => error instanceof EgressError && error.failure === "timed out",
     );
   }
 }
 
-/** @throws VaultError for a refused file, OutsideError if the program is not a plugin or fails to start */
+/** @throws VaultError for a refused file, EgressError if the program is not a plugin or fails to start */
 export async function startPlugin(program: PluginProgram, options: StartOptions): Promise<PluginProcess> {
   const { plugins } = options;
   const file = await openPluginFile(plugins, program);
@@ -131,7 +131,7 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
     child?.kill("SIGKILL");
     if (!child) await folder?.remove();
     const reason = error instanceof Error ? error.message : String(error);
-    throw new OutsideError("unreachable", `plugin ${program.command} did not start: ${reason}`, {
+    throw new EgressError("unreachable", `plugin ${program.command} did not start: ${reason}`, {
       cause: error,
     });
   } finally {
@@ -185,7 +185,7 @@ async function servesSeveral(client: PluginClient): Promise<boolean> {
   try {
     return (await client.call(method, {}, { timeoutMs: CALL_MS })).supported;
   } catch (error) {
-    if (error instanceof PluginRefusal && error.isUnimplemented) return false;
+    if (error instanceof PluginRejection && error.isUnimplemented) return false;
     throw error;
   }
 }

@@ -2,7 +2,7 @@
 // server or of other plugins.
 import { existsSync, readFileSync } from "node:fs";
 import type { Logger } from "#lib/base/logger.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 
 export interface PluginUser {
   readonly uid: number;
@@ -42,7 +42,7 @@ export class PluginUsers {
     this.#last = seed;
   }
 
-  /** Reserves a user until `release`. @throws OutsideError if all are in use */
+  /** Reserves a user until `release`. @throws EgressError if all are in use */
   take(): PluginUser {
     const rule = this.#rule;
     if ("uid" in rule) return rule;
@@ -55,7 +55,7 @@ export class PluginUsers {
       this.#taken.add(uid);
       return { uid, gid: uid, home: undefined, isListed: false };
     }
-    throw new OutsideError("busy", `all ${count} users of plugin_user are in use: configure a larger range`);
+    throw new EgressError("busy", `all ${count} users of plugin_user are in use: configure a larger range`);
   }
 
   release({ uid }: PluginUser): void {

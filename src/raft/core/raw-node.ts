@@ -7,7 +7,7 @@ import type { Membership } from "./confchange/membership.ts";
 import type { Entry } from "./entry.ts";
 import { handleAppended, handleApplied } from "./inputs/acknowledgements.ts";
 import { applyConfChange } from "./inputs/reconfigure.ts";
-import { type StepRefusal, step } from "./inputs/step.ts";
+import { type StepRejection, step } from "./inputs/step.ts";
 import { type ProposalOutcome, propose } from "./leading/proposals.ts";
 import { acceptRead } from "./leading/read-index.ts";
 import { startTransfer, type TransferOutcome } from "./leading/transfer.ts";
@@ -15,7 +15,7 @@ import type { Snapshot } from "./log-storage.ts";
 import type { Message } from "./message.ts";
 import type { RaftOptions } from "./raft-options.ts";
 import type { Ready } from "./ready.ts";
-import { type CampaignRefusal, tryCampaign } from "./roles/elections.ts";
+import { type CampaignRejection, tryCampaign } from "./roles/elections.ts";
 import { forgetLeader, forwardRead, forwardTransfer } from "./roles/follower.ts";
 import { elapse, tick, tickGap } from "./roles/ticks.ts";
 import { becomeFollower, randomizeElection } from "./roles/transitions.ts";
@@ -62,7 +62,7 @@ export class RawNode {
    * Handles a peer's message, or one to this node that `AppendWork.responses` held. The transport vouches for
    * `from`: a peer must not be able to speak in another's name, least of all in this node's.
    */
-  step(message: Message): StepRefusal | undefined {
+  step(message: Message): StepRejection | undefined {
     return step(this.#state, message);
   }
 
@@ -77,8 +77,8 @@ export class RawNode {
   /** Refused changes leave an empty entry behind in the log. */
   proposeConfChange(change: ConfChange): ProposalOutcome {
     const outcome = propose(this.#state, [{ kind: "conf-change", data: encodeConfChange(change) }]);
-    if (outcome.kind !== "appended" || outcome.refusedChange === undefined) return outcome;
-    return { kind: "dropped", reason: "change-refused", detail: outcome.refusedChange };
+    if (outcome.kind !== "appended" || outcome.rejectedChange === undefined) return outcome;
+    return { kind: "dropped", reason: "change-refused", detail: outcome.rejectedChange };
   }
 
   /** For the application of a committed configuration change. Returns the membership from this entry on. */
@@ -101,7 +101,7 @@ export class RawNode {
   }
 
   /** Starts an election without waiting for the timeout, with a pre-vote if that is on. */
-  campaign(): CampaignRefusal | undefined {
+  campaign(): CampaignRejection | undefined {
     return tryCampaign(this.#state, this.#state.options.preVote ? "pre-vote" : "vote");
   }
 

@@ -22,6 +22,6 @@ export function byteMethod(
 }
 
 /** Ends a call that streams. */
-export function refuseCall(call: EventEmitter, code: status, details: string): void {
+export function rejectCall(call: EventEmitter, code: status, details: string): void {
   call.emit("error", { code, details } satisfies Partial<StatusObject>);
 }

@@ -15,7 +15,7 @@ export class Distance {
     return this.#pings >= MIN_PINGS && this.#fastestMs >= FAR_MS;
   }
 
-  answered(roundTripMs: number): void {
+  responded(roundTripMs: number): void {
     this.#pings++;
     this.#fastestMs = Math.min(roundTripMs, this.#fastestMs);
   }

@@ -1,7 +1,7 @@
 // Tells a peer that has restarted from a second process on a copy of its data: both call under one name, but
 // only in the second case does the process that this node called before keep answering.
 import type { Clock } from "#lib/base/clock.ts";
-import type { Answering } from "./peer-link.ts";
+import type { Responding } from "./peer-link.ts";
 
 /** `unclear`: it may call again in a moment. */
 export type CallerVerdict = "welcome" | "unclear" | "impostor";
@@ -28,8 +28,8 @@ export class DuplicateProcesses {
   }
 
   /** @param answering the process that answers this node's own calls to the peer */
-  evaluate({ process, hasMoved }: Caller, answering: readonly (Answering | undefined)[]): CallerVerdict {
-    const rivals = answering.filter((one) => one && one.process !== 0 && one.process !== process);
+  evaluate({ process, hasMoved }: Caller, responding: readonly (Responding | undefined)[]): CallerVerdict {
+    const rivals = responding.filter((one) => one && one.process !== 0 && one.process !== process);
     if (process === 0 || (rivals.length === 0 && !hasMoved)) return "welcome";
     const nowMs = this.#clock.monotonicMs();
     if (this.#newcomer.process !== process) this.#newcomer = { process, sinceMs: nowMs };

@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "./aligned-interval.ts";
 import { BackOff } from "./back-off.ts";
-import { decodeReply, encodeFacts, encodeGreeting } from "./codec/frame-codec.ts";
+import { decodeResponse, encodeFacts, encodeGreeting } from "./codec/frame-codec.ts";
 import { Distance } from "./distance.ts";
 import { LANE_PATHS, type Lane } from "./lanes.ts";
 import type { LinkLimits } from "./link-limits.ts";
@@ -61,7 +61,7 @@ interface Connection {
 }
 
 /** A process that answers at the other end. */
-export type Answering = Readonly<Pick<Connection, "process" | "heardAtMs">>;
+export type Responding = Readonly<Pick<Connection, "process" | "heardAtMs">>;
 
 export class PeerLink {
   readonly #options: PeerLinkOptions;
@@ -86,7 +86,7 @@ export class PeerLink {
   }
 
   /** `undefined` while the link is down. */
-  get answering(): Answering | undefined {
+  get responding(): Responding | undefined {
     return this.#connection?.isUp === true ? this.#connection : undefined;
   }
 
@@ -191,7 +191,7 @@ export class PeerLink {
 
   #agreed(connection: Connection, greeting: Greeting, message: Uint8Array): void {
     const { events, lane, clock } = this.#options;
-    const { hello, facts } = decodeReply(message);
+    const { hello, facts } = decodeResponse(message);
     const isPeer =
       hello?.from === greeting.to &&
       hello.to === greeting.from &&
@@ -242,7 +242,7 @@ export class PeerLink {
     connection.session.ping((roundTripMs) => {
       if (roundTripMs === undefined) return;
       if (connection.isUp) connection.heardAtMs = clock.monotonicMs();
-      connection.distance.answered(roundTripMs);
+      connection.distance.responded(roundTripMs);
       events.roundTrip(roundTripMs);
     });
   }

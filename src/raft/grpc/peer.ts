@@ -63,8 +63,8 @@ export class Peer {
 
   /** Whether the process may call as this peer: a second one on a copy of the peer's data may not. */
   evaluateCaller(caller: Caller): CallerVerdict {
-    const answering = LANES.map((lane) => this.#links[lane].answering);
-    return this.#rivals.evaluate(caller, answering);
+    const responding = LANES.map((lane) => this.#links[lane].responding);
+    return this.#rivals.evaluate(caller, responding);
   }
 
   announce(): void {

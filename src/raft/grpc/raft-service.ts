@@ -2,9 +2,9 @@
 // does not fit the connection's certificate or this cluster is ended.
 import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
 import type { PeerBatch } from "#raft/node/ports.ts";
-import { byteMethod, refuseCall } from "./byte-methods.ts";
+import { byteMethod, rejectCall } from "./byte-methods.ts";
 import { callerOf } from "./caller.ts";
-import { decodeFrame, encodeReply, type ReceivedFrame } from "./codec/frame-codec.ts";
+import { decodeFrame, encodeResponse, type ReceivedFrame } from "./codec/frame-codec.ts";
 import type { CallerVerdict } from "./duplicate-processes.ts";
 import { LANE_PATHS, LANES, type Lane } from "./lanes.ts";
 import type { Greeting, PeerDescription } from "./peer-protocol.ts";
@@ -54,12 +54,12 @@ export class RaftService {
   #accept(stream: PeerStream, lane: Lane): void {
     const peer = callerOf(stream.metadata)?.member;
     if (peer === undefined) {
-      refuseCall(stream, status.PERMISSION_DENIED, "for members only");
+      rejectCall(stream, status.PERMISSION_DENIED, "for members only");
       return;
     }
     let isAgreed = false;
     const late = setTimeout(
-      () => refuseCall(stream, status.DEADLINE_EXCEEDED, "no handshake was received"),
+      () => rejectCall(stream, status.DEADLINE_EXCEEDED, "no handshake was received"),
       this.#options.helloMs,
     );
     stream.on("data", (bytes: Buffer) => {
@@ -91,7 +91,7 @@ export class RaftService {
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
       this.#options.malformed(peer, error.message);
-      refuseCall(stream, status.INVALID_ARGUMENT, error.message);
+      rejectCall(stream, status.INVALID_ARGUMENT, error.message);
       return undefined;
     }
   }
@@ -101,12 +101,12 @@ export class RaftService {
     const own = this.#options.helloTo(peer);
     const fault = own === undefined ? "this node is in no cluster" : disagreement(own, hello);
     if (fault !== undefined || own === undefined) {
-      refuseCall(stream, status.FAILED_PRECONDITION, fault ?? "");
+      rejectCall(stream, status.FAILED_PRECONDITION, fault ?? "");
       return false;
     }
     const verdict = this.#options.evaluateCaller(peer, hello?.process ?? 0, facts?.clusterAddr ?? "");
     if (verdict === "unclear") {
-      refuseCall(
+      rejectCall(
         stream,
         status.UNAVAILABLE,
         "checking whether this member is still running as another process or at its former address",
@@ -116,10 +116,10 @@ export class RaftService {
     if (verdict === "impostor") {
       this.#options.impostor(peer, facts);
       const place = this.#options.addressOf(peer);
-      refuseCall(stream, status.ALREADY_EXISTS, `${RUNS_AT}${place}`);
+      rejectCall(stream, status.ALREADY_EXISTS, `${RUNS_AT}${place}`);
       return false;
     }
-    stream.write(Buffer.from(encodeReply(own, this.#options.facts())));
+    stream.write(Buffer.from(encodeResponse(own, this.#options.facts())));
     this.#options.opened(peer);
     return true;
   }
@@ -127,7 +127,7 @@ export class RaftService {
   #replace(name: string, stream: PeerStream): void {
     const before = this.#streams.get(name);
     this.#streams.set(name, stream);
-    if (before !== undefined) refuseCall(before, status.ABORTED, "a newer stream took its place");
+    if (before !== undefined) rejectCall(before, status.ABORTED, "a newer stream took its place");
   }
 }
 

@@ -26,7 +26,7 @@ export interface Roles<E, F extends Fields, T>
   readonly afterDeletion: string;
   readonly stored: StoredFolder<T>;
   /** `storage`: logins write them, or they were released there. Default: `settings`, which threads cache. */
-  readonly area?: "settings" | "storage";
+  readonly area?: "cachedStorage" | "storage";
   /** What else a deletion does. */
   readonly deleted?: (call: WriteCall, name: string) => void;
   /** The answer to a read. */
@@ -36,7 +36,7 @@ export interface Roles<E, F extends Fields, T>
 
 /** Infers the types of its handlers from the fields. */
 export function defineRoles<E>(): <const F extends Fields, T>(roles: Roles<E, F, T>) => AnyPath<E>[] {
-  return ({ pattern, stored, area = "settings", ...roles }) => {
+  return ({ pattern, stored, area = "cachedStorage", ...roles }) => {
     const [list = "", parameter = ""] = pattern.split("/:");
     const nameOf = ({ fields }: Pick<ReadCall, "fields">) => String(fields[parameter] ?? "");
     return [

@@ -1,18 +1,18 @@
 // To whom a method gives which policies: roles and users with settings of their own, or names in maps.
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { RoleTokens } from "./token-settings.ts";
 
 const DEFAULT_POLICY = "default";
 
 interface GrantedRoles extends Pick<GrantedLogins, "folder" | "storedBelow" | "storesAccounts" | "aliasOf"> {
   /** As in `defineRoles`. Default: `settings`. */
-  readonly area?: "settings" | "storage";
-  read(view: ReadView, name: string): RoleTokens | undefined;
+  readonly area?: "cachedStorage" | "storage";
+  read(view: ReadStorageView, name: string): RoleTokens | undefined;
 }
 
-export function grantedRoles({ area = "settings", read, ...declared }: GrantedRoles): GrantedLogins {
+export function grantedRoles({ area = "cachedStorage", read, ...declared }: GrantedRoles): GrantedLogins {
   return {
     ...declared,
     viewOf: (views) => views[area],
@@ -38,9 +38,9 @@ export function mappedLogins<
 ): readonly GrantedLogins[] {
   return folders.map((folder): GrantedLogins => {
     // Aliases may have capitals, which most records are stored without.
-    const find = (view: ReadView, name: string): Mapping | undefined =>
+    const find = (view: ReadStorageView, name: string): Mapping | undefined =>
       view.read(record, `${folder}/${name}`) ?? view.read(record, `${folder}/${name.toLowerCase()}`);
-    const sourcesOf = (view: ReadView, name: string): readonly string[] =>
+    const sourcesOf = (view: ReadStorageView, name: string): readonly string[] =>
       (find(view, name)?.groups ?? []).map((group) => `groups/${group}`);
     return {
       folder,

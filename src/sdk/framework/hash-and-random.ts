@@ -1,11 +1,11 @@
 // Hashes and random bytes for clients without a source: sys/tools/… and <transit mount>/hash, random.
 import type { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { digestOf, HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { secretBase64 } from "./json/base64-field.ts";
 import { JsonBytes } from "./json/json-bytes.ts";
 
@@ -13,7 +13,7 @@ import { JsonBytes } from "./json/json-bytes.ts";
 export function encodeAs(format: string, bytes: Uint8Array): string | RawJson {
   if (format === "hex") return bytes.toHex();
   if (format === "base64") return new JsonBytes(bytes.length * 2 + 16).base64(bytes).finish();
-  refuse('unsupported encoding format; must be "hex" or "base64"');
+  throwInvalidRequest('unsupported encoding format; must be "hex" or "base64"');
 }
 
 const DEFAULT_HASH = "sha2-256";
@@ -34,16 +34,16 @@ export const hashTool = {
   run: hash,
 } as const;
 
-function hash({ fields: values }: { fields: FieldValues<typeof hashFields> }): Reply {
+function hash({ fields: values }: { fields: FieldValues<typeof hashFields> }): Response {
   const { input, urlalgorithm, algorithm, format = "hex" } = values;
-  if (!input) refuse("input missing");
+  if (!input) throwInvalidRequest("input missing");
   const digest = digestOf(requireHash(urlalgorithm ?? algorithm ?? DEFAULT_HASH), input);
   return { data: { sum: encodeAs(format, digest) } };
 }
 
 function requireHash(name: string): HashName {
   if (isHashName(name) && OFFERED.includes(name)) return name;
-  refuse(`unsupported algorithm: expected one of ${OFFERED.join(", ")}`);
+  throwInvalidRequest(`unsupported algorithm: expected one of ${OFFERED.join(", ")}`);
 }
 
 // Random bytes for clients without a source of their own: sys/tools/random and <transit mount>/random.
@@ -74,25 +74,26 @@ interface RandomCall {
   warn(warning: string): void;
 }
 
-function random(call: RandomCall): Reply {
+function random(call: RandomCall): Response {
   const { source = "", urlbytes, bytes = DEFAULT_BYTES, format = "base64" } = call.fields;
   const isCount = urlbytes === undefined && /^\d/.test(source);
   if (!isCount) requireSource(source, call);
   const counted = isCount ? source : urlbytes;
   const count = counted === undefined ? bytes : countOf(counted);
-  if (count < 1) refuse("'bytes' cannot be less than 1");
-  if (count > MAX_BYTES) refuse(`'bytes' should be less than ${MAX_BYTES}`);
+  if (count < 1) throwInvalidRequest("'bytes' cannot be less than 1");
+  if (count > MAX_BYTES) throwInvalidRequest(`'bytes' should be less than ${MAX_BYTES}`);
   return { data: { random_bytes: encodeAs(format, randomBytes(count)) } };
 }
 
 function countOf(text: string): number {
   return /^\d{1,10}$/.test(text)
     ? Number(text)
-    : refuse("error parsing url-set byte count: expected a number");
+    : throwInvalidRequest("error parsing url-set byte count: expected a number");
 }
 
 function requireSource(source: string, { warn }: RandomCall): void {
   if (source === "") return;
-  if (!SOURCES.includes(source)) refuse('unsupported entropy source; must be "platform" or "seal", or "all"');
+  if (!SOURCES.includes(source))
+    throwInvalidRequest('unsupported entropy source; must be "platform" or "seal", or "all"');
   if (source === "seal") warn("no seal/entropy augmentation available, using platform entropy source");
 }

@@ -4,7 +4,7 @@ import { narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const leaseRecord = jsonRecord<LeaseTerms>("lease-terms", 1);
 const KEY = "config/lease";
@@ -19,21 +19,21 @@ export function leasePath<Mount>(): AnyPath<Mount> {
     pattern: "config/lease",
     takesBounds: true,
     summary: "Lease settings for the secrets of all roles.",
-    exists: (_mount, { settings }) => settings.has(KEY),
+    exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),
     operations: {
       read: reads(
-        (_mount, { settings }) => {
-          const terms = settings.read(leaseRecord, KEY);
+        (_mount, { cachedStorage }) => {
+          const terms = cachedStorage.read(leaseRecord, KEY);
           return terms && { data: { ttl: terms.ttlSeconds, max_ttl: terms.maxTtlSeconds } };
         },
         { summary: "Read the lease settings." },
       ),
       update: writes(
-        (_mount, { settings, fields: { ttl: ttlSeconds = 0, max_ttl: maxTtlSeconds = 0 } }) =>
-          void settings.write(leaseRecord, KEY, { ttlSeconds, maxTtlSeconds }),
+        (_mount, { cachedStorage, fields: { ttl: ttlSeconds = 0, max_ttl: maxTtlSeconds = 0 } }) =>
+          void cachedStorage.write(leaseRecord, KEY, { ttlSeconds, maxTtlSeconds }),
         { summary: "Set the lease settings." },
       ),
-      delete: writes((_mount, { settings }) => void settings.delete(KEY), {
+      delete: writes((_mount, { cachedStorage }) => void cachedStorage.delete(KEY), {
         summary: "Delete the lease settings, so that the mount's apply.",
       }),
     },
@@ -41,6 +41,6 @@ export function leasePath<Mount>(): AnyPath<Mount> {
 }
 
 /** 0: as the mount says. */
-export function leaseTerms(settings: ReadView): LeaseTerms {
-  return settings.read(leaseRecord, KEY) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
+export function leaseTerms(cachedStorage: ReadStorageView): LeaseTerms {
+  return cachedStorage.read(leaseRecord, KEY) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
 }

@@ -1,11 +1,11 @@
 // Names in storage: the fields of the operation "list", which returns one folder, and the operation "scan",
 // which returns all names at any depth.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { ListOptions, ReadView } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView } from "#sdk/logical/storage-view.ts";
 
-/** Their values are options of `ReadView.list`. */
+/** Their values are options of `ReadStorageView.list`. */
 export const listFields = {
   after: text("List keys after this one."),
   limit: integer("Maximum number of keys to list."),
@@ -39,7 +39,7 @@ const MAX_NAMES = 100_000;
  * @returns names relative to the folder, without folders. @throws VaultError for too many
  */
 export async function scanNames(
-  storage: ReadView,
+  storage: ReadStorageView,
   folder: string,
   { after = "", limit = 0 }: ListOptions = {},
 ): Promise<string[]> {
@@ -47,6 +47,7 @@ export async function scanNames(
   // After a folder comes what follows all of its names.
   const last = after.endsWith("/") ? `${after}\u{10ffff}` : after;
   const found = await storage.scan(folder, { after: last, limit: most });
-  if (found.length > MAX_NAMES) refuse(`more than ${MAX_NAMES} names: scan one prefix at a time`);
+  if (found.length > MAX_NAMES)
+    throwInvalidRequest(`more than ${MAX_NAMES} names: scan one prefix at a time`);
   return found;
 }

@@ -1,5 +1,5 @@
 // Lists of other servers that come in pages: the header Link names the next one (RFC 8288).
-import { OutsideError, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import { EgressError, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
 
 const NEXT = /<([^>]*)>\s*;[^,]*\brel="?(?:[^",;]* )?next\b/;
 const MAX_PAGES = 100;
@@ -9,7 +9,7 @@ const MAX_PAGES = 100;
  * @returns those of the next one; its host is left out, since only the configured one is asked
  */
 export function nextPageOf(
-  { headers }: Pick<OutsideExchangeAnswer, "headers">,
+  { headers }: Pick<EgressExchangeResponse, "headers">,
   target: string,
 ): string | undefined {
   const address = NEXT.exec(String(headers.link ?? ""))?.[1];
@@ -23,13 +23,13 @@ export interface Page<T> {
   readonly next: string | undefined;
 }
 
-/** @param read a page by its path and query @throws OutsideError when there is no end */
+/** @param read a page by its path and query @throws EgressError when there is no end */
 export async function allPages<T>(first: string, read: (target: string) => Promise<Page<T>>): Promise<T[]> {
   const all: T[] = [];
   let target: string | undefined = first;
   for (let pages = 0; target !== undefined; pages++) {
     if (pages === MAX_PAGES)
-      throw new OutsideError("unusable answer", `a list has more than ${MAX_PAGES} pages`);
+      throw new EgressError("unusable answer", `a list has more than ${MAX_PAGES} pages`);
     const page: Page<T> = await read(target);
     all.push(...page.items);
     target = page.next;

@@ -1,6 +1,6 @@
 // Removes what is over from a folder of a mount's storage, in steps that are short enough for a transaction.
 import type { RecordKind } from "#sdk/logical/record.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 
 const NAMES_A_STEP = 256;
 
@@ -12,7 +12,7 @@ interface Step<T> {
 
 /** @returns where the next step continues; `undefined`: done */
 export async function removeOver<T>(
-  storage: View,
+  storage: StorageView,
   { folder, record, after }: Step<T>,
   isOver: (stored: T) => boolean,
 ): Promise<string | undefined> {

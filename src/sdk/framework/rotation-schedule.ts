@@ -1,7 +1,7 @@
 // When a password on another server changes automatically: after some time, or by a schedule like cron's.
 import { Cron } from "croner";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
@@ -36,7 +36,7 @@ interface SentRotation {
 export function withRotationFields(before: RotationSchedule, sent: SentRotation): RotationSchedule {
   const { rotation_period: period, rotation_schedule: cron, rotation_window: window } = sent;
   if (period && cron) {
-    refuse(
+    throwInvalidRequest(
       "mutually exclusive fields rotation_period and rotation_schedule were both specified; only one of them can be provided",
     );
   }
@@ -51,12 +51,13 @@ export function withRotationFields(before: RotationSchedule, sent: SentRotation)
 
 function requireValid({ periodSeconds, cron, windowSeconds }: RotationSchedule): void {
   if (periodSeconds !== 0 && periodSeconds < MIN_PERIOD_SECONDS)
-    refuse(`rotation_period must be ${MIN_PERIOD_SECONDS} seconds or more`);
-  if (windowSeconds !== 0 && cron === "") refuse("rotation_window is invalid without a rotation_schedule");
+    throwInvalidRequest(`rotation_period must be ${MIN_PERIOD_SECONDS} seconds or more`);
+  if (windowSeconds !== 0 && cron === "")
+    throwInvalidRequest("rotation_window is invalid without a rotation_schedule");
   if (windowSeconds !== 0 && windowSeconds < MIN_WINDOW_SECONDS)
-    refuse(`rotation_window must be ${MIN_WINDOW_SECONDS} seconds or more`);
+    throwInvalidRequest(`rotation_window must be ${MIN_WINDOW_SECONDS} seconds or more`);
   if (cron !== "" && nextByCron(cron, Date.UTC(2026, 0)) === undefined)
-    refuse("could not parse rotation_schedule: it never matches");
+    throwInvalidRequest("could not parse rotation_schedule: it never matches");
 }
 
 /** By the clock on the wall. @param nowMs later than the result: the change is due. `undefined`: never */
@@ -78,7 +79,9 @@ function parsed(cron: string): Cron {
   try {
     return new Cron(cron, { mode: "5-part", utcOffset: 0, paused: true });
   } catch {
-    return refuse("could not parse rotation_schedule: expected five cron fields, such as 0 3 * * SAT");
+    return throwInvalidRequest(
+      "could not parse rotation_schedule: expected five cron fields, such as 0 3 * * SAT",
+    );
   }
 }
 

@@ -3,18 +3,18 @@
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { parseKeepingNumbers } from "#lib/base/json/raw-json.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 
 export type SecretFields = Readonly<Record<string, unknown>>;
 
 /** @returns undefined when there is no secret */
 export function fieldsIn(
-  others: Pick<OtherPaths, "mountOf">,
+  others: Pick<SubRequests, "mountOf">,
   path: string,
-  reply: Reply | undefined,
+  response: Response | undefined,
 ): SecretFields | undefined {
-  const content = reply?.rawData ?? reply?.data;
+  const content = response?.rawData ?? response?.data;
   if (!content) return undefined;
   const whole = parseKeepingNumbers("bytes" in content ? (content.bytes as Uint8Array) : encodeJson(content));
   const fields = isVersioned(others, path) ? (whole as { data?: unknown }).data : whole;
@@ -22,7 +22,7 @@ export function fieldsIn(
 }
 
 /** Whether kv version 2 holds the path. */
-export function isVersioned(others: Pick<OtherPaths, "mountOf">, path: string): boolean {
+export function isVersioned(others: Pick<SubRequests, "mountOf">, path: string): boolean {
   const mount = others.mountOf(path);
   return isKvType(mount?.type) && mount?.options.version === "2";
 }

@@ -1,6 +1,6 @@
 // How a server with an HTTP API and tokens is reached, as Consul and Nomad are.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -43,10 +43,12 @@ export function withAccessFields(
     certificatePem: sent.client_cert ?? before?.certificatePem ?? "",
     keyPem: secretHalf({ shown: sent.client_cert, secret: sent.client_key }, before?.keyPem),
   };
-  if (!isWebAddress(addressOf(url))) refuse("address: expected one like https://server.example.org:8501");
+  if (!isWebAddress(addressOf(url)))
+    throwInvalidRequest("address: expected one like https://server.example.org:8501");
   if (!isWebAddress(url)) warn("address has neither http:// nor https://: https:// is used");
-  if (access.token === "") refuse("token is missing: provide one that can create and delete tokens");
-  if (/[^\x21-\x7e]/.test(access.token)) refuse("token contains invalid characters");
+  if (access.token === "")
+    throwInvalidRequest("token is missing: provide one that can create and delete tokens");
+  if (/[^\x21-\x7e]/.test(access.token)) throwInvalidRequest("token contains invalid characters");
   const fault = certificateFault(access);
   if (fault !== undefined) warn(`The server cannot be reached yet: ${fault}`);
   return access;
@@ -69,7 +71,7 @@ export function describeAccess({ url, caPem, certificatePem }: ServerAccess): Js
 export function serverOf(access: ServerAccess, product: string, header: string): ApiServer {
   const { url, token, caPem, certificatePem, keyPem } = access;
   const fault = certificateFault(access);
-  if (fault !== undefined) refuse(`config/access cannot be used: ${fault}`);
+  if (fault !== undefined) throwInvalidRequest(`config/access cannot be used: ${fault}`);
   return {
     product,
     url: addressOf(url),

@@ -2,27 +2,27 @@
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import {
-  OutsideError,
-  type OutsideExchange,
-  type OutsideExchangeRequest,
+  EgressError,
+  type EgressExchange,
+  type EgressExchangeRequest,
   UNSENT_FAILURES,
-} from "#sdk/logical/outside.ts";
+} from "#sdk/logical/egress.ts";
 import { plainReason } from "./plain-reason.ts";
 
 export interface ApiServer
-  extends Pick<OutsideExchangeRequest, "caPem" | "certifiedName" | "headers" | "identity" | "isUnverified"> {
+  extends Pick<EgressExchangeRequest, "caPem" | "certifiedName" | "headers" | "identity" | "isUnverified"> {
   /** What people call it, such as `RabbitMQ`. */
   readonly product: string;
   /** What all paths begin with. */
   readonly url: string;
   /** Whether an answer with status 500 is a refusal all the same. */
-  readonly isRefusal?: (reason: string) => boolean;
+  readonly isRejection?: (reason: string) => boolean;
 }
 
 export interface ApiCall {
-  readonly method: OutsideExchangeRequest["method"];
+  readonly method: EgressExchangeRequest["method"];
   /** With its leading slash. */
   readonly path: string;
   readonly body?: object;
@@ -31,27 +31,27 @@ export interface ApiCall {
 }
 
 /** The server has answered, and changed nothing. */
-export class ApiRefusal extends RefusedAct {
+export class ApiRejection extends RejectedCallError {
   readonly status: number;
 
   constructor(status: number, message: string) {
     super("refused", message);
-    this.name = "ApiRefusal";
+    this.name = "ApiRejection";
     this.status = status;
   }
 }
 
-/** @returns the answer's JSON; `undefined` when a change has none. @throws ApiRefusal, OutsideError */
+/** @returns the answer's JSON; `undefined` when a change has none. @throws ApiRejection, EgressError */
 export async function callApi(
-  outside: Pick<OutsideExchange, "exchange">,
+  egress: Pick<EgressExchange, "exchange">,
   server: ApiServer,
   { method, path, body, form }: ApiCall,
-  { signal }: Pick<Act, "signal">,
+  { signal }: Pick<ExternalCall, "signal">,
 ): Promise<unknown> {
   const { url, headers, caPem, certifiedName, identity, isUnverified } = server;
   const sent = form ? utf8(new URLSearchParams(form).toString()) : body && utf8(JSON.stringify(body));
   const type = form ? "application/x-www-form-urlencoded" : "application/json";
-  const request: OutsideExchangeRequest = {
+  const request: EgressExchangeRequest = {
     method,
     url: `${withoutLastSlashes(url)}${path}`,
     headers: { Accept: "application/json", ...(sent && { "Content-Type": type }), ...headers },
@@ -62,23 +62,23 @@ export async function callApi(
     isUnverified,
     signal,
   };
-  const answer = await outside.exchange(request).finally(() => sent?.fill(0));
-  const text = utf8Text(answer.bytes);
-  answer.bytes.fill(0);
+  const response = await egress.exchange(request).finally(() => sent?.fill(0));
+  const text = utf8Text(response.bytes);
+  response.bytes.fill(0);
   const json = jsonIn(text);
-  const isDone = answer.status >= 200 && answer.status < 300;
+  const isDone = response.status >= 200 && response.status < 300;
   // Half an answer, or the page of a proxy, must not pass for an empty list.
   if (isDone && method === "GET" && json === undefined)
-    throw new OutsideError("unusable answer", `${placeOf(server)} did not return valid JSON`);
+    throw new EgressError("unusable answer", `${placeOf(server)} did not return valid JSON`);
   if (isDone) return json;
-  throw failureOf(server, answer.status, (reasonIn(json) ?? text).trim());
+  throw failureOf(server, response.status, (reasonIn(json) ?? text).trim());
 }
 
 /** A server that is overloaded or out of order has decided nothing: it is asked again later. */
 function failureOf(server: ApiServer, status: number, reason: string): Error {
   const message = plainReason(`${placeOf(server)} returned ${status}: ${reason || "no reason given"}`);
-  const mayPass = (status >= 500 || status === 429) && !server.isRefusal?.(reason);
-  return mayPass ? new OutsideError("unusable answer", message) : new ApiRefusal(status, message);
+  const mayPass = (status >= 500 || status === 429) && !server.isRejection?.(reason);
+  return mayPass ? new EgressError("unusable answer", message) : new ApiRejection(status, message);
 }
 
 function placeOf({ product, url }: ApiServer): string {
@@ -103,7 +103,7 @@ function reasonIn(json: unknown): string | undefined {
 
 /** What is gone already, or was never made. */
 export function isAbsent(error: unknown): boolean {
-  return error instanceof ApiRefusal && error.status === 404;
+  return error instanceof ApiRejection && error.status === 404;
 }
 
 /** Deletes something that may be gone already. */
@@ -134,9 +134,9 @@ export async function afterFirstStep<T>(steps: () => Promise<T>): Promise<T> {
     return await steps();
   } catch (error) {
     const isHalfDone =
-      error instanceof RefusedAct ||
+      error instanceof RejectedCallError ||
       error instanceof VaultError ||
-      (error instanceof OutsideError && UNSENT_FAILURES.has(error.failure));
-    throw isHalfDone ? new RefusedAct("half done", error.message, { cause: error }) : error;
+      (error instanceof EgressError && UNSENT_FAILURES.has(error.failure));
+    throw isHalfDone ? new RejectedCallError("half done", error.message, { cause: error }) : error;
   }
 }

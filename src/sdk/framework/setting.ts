@@ -1,7 +1,7 @@
 // Settings of a role or a configuration, each told once: among the fields of its path. The stored record, its
 // first values, a change and the answer to a read follow from that.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { type Defaults, jsonRecord } from "#sdk/logical/record.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -58,9 +58,9 @@ export function plainFields<F extends Fields>(fields: F) {
 export function constant<T extends JsonValue>(
   value: T,
   field: Field<T>,
-  refusal: string,
+  rejection: string,
 ): Setting<never, T, T> {
-  const take = (given: T) => (given && given !== value ? refuse(refusal) : undefined);
+  const take = (given: T) => (given && given !== value ? throwInvalidRequest(rejection) : undefined);
   return { ...field, stored: { member: "" as never, take, show: () => value } };
 }
 

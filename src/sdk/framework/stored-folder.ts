@@ -1,6 +1,6 @@
 // Records of one kind below a folder of a mount's storage, each by its name.
 import type { RecordKind } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export class StoredFolder<T> {
   /** With its slash. */
@@ -12,23 +12,23 @@ export class StoredFolder<T> {
     this.#record = record;
   }
 
-  find(view: ReadView, name: string): T | undefined {
+  find(view: ReadStorageView, name: string): T | undefined {
     return view.read(this.#record, this.folder + name);
   }
 
-  has(view: ReadView, name: string): boolean {
+  has(view: ReadStorageView, name: string): boolean {
     return view.has(this.folder + name);
   }
 
-  list(view: ReadView, options?: ListOptions): Promise<string[]> {
+  list(view: ReadStorageView, options?: ListOptions): Promise<string[]> {
     return view.list(this.folder, options);
   }
 
-  write(view: View, name: string, value: T): void {
+  write(view: StorageView, name: string, value: T): void {
     view.write(this.#record, this.folder + name, value);
   }
 
-  delete(view: View, name: string): void {
+  delete(view: StorageView, name: string): void {
     view.delete(this.folder + name);
   }
 }

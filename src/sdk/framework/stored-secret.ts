@@ -1,5 +1,5 @@
 // A stored secret only goes to the server that it was set for: whoever may change an address would learn it.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 /** @param isSamePlace it still goes where it went before. @returns "" if it has to be given again */
 export function kept<T extends string>(isSamePlace: boolean, secret: T | undefined): T | "" {
@@ -18,7 +18,7 @@ export interface MovedSecret {
 export function requireKnownServers({ secret, before, after }: MovedSecret): void {
   const known = new Set(before.map(hostIn));
   if (after.every((address) => known.has(hostIn(address)))) return;
-  refuse(
+  throwInvalidRequest(
     `${secret} is missing: a new server address was added, and a stored secret is sent only to the servers it was provided for`,
   );
 }

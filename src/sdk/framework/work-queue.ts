@@ -55,7 +55,7 @@ export interface WorkQueueOptions {
 interface Waiting {
   readonly sinceMs: number;
   begin(): Promise<void>;
-  refuse(error: VaultError): void;
+  reject(error: VaultError): void;
 }
 
 const OVERLOAD_MS = 1000;
@@ -89,7 +89,7 @@ export class WorkQueue {
     if (this.#waiting.length + this.#running >= this.#maxWaiting) {
       const displaced = this.#isOverloaded ? this.#waiting.shift() : undefined;
       if (!displaced) return Promise.reject(this.#full());
-      displaced.refuse(this.#full());
+      displaced.reject(this.#full());
     }
     return new Promise((resolve, reject) => {
       const begin = async (): Promise<void> => {
@@ -99,7 +99,7 @@ export class WorkQueue {
           reject(error);
         }
       };
-      this.#waiting.push({ sinceMs: performance.now(), begin, refuse: reject });
+      this.#waiting.push({ sinceMs: performance.now(), begin, reject });
       if (this.#takesSeveral) void this.#serveOne();
       else this.#last = this.#last.then(() => this.#serveOne());
     });

@@ -17,6 +17,6 @@ export interface DatabaseCall {
 
 export interface DatabasePrograms {
   isRegistered(plugin: string, version: string): boolean;
-  /** @throws RefusedAct with the database's message, OutsideError if there is no response */
+  /** @throws RejectedCallError with the database's message, EgressError if there is no response */
   call(asked: DatabaseCall): Promise<JsonObject>;
 }

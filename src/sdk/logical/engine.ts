@@ -8,8 +8,8 @@ import type { AuthGrant } from "./grants.ts";
 import type { MountContext } from "./mount-context.ts";
 import type { AnyPath, ReadCall } from "./path.ts";
 import type { SearchedNames } from "./searched-names.ts";
+import type { JobStarter, MountViews } from "./storage-view.ts";
 import type { VaultImport } from "./vault-import.ts";
-import type { JobStarter, MountViews } from "./view.ts";
 
 /**
  * A secrets engine or auth method: one folder and one line in the catalog. `E` is the type that `open`

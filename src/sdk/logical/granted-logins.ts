@@ -1,7 +1,7 @@
 // Users, groups or roles of an auth method whose logins get policies: for those who ask who may do what.
-import type { MountViews, ReadView } from "./view.ts";
+import type { MountViews, ReadStorageView } from "./storage-view.ts";
 
-type Views = Pick<MountViews, "storage" | "settings">;
+type Views = Pick<MountViews, "storage" | "cachedStorage">;
 
 export interface GrantedLogins {
   /** Of the API: each of them is at `<folder>/<name>`. */
@@ -9,11 +9,11 @@ export interface GrantedLogins {
   /** In the mount's storage, with a slash at its end. */
   readonly storedBelow: string;
   /** Which part of the storage it is. */
-  viewOf(views: Views): ReadView;
+  viewOf(views: Views): ReadStorageView;
   /** Of the tokens of such a login. `undefined`: there is none of this name. */
-  policiesOf(view: ReadView, name: string): readonly string[] | undefined;
+  policiesOf(view: ReadStorageView, name: string): readonly string[] | undefined;
   /** Other records that `policiesOf` reads, as API paths in the mount. Absent: none. */
-  sourcesOf?(view: ReadView, name: string): readonly string[];
+  sourcesOf?(view: ReadStorageView, name: string): readonly string[];
   /**
    * Of everybody who logs in by the method, as its settings have it. Absent: none.
    * @param isListed there is a record of this name
@@ -22,7 +22,7 @@ export interface GrantedLogins {
   /** What a user in these directory groups gets. Only for methods that also admit users without a record. */
   policiesOfLogin?(views: Views, name: string, groups: readonly string[]): readonly string[];
   /** The entity alias of its logins, if that can change while the record keeps its name. */
-  aliasOf?(view: ReadView, name: string): string | undefined;
+  aliasOf?(view: ReadStorageView, name: string): string | undefined;
   /** The record is the account itself. Absent: an external system decides who may log in. */
   readonly storesAccounts?: true;
 }

@@ -6,10 +6,10 @@ import type { Random } from "#lib/base/random.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Waiting } from "./awaited-request.ts";
 import type { DatabasePrograms } from "./database-programs.ts";
+import type { Egress } from "./egress.ts";
 import type { FindManagedKey } from "./managed-keys.ts";
-import type { Outside } from "./outside.ts";
 import type { OwnCloudIdentity } from "./own-cloud-identity.ts";
-import type { MountViews } from "./view.ts";
+import type { MountViews } from "./storage-view.ts";
 
 /** TTL limits of a mount: its own, or the system's. */
 export interface MountLimits {
@@ -42,7 +42,7 @@ export interface MountContext {
    * @throws VaultError invalid_request when there is no such policy
    */
   makePassword(policy: string): string;
-  outside: Outside;
+  egress: Egress;
   /** For mounts that have no credentials of their own. */
   ownIdentity: OwnCloudIdentity;
   /** Tells another service which mount of which cluster asks: the mount needs no secret of that service. */

@@ -2,15 +2,15 @@
 // completion on the command line read that declaration; no other file matches paths by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import type { Act } from "./effects/act.ts";
 import type { Credentials, ReadCredentials } from "./effects/credentials.ts";
+import type { ExternalCall } from "./effects/external-call.ts";
 import type { Intent, Validity } from "./effects/intent.ts";
 import type { Fields, FieldValues } from "./fields/field.ts";
 import type { DeclaredOperation, Operation } from "./operation.ts";
-import type { Grantee, Holder, OtherPaths } from "./other-paths.ts";
-import type { Reply } from "./reply.ts";
 import type { Caller, Request } from "./request.ts";
-import type { JobStarter, ReadView, View } from "./view.ts";
+import type { Response } from "./response.ts";
+import type { JobStarter, ReadStorageView, StorageView } from "./storage-view.ts";
+import type { Bearer, ClientCredential, SubRequests } from "./sub-requests.ts";
 
 /**
  * Who may call a path:
@@ -53,33 +53,33 @@ interface CallBase<F extends Fields> {
   /** Adds a warning to the answer. */
   warn(warning: string): void;
   /** Other paths of the API, with the caller's permissions. @throws VaultError if there is no caller */
-  otherPaths(): OtherPaths;
+  subRequests(): SubRequests;
   /**
    * The same for the holder of a token, or for a client that the handler has authenticated.
    * @throws VaultError permission_denied if the token is not valid
    */
-  otherPathsOf(client: Grantee | Holder): Promise<OtherPaths>;
+  subRequestsOf(client: ClientCredential | Bearer): Promise<SubRequests>;
   /** Only on a path with a `lockoutName`. */
   readonly login?: LoginAttempt | undefined;
 }
 
 export interface ReadCall<F extends Fields = Fields> extends CallBase<F> {
-  readonly storage: ReadView;
+  readonly storage: ReadStorageView;
   /** Storage for records that every thread caches. */
-  readonly settings: ReadView;
+  readonly cachedStorage: ReadStorageView;
   /** Passwords that the engine changes on other servers. */
   readonly credentials: ReadCredentials;
 }
 
 export interface WriteCall<F extends Fields = Fields> extends CallBase<F>, JobStarter {
-  readonly storage: View;
-  readonly settings: View;
+  readonly storage: StorageView;
+  readonly cachedStorage: StorageView;
   readonly credentials: Credentials;
   /**
    * Tells subscribers what this call changes, once its writes are committed.
    * @param type such as `kv-v2/data-write`
    */
-  announce(type: string, details?: EventDetails): void;
+  emitEvent(type: string, details?: EventDetails): void;
 }
 
 /** None of it may be secret: it stands in the log without encryption. */
@@ -99,28 +99,28 @@ export interface EventDetails {
 export type ReadHandler<E, F extends Fields> = (
   engine: E,
   call: ReadCall<F>,
-) => MaybePromise<Reply | undefined>;
+) => MaybePromise<Response | undefined>;
 export type WriteHandler<E, F extends Fields> = (
   engine: E,
   call: WriteCall<F>,
-) => MaybePromise<Reply | undefined>;
+) => MaybePromise<Response | undefined>;
 
 /** Work on another server: what a handler prepares, instead of a reply. Helpers in `effects/` make it. */
 export interface Effect {
   readonly intent: Intent;
   /** Outside any transaction, once, with a deadline. */
-  act(engine: unknown, act: Act, validity: Validity): Promise<unknown>;
+  execute(engine: unknown, externalCall: ExternalCall, validity: Validity): Promise<unknown>;
   /** In a transaction that also checks the caller's rights again. */
-  settle(engine: unknown, made: unknown, call: WriteCall): MaybePromise<Reply | undefined>;
+  commitOutcome(engine: unknown, made: unknown, call: WriteCall): MaybePromise<Response | undefined>;
   undo?(engine: unknown, call: WriteCall): MaybePromise<void>;
   /** Of a delegated request whose outcome cannot be committed: ends what was made. */
-  withdraw?(engine: unknown, made: unknown, act: Act): Promise<void>;
+  withdraw?(engine: unknown, made: unknown, externalCall: ExternalCall): Promise<void>;
 }
 /** It may also answer at once, when nothing is to be done outside. */
 type EffectHandler<E, F extends Fields> = (
   engine: E,
   call: WriteCall<F>,
-) => MaybePromise<Effect | Reply | undefined>;
+) => MaybePromise<Effect | Response | undefined>;
 
 interface OperationOptions {
   summary?: string;
@@ -133,10 +133,10 @@ interface OperationOptions {
 }
 
 export type OperationDeclaration<E, F extends Fields> =
-  | (OperationOptions & { writes: false; isOutside?: false; run: ReadHandler<E, F> })
-  | (OperationOptions & { writes: true; isOutside?: false; run: WriteHandler<E, F> })
+  | (OperationOptions & { writes: false; isExternal?: false; run: ReadHandler<E, F> })
+  | (OperationOptions & { writes: true; isExternal?: false; run: WriteHandler<E, F> })
   /** Declared by `makesSecret`, `changesCredential` and `asksOutside`, for reads too. */
-  | (OperationOptions & { writes: true; isOutside: true; run: EffectHandler<E, F> });
+  | (OperationOptions & { writes: true; isExternal: true; run: EffectHandler<E, F> });
 
 export interface PathDeclaration<E, F extends Fields = Fields> {
   /**
@@ -189,7 +189,7 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
    * The answer of a path that needs no token depends on the caller: a token that is sent must be valid, and
    * the audit log names its owner. No policy is asked, and no use of the token is counted.
    */
-  knowsCaller?: true;
+  optionalAuth?: true;
   /** Cluster members may also call it for themselves, without a token. */
   servesNodes?: true;
   /** For listeners that serve the path without a token when they are configured to. */
@@ -197,7 +197,7 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   /** A path of `sys/` in all namespaces. The others concern the whole cluster, and only the root has them. */
   inNamespaces?: true;
   /** HEAD is a read whose answer has no body. */
-  answersHead?: true;
+  supportsHead?: true;
   rawBody?: RawBody;
   /** Captured names that may hold colons, such as the serial numbers of certificates (`17:a4:…`). */
   colons?: readonly (keyof F & string)[];
@@ -211,7 +211,7 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   /** `:rest*` is base64. A slash is a letter of it, so two of them do not enclose an empty segment. */
   restIsBase64?: true;
   /** Headers of answers without which the path's protocol does not work. Others need the mount's setting. */
-  answerHeaders?: readonly string[];
+  responseHeaders?: readonly string[];
   /** Lower-case names of headers that the path reads, whatever the mount lets through. */
   requestHeaders?: readonly string[];
   /** Old clients look for the data at the top level of the answer too. */
@@ -278,7 +278,7 @@ export interface ListedItem {
 interface LoginRole<Name extends string> {
   readonly parameter: Name;
   /** Finds the name of the role. Default: the parameter is the name. */
-  readonly nameOf?: (given: string, views: Pick<ReadCall, "storage" | "settings">) => string | undefined;
+  readonly nameOf?: (given: string, views: Pick<ReadCall, "storage" | "cachedStorage">) => string | undefined;
 }
 
 /** A path of engine `E` with unknown fields. */
@@ -321,5 +321,5 @@ export interface LoginAttempt {
    */
   requireOpen(): MaybePromise<void>;
   /** Delays the answer to a refused login until `due` resolves. The failure is counted at once. */
-  refuseWhen(due: () => Promise<void>): void;
+  rejectWhen(due: () => Promise<void>): void;
 }

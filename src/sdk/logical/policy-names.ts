@@ -1,7 +1,7 @@
 // Normalises the names of policies before they are compared or stored. "ROOT", " root" and look-alike letters
 // have given root access in similar software (CVE-2025-5999, CVE-2025-54996, CVE-2025-64761, CVE-2024-9180),
 // so the types below are the only way to assign a policy to a token, role, user, group or entity.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 export const ROOT_POLICY = "root";
 export const DEFAULT_POLICY = "default";
@@ -30,21 +30,21 @@ const ESCAPES = /[%\\]/;
  */
 export function normalizePolicyName(name: string): string {
   const trimmed = name.replace(BLANKS_AROUND, "");
-  if (trimmed.length > MAX_NAME_LENGTH) refuseName(`is longer than ${MAX_NAME_LENGTH} characters`);
-  if (UNSEEN.test(trimmed.replaceAll(" ", ""))) refuseName("contains an invisible character");
-  if (ESCAPES.test(trimmed)) refuseName("contains a percent sign or a backslash");
+  if (trimmed.length > MAX_NAME_LENGTH) rejectName(`is longer than ${MAX_NAME_LENGTH} characters`);
+  if (UNSEEN.test(trimmed.replaceAll(" ", ""))) rejectName("contains an invisible character");
+  if (ESCAPES.test(trimmed)) rejectName("contains a percent sign or a backslash");
   // Refuses full-width and other compatibility forms, which look like another name.
-  if (trimmed.normalize("NFKC") !== trimmed) refuseName("is not in Unicode's normal form NFKC");
+  if (trimmed.normalize("NFKC") !== trimmed) rejectName("is not in Unicode's normal form NFKC");
   const segments = trimmed === "" ? [] : trimmed.split("/");
   if (segments.some((segment) => segment === "" || segment === "." || segment === "..")) {
-    refuseName("has an empty or relative path segment");
+    rejectName("has an empty or relative path segment");
   }
   return trimmed.toLowerCase();
 }
 
 /** Empty names are dropped. @throws VaultError invalid_request */
 export function normalizePolicyNames(names: readonly string[]): PolicyNames {
-  if (names.length > MAX_NAMES) refuse(`more than ${MAX_NAMES} policies`);
+  if (names.length > MAX_NAMES) throwInvalidRequest(`more than ${MAX_NAMES} policies`);
   const unique = new Set(names.map(normalizePolicyName));
   unique.delete("");
   return [...unique].sort() as readonly string[] as PolicyNames;
@@ -55,9 +55,9 @@ export function holdsRoot(names: PolicyNames): boolean {
 }
 
 /** @throws VaultError invalid_request when `root` or an internal policy is among them */
-export function refuseRoot(names: PolicyNames): GrantablePolicyNames {
+export function rejectRoot(names: PolicyNames): GrantablePolicyNames {
   for (const name of [ROOT_POLICY, ...INTERNAL_POLICIES]) {
-    if (names.includes(name)) refuse(`cannot assign policy "${name}"`);
+    if (names.includes(name)) throwInvalidRequest(`cannot assign policy "${name}"`);
   }
   return names as GrantablePolicyNames;
 }
@@ -67,9 +67,9 @@ export function refuseRoot(names: PolicyNames): GrantablePolicyNames {
  * access to them could otherwise become root (CVE-2025-5999). @throws VaultError invalid_request
  */
 export function grantablePolicies(names: readonly string[]): GrantablePolicyNames {
-  return refuseRoot(normalizePolicyNames(names));
+  return rejectRoot(normalizePolicyNames(names));
 }
 
-function refuseName(reason: string): never {
-  refuse(`policy name ${reason}`);
+function rejectName(reason: string): never {
+  throwInvalidRequest(`policy name ${reason}`);
 }

@@ -3,7 +3,7 @@ import type { Connection } from "#lib/base/connection.ts";
 import type { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Operation } from "./operation.ts";
-import type { ReadView } from "./view.ts";
+import type { ReadStorageView } from "./storage-view.ts";
 
 /** A parameter as received: JSON from the body, or text from the query or path (a list when repeated). */
 export type Parameter = RawJson | string | readonly string[];
@@ -72,7 +72,7 @@ export interface RecoverySource {
   /** The captured `path` of the source. */
   readonly name: string;
   /** The source mount's storage in the snapshot. */
-  readonly storage: ReadView;
+  readonly storage: ReadStorageView;
   /** The target is another path. Then the handler may use only what a plain read of the source returns. */
   readonly isCopy: boolean;
 }

@@ -1,7 +1,7 @@
 // What an engine provides for the search through all mounts: names of secrets, their custom metadata, and the
 // paths whose policies decide who may see them.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
-import type { ReadView } from "./view.ts";
+import type { ReadStorageView } from "./storage-view.ts";
 
 export interface SearchedNames {
   /** Storage prefix in the mount, with a trailing slash. There is one record for each secret below it. */
@@ -14,7 +14,7 @@ export interface SearchedNames {
   readonly metadata?: {
     /** The API path in the mount that reads it. */
     readAt(name: string): string;
-    of(storage: ReadView, name: string): SecretMetadata | undefined;
+    of(storage: ReadStorageView, name: string): SecretMetadata | undefined;
   };
 }
 

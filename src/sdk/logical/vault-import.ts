@@ -1,7 +1,7 @@
 // How an engine or login method takes over what a Vault has stored for it.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Credentials } from "./effects/credentials.ts";
-import type { MountViews } from "./view.ts";
+import type { MountViews } from "./storage-view.ts";
 
 /** The JSON of a stored record. */
 // biome-ignore lint/suspicious/noExplicitAny: each engine knows the members of its own records

@@ -4,16 +4,16 @@
 import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import {
   type AliCloudCredentials,
-  aliCloudRefusal,
+  aliCloudRejection,
   aliCloudRequest,
 } from "#integrations/clouds/alicloud/alicloud-request.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { type CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { type CloudContext, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { base64Length, encodeBase64Into } from "#sdk/framework/json/base64.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
-import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
+import { base64At, textAt, UnusableResponseError } from "../json-response.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";
 import type { SealKind } from "../seal.ts";
 import type { AliCloudKmsSettings } from "./alicloudkms-settings.ts";
@@ -55,28 +55,28 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
     const encoded = new Uint8Array(base64Length(plaintext.length));
     encodeBase64Into(plaintext, encoded, 0);
     try {
-      const answer = await this.#ask("Encrypt", { KeyId: utf8(this.#settings.keyId), Plaintext: encoded });
-      const ciphertext = textAt(answer, "CiphertextBlob");
-      const key = textAt(answer, "KeyId");
+      const response = await this.#ask("Encrypt", { KeyId: utf8(this.#settings.keyId), Plaintext: encoded });
+      const ciphertext = textAt(response, "CiphertextBlob");
+      const key = textAt(response, "KeyId");
       if (!ciphertext || !key || !this.isCiphertext(ciphertext)) {
-        throw new UnusableAnswerError("the AliCloud KMS response contains no ciphertext");
+        throw new UnusableResponseError("the AliCloud KMS response contains no ciphertext");
       }
-      return { ciphertext, keyId: `${key}/${textAt(answer, "KeyVersionId") ?? ""}` };
+      return { ciphertext, keyId: `${key}/${textAt(response, "KeyVersionId") ?? ""}` };
     } finally {
       encoded.fill(0);
     }
   }
 
   async decrypt({ ciphertext, keyId }: WrappedDataKey): Promise<Uint8Array> {
-    let answer: Uint8Array;
+    let response: Uint8Array;
     try {
-      answer = await this.#ask("Decrypt", { CiphertextBlob: utf8(ciphertext) });
+      response = await this.#ask("Decrypt", { CiphertextBlob: utf8(ciphertext) });
     } catch (error) {
       throw (await this.#isForeign(error, keyId)) ? new ForeignCiphertextError(error) : error;
     }
-    const plaintext = base64At(answer, "Plaintext");
-    answer.fill(0);
-    if (!plaintext) throw new UnusableAnswerError("the AliCloud KMS response contains no plaintext");
+    const plaintext = base64At(response, "Plaintext");
+    response.fill(0);
+    if (!plaintext) throw new UnusableResponseError("the AliCloud KMS response contains no plaintext");
     return plaintext;
   }
 
@@ -86,12 +86,12 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
 
   async close(): Promise<void> {
     this.#account.close();
-    this.#context.outside.close();
+    this.#context.egress.close();
   }
 
   /** A refusal of the configured key's own ciphertext may pass; the refusal of another key's will not. */
   async #isForeign(error: unknown, keyId: string): Promise<boolean> {
-    if (!(error instanceof ServiceRefusal)) return false;
+    if (!(error instanceof ServiceRejection)) return false;
     if (NOT_MADE_BY_IT.test(error.code)) return true;
     if (!OUT_OF_REACH.test(error.code)) return false;
     const probe = await this.encrypt(randomBytes(32)).catch(() => undefined);
@@ -103,7 +103,7 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
     const call = { url, action, version: API_VERSION, parameters };
     const { bytes } = await this.#account.call((credentials) => ({
       request: async (nowMs) => aliCloudRequest(call, nowMs, credentials),
-      refusalOf: (answer) => aliCloudRefusal(`AliCloud KMS at ${new URL(url).host}`, answer),
+      rejectionOf: (response) => aliCloudRejection(`AliCloud KMS at ${new URL(url).host}`, response),
       isRepeatable: true,
     }));
     return bytes;

@@ -3,17 +3,17 @@
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
 import {
   type AwsCredentials,
-  awsRefusal,
+  awsRejection,
   endpointOf,
   signedRequest,
 } from "#integrations/clouds/aws/aws-request.ts";
 import { readRegion } from "#integrations/clouds/aws/shared-file.ts";
 import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
-import { type CloudContext, type ServiceCall, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { type CloudContext, type ServiceCall, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
-import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
+import { base64At, textAt, UnusableResponseError } from "../json-response.ts";
 import {
   ForeignCiphertextError,
   isBase64Ciphertext,
@@ -56,33 +56,33 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   }
 
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
-    const answer = await this.#ask("Encrypt", () =>
+    const response = await this.#ask("Encrypt", () =>
       new JsonBytes()
         .literal('{"KeyId":')
         .text(this.#settings.keyId)
         .literal(',"Plaintext":')
         .base64(plaintext),
     );
-    const ciphertext = textAt(answer, "CiphertextBlob");
-    const keyId = textAt(answer, "KeyId");
+    const ciphertext = textAt(response, "CiphertextBlob");
+    const keyId = textAt(response, "KeyId");
     if (!ciphertext || !keyId || !this.isCiphertext(ciphertext)) {
-      throw new UnusableAnswerError("the AWS KMS response contains no ciphertext");
+      throw new UnusableResponseError("the AWS KMS response contains no ciphertext");
     }
     return { ciphertext, keyId };
   }
 
   async decrypt(wrapped: WrappedDataKey): Promise<Uint8Array> {
-    let answer: Uint8Array;
+    let response: Uint8Array;
     try {
-      answer = await this.#ask("Decrypt", () =>
+      response = await this.#ask("Decrypt", () =>
         new JsonBytes().literal('{"CiphertextBlob":').text(wrapped.ciphertext),
       );
     } catch (error) {
       throw (await this.#isForeign(error, wrapped.keyId)) ? new ForeignCiphertextError(error) : error;
     }
-    const plaintext = base64At(answer, "Plaintext");
-    answer.fill(0);
-    if (!plaintext) throw new UnusableAnswerError("the AWS KMS response contains no plaintext");
+    const plaintext = base64At(response, "Plaintext");
+    response.fill(0);
+    if (!plaintext) throw new UnusableResponseError("the AWS KMS response contains no plaintext");
     return plaintext;
   }
 
@@ -92,12 +92,12 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
 
   async close(): Promise<void> {
     this.#account.close();
-    this.#context.outside.close();
+    this.#context.egress.close();
   }
 
   /** A refusal of the configured key's own ciphertext may pass; the refusal of another key's will not. */
   async #isForeign(error: unknown, keyId: string): Promise<boolean> {
-    if (!(error instanceof ServiceRefusal)) return false;
+    if (!(error instanceof ServiceRejection)) return false;
     if (NOT_MADE_BY_IT.includes(error.code)) return true;
     if (!OUT_OF_REACH.includes(error.code)) return false;
     const probe = await this.encrypt(randomBytes(32)).catch(() => undefined);
@@ -130,7 +130,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
         const { bytes: body } = open().literal("}").finish();
         return signedRequest({ method: "POST", url, headers, body }, scope, credentials, nowMs);
       },
-      refusalOf: (answer) => awsRefusal(`AWS KMS at ${new URL(url).host}`, answer),
+      rejectionOf: (response) => awsRejection(`AWS KMS at ${new URL(url).host}`, response),
       isRepeatable: true,
     };
   }

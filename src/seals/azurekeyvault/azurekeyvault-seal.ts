@@ -3,11 +3,11 @@
 import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { type CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { type CloudContext, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
-import { base64UrlAt, quotedBase64Url, textAt, UnusableAnswerError } from "../json-answer.ts";
+import { base64UrlAt, quotedBase64Url, textAt, UnusableResponseError } from "../json-response.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";
 import type { SealKind } from "../seal.ts";
 import type { AzureKeyVaultSettings } from "./azurekeyvault-settings.ts";
@@ -45,27 +45,27 @@ class AzureKey implements RemoteKey<AzureKeyVaultSettings> {
   }
 
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
-    const answer = await this.#ask(`${this.#settings.keyName}/wrapkey`, () => quotedBase64Url(plaintext));
-    const ciphertext = textAt(answer, "value");
-    const [, name, version] = VERSION.exec(textAt(answer, "kid") ?? "") ?? [];
+    const response = await this.#ask(`${this.#settings.keyName}/wrapkey`, () => quotedBase64Url(plaintext));
+    const ciphertext = textAt(response, "value");
+    const [, name, version] = VERSION.exec(textAt(response, "kid") ?? "") ?? [];
     if (!ciphertext || !name || !this.isCiphertext(ciphertext)) {
-      throw new UnusableAnswerError("the Azure Key Vault response contains no wrapped key");
+      throw new UnusableResponseError("the Azure Key Vault response contains no wrapped key");
     }
     return { ciphertext, keyId: `${name}/${version}` };
   }
 
   async decrypt({ ciphertext, keyId }: WrappedDataKey): Promise<Uint8Array> {
     if (!KEY_ID.test(keyId)) throw new ForeignCiphertextError("its key ID is not an Azure Key Vault key ID");
-    let answer: Uint8Array;
+    let response: Uint8Array;
     try {
-      answer = await this.#ask(`${keyId}/unwrapkey`, () => new JsonBytes().text(ciphertext).finish());
+      response = await this.#ask(`${keyId}/unwrapkey`, () => new JsonBytes().text(ciphertext).finish());
     } catch (error) {
-      const isForeign = error instanceof ServiceRefusal && (error.status === 400 || error.status === 404);
+      const isForeign = error instanceof ServiceRejection && (error.status === 400 || error.status === 404);
       throw isForeign ? new ForeignCiphertextError(error) : error;
     }
-    const plaintext = base64UrlAt(answer, "value");
-    answer.fill(0);
-    if (!plaintext) throw new UnusableAnswerError("the Azure Key Vault response contains no key");
+    const plaintext = base64UrlAt(response, "value");
+    response.fill(0);
+    if (!plaintext) throw new UnusableResponseError("the Azure Key Vault response contains no key");
     return plaintext;
   }
 
@@ -75,7 +75,7 @@ class AzureKey implements RemoteKey<AzureKeyVaultSettings> {
 
   async close(): Promise<void> {
     this.#account.close();
-    this.#context.outside.close();
+    this.#context.egress.close();
   }
 
   async #ask(path: string, value: () => ReturnType<typeof quotedBase64Url>): Promise<Uint8Array> {

@@ -3,11 +3,11 @@
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
-import { type CloudContext, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { type CloudContext, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
-import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
+import { base64At, textAt, UnusableResponseError } from "../json-response.ts";
 import {
   ForeignCiphertextError,
   isBase64Ciphertext,
@@ -46,30 +46,30 @@ class GcpKey implements RemoteKey<GcpCkmsSettings> {
   }
 
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
-    const answer = await this.#ask("encrypt", () =>
+    const response = await this.#ask("encrypt", () =>
       new JsonBytes().literal('{"plaintext":').base64(plaintext).literal("}"),
     );
-    const ciphertext = textAt(answer, "ciphertext");
-    const keyId = textAt(answer, "name");
+    const ciphertext = textAt(response, "ciphertext");
+    const keyId = textAt(response, "name");
     if (!ciphertext || !keyId || !this.isCiphertext(ciphertext)) {
-      throw new UnusableAnswerError("the Google Cloud KMS response contains no ciphertext");
+      throw new UnusableResponseError("the Google Cloud KMS response contains no ciphertext");
     }
     return { ciphertext, keyId };
   }
 
   async decrypt({ ciphertext }: WrappedDataKey): Promise<Uint8Array> {
-    let answer: Uint8Array;
+    let response: Uint8Array;
     try {
-      answer = await this.#ask("decrypt", () =>
+      response = await this.#ask("decrypt", () =>
         new JsonBytes().literal('{"ciphertext":').text(ciphertext).literal("}"),
       );
     } catch (error) {
-      const isForeign = error instanceof ServiceRefusal && error.code === "INVALID_ARGUMENT";
+      const isForeign = error instanceof ServiceRejection && error.code === "INVALID_ARGUMENT";
       throw isForeign ? new ForeignCiphertextError(error) : error;
     }
-    const plaintext = base64At(answer, "plaintext");
-    answer.fill(0);
-    if (!plaintext) throw new UnusableAnswerError("the Google Cloud KMS response contains no plaintext");
+    const plaintext = base64At(response, "plaintext");
+    response.fill(0);
+    if (!plaintext) throw new UnusableResponseError("the Google Cloud KMS response contains no plaintext");
     return plaintext;
   }
 
@@ -79,7 +79,7 @@ class GcpKey implements RemoteKey<GcpCkmsSettings> {
 
   async close(): Promise<void> {
     this.#account.close();
-    this.#context.outside.close();
+    this.#context.egress.close();
   }
 
   async #ask(operation: "encrypt" | "decrypt", open: () => JsonBytes): Promise<Uint8Array> {

@@ -7,13 +7,13 @@ import {
   versionItem,
   writeRequest,
 } from "#integrations/kmip/message/messages.ts";
-import { KmipRefusal, REASON } from "#integrations/kmip/message/refusal.ts";
+import { KmipRejection, REASON } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import { bytesOf, find, item, numberOf, OPERATION } from "#integrations/kmip/message/vocabulary.ts";
 import { concatBytes, decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
-import { UnusableAnswerError } from "../json-answer.ts";
+import { UnusableResponseError } from "../json-response.ts";
 import {
   ForeignCiphertextError,
   isBase64Ciphertext,
@@ -60,12 +60,12 @@ class KmipKey implements RemoteKey<KmipSettings> {
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
     const keyId = this.#keyId;
     const iv = randomBytes(IV_BYTES);
-    const answer = await this.#ask("encrypt", keyId, [
+    const response = await this.#ask("encrypt", keyId, [
       item.bytes("data", plaintext),
       item.bytes("ivCounterNonce", iv),
     ]);
-    const tag = bytesOf(answer, "authenticatedEncryptionTag") ?? EMPTY_BYTES;
-    return { keyId, ciphertext: encodeBase64(concatBytes(iv, dataOf(answer), tag)) };
+    const tag = bytesOf(response, "authenticatedEncryptionTag") ?? EMPTY_BYTES;
+    return { keyId, ciphertext: encodeBase64(concatBytes(iv, dataOf(response), tag)) };
   }
 
   /** By the key that has encrypted, whatever key the settings name today. */
@@ -74,14 +74,14 @@ class KmipKey implements RemoteKey<KmipSettings> {
     const hasTagField = (await this.#speaks()) >= TAG_FIELD_SINCE;
     const end = hasTagField ? bytes.length - TAG_BYTES : bytes.length;
     try {
-      const answer = await this.#ask("decrypt", keyId, [
+      const response = await this.#ask("decrypt", keyId, [
         item.bytes("data", bytes.subarray(IV_BYTES, end)),
         item.bytes("ivCounterNonce", bytes.subarray(0, IV_BYTES)),
         hasTagField ? item.bytes("authenticatedEncryptionTag", bytes.subarray(end)) : undefined,
       ]);
-      return dataOf(answer);
+      return dataOf(response);
     } catch (error) {
-      const isForeign = error instanceof KmipRefusal && FOREIGN.includes(error.reason);
+      const isForeign = error instanceof KmipRejection && FOREIGN.includes(error.reason);
       throw isForeign ? new ForeignCiphertextError(error) : error;
     }
   }
@@ -112,16 +112,16 @@ class KmipKey implements RemoteKey<KmipSettings> {
     const wanted = VERSIONS.filter((version) => version >= LEAST_VERSION);
     // In 1.1, which brought this question.
     const question = writeRequest(1, OPERATION.discoverVersions, wanted.map(versionItem));
-    const answer = readResponse(await this.#link.ask(question));
-    const spoken = answer.items.map((one) => numberOf(one, "protocolVersionMinor"));
+    const response = readResponse(await this.#link.ask(question));
+    const spoken = response.items.map((one) => numberOf(one, "protocolVersionMinor"));
     this.#version = wanted.find((version) => spoken.includes(version));
     if (this.#version !== undefined) return this.#version;
-    throw new UnusableAnswerError("the KMIP server supports none of the versions 1.2 to 1.4");
+    throw new UnusableResponseError("the KMIP server supports none of the versions 1.2 to 1.4");
   }
 }
 
-function dataOf(answer: Item): Uint8Array {
-  const data = find(answer, "data")?.value;
-  if (!data) throw new UnusableAnswerError("the KMIP server's response contains no data");
+function dataOf(response: Item): Uint8Array {
+  const data = find(response, "data")?.value;
+  if (!data) throw new UnusableResponseError("the KMIP server's response contains no data");
   return data;
 }

@@ -6,7 +6,7 @@ import { MessageReader } from "#integrations/kmip/message/message-reader.ts";
 import { loadTlsSettings } from "#lib/client/tls-settings.ts";
 import type { KmipSettings } from "./kmip-settings.ts";
 
-const MAX_ANSWER_BYTES = 64 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024;
 const IDLE_MS = 1000;
 
 interface Open {
@@ -25,9 +25,9 @@ export class ServerLink {
 
   /** @throws Error that names the server and what went wrong */
   ask(message: Uint8Array): Promise<Uint8Array> {
-    const answer = this.#turn.then(() => this.#askNow(message));
-    this.#turn = answer.catch(() => undefined);
-    return answer;
+    const response = this.#turn.then(() => this.#askNow(message));
+    this.#turn = response.catch(() => undefined);
+    return response;
   }
 
   /** Ends the connection. The next question opens another one. */
@@ -44,7 +44,7 @@ export class ServerLink {
       const reason = `no response within the time limit of ${timeoutMs / 1000} s`;
       late = setTimeout(() => socket.destroy(new Error(reason)), timeoutMs);
       socket.write(message);
-      return await answerFrom(chunks);
+      return await responseFrom(chunks);
     } catch (error) {
       this.close();
       // The server may have closed it just now. To ask twice does no harm.
@@ -78,13 +78,13 @@ export class ServerLink {
   }
 }
 
-async function answerFrom(chunks: AsyncIterator<Uint8Array>): Promise<Uint8Array> {
-  const reader = new MessageReader(MAX_ANSWER_BYTES);
+async function responseFrom(chunks: AsyncIterator<Uint8Array>): Promise<Uint8Array> {
+  const reader = new MessageReader(MAX_RESPONSE_BYTES);
   for (;;) {
     const { value, done } = await chunks.next();
     if (done) throw new Error("the connection was closed without a response");
     reader.add(value);
-    const answer = reader.next();
-    if (answer) return answer;
+    const response = reader.next();
+    if (response) return response;
   }
 }

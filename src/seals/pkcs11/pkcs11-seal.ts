@@ -2,12 +2,12 @@
 
 import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import {
-  type AnswerOf,
   type KeyAddress,
   type KeyUse,
   type Mechanism,
   type NewKey,
   type OperationName,
+  type ResponseOf,
   TokenError,
   type TokenHash,
   type TokenQuestion,
@@ -211,7 +211,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
   async #ask<K extends OperationName>(
     operation: K,
     argument: TokenQuestion<K>["argument"],
-  ): Promise<AnswerOf<K>> {
+  ): Promise<ResponseOf<K>> {
     const { library, token, pin: location } = this.#settings;
     const pin = readCredential(location, "PIN");
     try {

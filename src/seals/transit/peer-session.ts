@@ -2,9 +2,9 @@
 // read again when its file changes. A refused token is read again once a call, so a new one needs no restart.
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
 import { numberOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
@@ -37,7 +37,7 @@ const LOG_AGAIN_MS = 600_000;
 /** Deadline of a whole call, redirects included. */
 const TIMEOUT_MS = 10_000;
 /** Far above any answer of a transit engine to one small item. */
-const MAX_ANSWER_BYTES = 64 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024;
 const DAY_MS = 24 * 3600 * 1000;
 
 export class PeerSession {
@@ -75,7 +75,7 @@ export class PeerSession {
     try {
       return await this.#post(path, body, token);
     } catch (error) {
-      if (!isRefusal(error)) throw error;
+      if (!isRejection(error)) throw error;
       const next = this.#token === token ? await this.#obtain() : (this.#token ?? (await this.#obtain()));
       if (sameToken(next, token)) throw error;
       return await this.#post(path, body, next);
@@ -163,7 +163,7 @@ export class PeerSession {
     try {
       await this.#take(token);
     } catch (error) {
-      this.#report(describePeerFailure(error), isRefusal(error) && !token.isFromLogin);
+      this.#report(describePeerFailure(error), isRejection(error) && !token.isFromLogin);
       this.#keep(token, { ...token, nextMs: this.#nowMs + RETRY_MS });
     }
   }
@@ -197,14 +197,14 @@ export class PeerSession {
   }
 
   async #lookUp(token: PeerToken): Promise<void> {
-    const answer = await this.#client.with({ token: token.secret }).read("auth/token/lookup-self");
-    const seconds = numberOf(answer?.data?.ttl) ?? 0;
-    this.#grant(token, seconds, answer?.data?.renewable === true);
+    const response = await this.#client.with({ token: token.secret }).read("auth/token/lookup-self");
+    const seconds = numberOf(response?.data?.ttl) ?? 0;
+    this.#grant(token, seconds, response?.data?.renewable === true);
   }
 
   async #renew(token: PeerToken): Promise<void> {
-    const answer = await this.#client.with({ token: token.secret }).write("auth/token/renew-self", {});
-    this.#grant(token, answer?.auth?.leaseDurationSeconds ?? 0, answer?.auth?.renewable === true);
+    const response = await this.#client.with({ token: token.secret }).write("auth/token/renew-self", {});
+    this.#grant(token, response?.auth?.leaseDurationSeconds ?? 0, response?.auth?.renewable === true);
     this.#dependencies.logger.debug("the token for the seal's peer was renewed", {
       ttl_seconds: this.#ttlForLog(),
     });
@@ -245,11 +245,11 @@ function connect({ address, namespace, tls }: TransitSettings): VaultClient {
     tls,
     timeoutMs: TIMEOUT_MS,
     retries: 0,
-    maxAnswerBytes: MAX_ANSWER_BYTES,
+    maxResponseBytes: MAX_RESPONSE_BYTES,
   });
 }
 
-function isRefusal(error: unknown): boolean {
+function isRejection(error: unknown): boolean {
   return error instanceof ApiError && error.status === 403;
 }
 

@@ -69,8 +69,8 @@ type RealLogin = Exclude<PeerLogin, { method: "token" }>;
 /** @throws CredentialError, ApiError, TransportError */
 export async function logIn(login: PeerLogin, client: VaultClient): Promise<FreshToken> {
   if (login.method === "token") return { secret: readCredential(login.token, "token"), grant: undefined };
-  const answer = await client.write(pathOf(login), bodyOf(login));
-  const auth = answer?.auth;
+  const response = await client.write(pathOf(login), bodyOf(login));
+  const auth = response?.auth;
   if (!auth || auth.clientToken === "") {
     throw new CredentialError(`the ${login.method} login at the peer returned no token`);
   }

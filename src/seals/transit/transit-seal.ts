@@ -1,8 +1,8 @@
 // The seal of another cluster's transit engine.
-import { ApiError } from "#lib/client/answer.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
-import { base64At, textAt, UnusableAnswerError } from "../json-answer.ts";
+import { base64At, textAt, UnusableResponseError } from "../json-response.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";
 import type { SealKind } from "../seal.ts";
 import { describePeerFailure, type PeerDependencies, PeerSession } from "./peer-session.ts";
@@ -46,13 +46,13 @@ class TransitKey implements RemoteKey<TransitSettings> {
     this.#name = keyName;
   }
 
-  /** @throws CredentialError, ApiError, TransportError, UnusableAnswerError */
+  /** @throws CredentialError, ApiError, TransportError, UnusableResponseError */
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
     const body = new JsonBytes().literal('{"plaintext":').base64(plaintext).literal("}").finish().bytes;
-    const ciphertext = await this.#ask("encrypt", body, (answer) => textAt(answer, "data", "ciphertext"));
+    const ciphertext = await this.#ask("encrypt", body, (response) => textAt(response, "data", "ciphertext"));
     const version = ciphertext === undefined ? undefined : ciphertextVersion(ciphertext);
     if (ciphertext === undefined || version === undefined) {
-      throw new UnusableAnswerError("the peer's response contains no ciphertext");
+      throw new UnusableResponseError("the peer's response contains no ciphertext");
     }
     return { ciphertext, keyId: `${this.#mountPath}/${this.#name}:v${version}` };
   }
@@ -60,13 +60,15 @@ class TransitKey implements RemoteKey<TransitSettings> {
   async decrypt({ ciphertext }: WrappedDataKey): Promise<Uint8Array> {
     const body = new JsonBytes().literal('{"ciphertext":').text(ciphertext).literal("}").finish().bytes;
     try {
-      const plaintext = await this.#ask("decrypt", body, (answer) => base64At(answer, "data", "plaintext"));
+      const plaintext = await this.#ask("decrypt", body, (response) =>
+        base64At(response, "data", "plaintext"),
+      );
       if (plaintext) return plaintext;
     } catch (error) {
-      const isRefused = error instanceof ApiError && error.status === 400;
-      throw isRefused ? new ForeignCiphertextError(describePeerFailure(error)) : error;
+      const isRejected = error instanceof ApiError && error.status === 400;
+      throw isRejected ? new ForeignCiphertextError(describePeerFailure(error)) : error;
     }
-    throw new UnusableAnswerError("the peer's response contains no plaintext");
+    throw new UnusableResponseError("the peer's response contains no plaintext");
   }
 
   isCiphertext(text: string): boolean {
@@ -89,15 +91,15 @@ class TransitKey implements RemoteKey<TransitSettings> {
   async #ask<T>(
     operation: "encrypt" | "decrypt",
     body: Uint8Array,
-    read: (answer: Uint8Array) => T,
+    read: (response: Uint8Array) => T,
   ): Promise<T> {
-    let answer: Uint8Array | undefined;
+    let response: Uint8Array | undefined;
     try {
-      answer = await this.#session.send(`${this.#mountPath}/${operation}/${this.#name}`, body);
-      return read(answer);
+      response = await this.#session.send(`${this.#mountPath}/${operation}/${this.#name}`, body);
+      return read(response);
     } finally {
       body.fill(0);
-      answer?.fill(0);
+      response?.fill(0);
     }
   }
 }

@@ -121,11 +121,11 @@ function readTransitTls(stanza: Stanza<TlsKey>): TlsSettings {
     serverName: word("tls_server_name"),
     skipVerify,
   };
-  refuseHalfIdentity(stanza, tls);
+  rejectHalfIdentity(stanza, tls);
   return tls;
 }
 
-function refuseHalfIdentity(stanza: Stanza<TlsKey>, tls: TlsSettings): void {
+function rejectHalfIdentity(stanza: Stanza<TlsKey>, tls: TlsSettings): void {
   if ((tls.certificateFile === undefined) === (tls.keyFile === undefined)) return;
   const missing = tls.keyFile === undefined ? "tls_client_key" : "tls_client_cert";
   stanza.error(missing, "is required with a client certificate");

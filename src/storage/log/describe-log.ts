@@ -11,7 +11,7 @@ import { scanLog } from "./recovery/scan-log.ts";
 import { newestAcknowledgement, readSegment, type SegmentImage } from "./recovery/segment-image.ts";
 
 /** The start of the last line when a node would refuse the log. */
-export const LOG_REFUSED = "log: would not open";
+export const LOG_REJECTED = "log: would not open";
 
 /** One line each, without secrets. @throws DiskError only when the directory itself cannot be read */
 export function* describeLog(disk: Disk, directory: string): Generator<string, void> {
@@ -92,7 +92,7 @@ function summary(disk: Disk, directory: string): string {
       state.snapshot === undefined ? "none" : `${state.snapshot.index} of term ${state.snapshot.term}`;
     return `log: ${entries}, term ${term}, vote ${vote}, commit ${commit}, checkpoint ${state.checkpoint}, snapshot ${mark}`;
   } catch (error) {
-    return `${LOG_REFUSED}: ${messageOf(error)}`;
+    return `${LOG_REJECTED}: ${messageOf(error)}`;
   }
 }
 

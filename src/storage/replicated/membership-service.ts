@@ -50,9 +50,9 @@ export class MembershipService {
 
   /** `done` is called once, now or later. */
   propose(request: MembershipRequest, done: (outcome: Outcome) => void): void {
-    const refusal = this.#refusal(request);
-    if (refusal !== undefined) {
-      done(refusal);
+    const rejection = this.#rejection(request);
+    if (rejection !== undefined) {
+      done(rejection);
       return;
     }
     const { transition, steps } = request;
@@ -61,8 +61,8 @@ export class MembershipService {
     const outcome = this.#options.propose({ transition, steps, context });
     if (outcome.kind !== "appended") {
       done({ kind: "not-leader" });
-    } else if (outcome.refusedChange !== undefined) {
-      done({ kind: "busy", reason: outcome.refusedChange });
+    } else if (outcome.rejectedChange !== undefined) {
+      done({ kind: "busy", reason: outcome.rejectedChange });
     } else {
       const { lastIndex: index, term } = outcome;
       this.#pending = { index, term, done, deadlineMs: undefined, version: undefined };
@@ -102,7 +102,7 @@ export class MembershipService {
     pending?.done(outcome);
   }
 
-  #refusal({ epoch, checks }: MembershipRequest): Outcome | undefined {
+  #rejection({ epoch, checks }: MembershipRequest): Outcome | undefined {
     const { isOpen, sealEpoch, machine } = this.#options;
     if (!isOpen()) return { kind: "not-leader" };
     if (epoch !== sealEpoch()) return { kind: "busy", reason: "the node was sealed" };

@@ -5,7 +5,7 @@ import type { Candidate } from "../state/leader-checks.ts";
 import type { StateMachine } from "../state/state-machine.ts";
 
 interface Requester {
-  readonly answers: OutcomeListener;
+  readonly listener: OutcomeListener;
   readonly call: number;
 }
 
@@ -50,13 +50,13 @@ export class PendingProposal implements Candidate {
   }
 
   committed(version: number): void {
-    this.#requester.answers.committed(this.#requester.call, version);
-    for (const { answers, call } of this.#others ?? []) answers.committed(call, version);
+    this.#requester.listener.committed(this.#requester.call, version);
+    for (const { listener, call } of this.#others ?? []) listener.committed(call, version);
   }
 
   other(outcome: Outcome): void {
-    this.#requester.answers.other(this.#requester.call, outcome);
-    for (const { answers, call } of this.#others ?? []) answers.other(call, outcome);
+    this.#requester.listener.other(this.#requester.call, outcome);
+    for (const { listener, call } of this.#others ?? []) listener.other(call, outcome);
   }
 }
 
@@ -122,10 +122,10 @@ export class UncertainProposals {
     }
   }
 
-  #settle(isDue: (proposal: PendingProposal) => boolean, answer: (proposal: PendingProposal) => void): void {
+  #settle(isDue: (proposal: PendingProposal) => boolean, respond: (proposal: PendingProposal) => void): void {
     if (this.#groups.length === 0) return;
     for (const group of this.#groups) {
-      for (const proposal of group.proposals) if (isDue(proposal)) answer(proposal);
+      for (const proposal of group.proposals) if (isDue(proposal)) respond(proposal);
       group.proposals = group.proposals.filter((proposal) => !isDue(proposal));
     }
     this.#groups = this.#groups.filter(({ proposals }) => proposals.length > 0);

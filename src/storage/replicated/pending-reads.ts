@@ -5,7 +5,7 @@ import type { ReadRequest } from "../ordered-log.ts";
 import type { OutcomeListener } from "./pending-proposals.ts";
 
 interface Question {
-  readonly answers: OutcomeListener;
+  readonly listener: OutcomeListener;
   readonly gate: number;
 }
 
@@ -51,8 +51,8 @@ export class PendingReads {
     return this.#confirmed.length > 0;
   }
 
-  add(answers: OutcomeListener, gate: number): void {
-    this.#queued.push({ answers, gate });
+  add(listener: OutcomeListener, gate: number): void {
+    this.#queued.push({ listener, gate });
   }
 
   /** The turn ends: begins a round for its reads. */
@@ -69,7 +69,7 @@ export class PendingReads {
     // What holds for a round holds for those that began before it, whose own answers may be lost.
     for (const [started, round] of this.#rounds) {
       this.#rounds.delete(started);
-      if (index <= applied) answerAll(round.questions, true);
+      if (index <= applied) respondToAll(round.questions, true);
       else this.#confirmed.push({ ...round, index });
       if (started === context) return;
     }
@@ -77,7 +77,7 @@ export class PendingReads {
 
   applied(index: number): void {
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].index <= index) {
-      answerAll(this.#confirmed.shift()?.questions ?? [], true);
+      respondToAll(this.#confirmed.shift()?.questions ?? [], true);
     }
   }
 
@@ -91,22 +91,22 @@ export class PendingReads {
     for (const [context, { questions, startedAtMs }] of this.#rounds) {
       if (startedAtMs > beforeMs) break;
       this.#rounds.delete(context);
-      answerAll(questions, false);
+      respondToAll(questions, false);
     }
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].startedAtMs <= beforeMs) {
-      answerAll(this.#confirmed.shift()?.questions ?? [], false);
+      respondToAll(this.#confirmed.shift()?.questions ?? [], false);
     }
     // The commit that a read waits for is told with the next heartbeat: a round brings one at once.
     if (this.awaitsState && this.#rounds.size === 0) this.#begin([]);
   }
 
   /** Role or term changed: all waiting reads must be asked again, perhaps of another node. */
-  refuseAll(): void {
-    answerAll(this.#queued, false);
+  rejectAll(): void {
+    respondToAll(this.#queued, false);
     this.#queued = [];
-    for (const { questions } of this.#rounds.values()) answerAll(questions, false);
+    for (const { questions } of this.#rounds.values()) respondToAll(questions, false);
     this.#rounds.clear();
-    for (const { questions } of this.#confirmed) answerAll(questions, false);
+    for (const { questions } of this.#confirmed) respondToAll(questions, false);
     this.#confirmed = [];
   }
 
@@ -114,10 +114,10 @@ export class PendingReads {
     const { readIndex, nowMs } = this.#options;
     const outcome = readIndex();
     if (outcome.kind === "pending") this.#rounds.set(outcome.context, { questions, startedAtMs: nowMs() });
-    else answerAll(questions, false);
+    else respondToAll(questions, false);
   }
 }
 
-function answerAll(questions: readonly Question[], isOpen: boolean): void {
-  for (const { answers, gate } of questions) answers.gate(gate, isOpen);
+function respondToAll(questions: readonly Question[], isOpen: boolean): void {
+  for (const { listener, gate } of questions) listener.gate(gate, isOpen);
 }

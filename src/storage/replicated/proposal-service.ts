@@ -75,8 +75,8 @@ export class ProposalService {
   }
 
   /** Accepts a batch that `ProposalBatch` encoded. @throws UnknownFormatError, RangeError for other bytes */
-  receive(batch: Uint8Array, answers: OutcomeListener): void {
-    for (const proposal of readProposals(batch)) this.#take(proposal, answers);
+  receive(batch: Uint8Array, listener: OutcomeListener): void {
+    for (const proposal of readProposals(batch)) this.#take(proposal, listener);
   }
 
   /** The turn ends: its accepted proposals are appended together. */
@@ -96,11 +96,11 @@ export class ProposalService {
       return;
     }
     assert(outcome.kind === "dropped", "a leader's proposals are never passed on");
-    const answer: Outcome =
+    const response: Outcome =
       outcome.reason === "uncommitted-limit"
         ? { kind: "busy", reason: "too many writes are waiting to be committed" }
         : NOT_LEADER;
-    for (const proposal of accepted) this.#drop(proposal, answer);
+    for (const proposal of accepted) this.#drop(proposal, response);
   }
 
   /** The decoded payload of the entry, if it came through this service. */
@@ -158,10 +158,12 @@ export class ProposalService {
     this.#uncertain.tick(nowMs);
   }
 
-  #take({ call, epoch, checks, payload: data }: ReceivedProposal, answers: OutcomeListener): void {
+  #take({ call, epoch, checks, payload: data }: ReceivedProposal, listener: OutcomeListener): void {
     const payload = decodePayload(data);
     const name = proposalName(payload.id);
-    this.#consider(new PendingProposal({ name, epoch, checks, payload, data, requester: { answers, call } }));
+    this.#consider(
+      new PendingProposal({ name, epoch, checks, payload, data, requester: { listener, call } }),
+    );
   }
 
   /** Takes a proposal that has arrived, or one that had to wait for others. */
@@ -213,10 +215,10 @@ export class ProposalService {
     this.#wake(this.#checks.settle(proposal.keys, this.#options.nowMs()));
   }
 
-  #drop(proposal: PendingProposal, answer: Outcome): void {
+  #drop(proposal: PendingProposal, response: Outcome): void {
     this.#byName.delete(proposal.name);
     if (isSwitchKey(proposal.keys[0])) this.#isReplacing = false;
-    proposal.other(answer);
+    proposal.other(response);
     this.#wake(this.#checks.settle(proposal.keys, this.#options.nowMs()));
   }
 

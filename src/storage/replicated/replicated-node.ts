@@ -85,19 +85,19 @@ export class ReplicatedNode<L extends OrderedLog> {
   }
 
   /** Proposals and reads of one thread. `work` must follow, once for everything that came in a turn. */
-  submit(answers: OutcomeListener, proposals: Uint8Array | undefined, gate: number | undefined): void {
-    if (proposals !== undefined) this.proposals.receive(proposals, answers);
+  submit(listener: OutcomeListener, proposals: Uint8Array | undefined, gate: number | undefined): void {
+    if (proposals !== undefined) this.proposals.receive(proposals, listener);
     if (gate === undefined) return;
-    if (this.proposals.isOpen) this.pendingReads.add(answers, gate);
-    else answers.gate(gate, false);
+    if (this.proposals.isOpen) this.pendingReads.add(listener, gate);
+    else listener.gate(gate, false);
   }
 
   /** Any node's read: the gate opens once its state is as new as the leader's. `work` follows, as above. */
-  requestFollowerRead(answers: OutcomeListener, gate: number): void {
+  requestFollowerRead(listener: OutcomeListener, gate: number): void {
     const { role, leader } = this.log.role;
     const follows = role === "follower" && leader !== 0 && this.isWhole && !this.#isClosing;
-    if (follows || this.proposals.isOpen) this.pendingReads.add(answers, gate);
-    else answers.gate(gate, false);
+    if (follows || this.proposals.isOpen) this.pendingReads.add(listener, gate);
+    else listener.gate(gate, false);
   }
 
   /** Carries out what follows from the inputs of this turn. */
@@ -115,7 +115,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   close(done: () => void): void {
     this.#isClosing = true;
     this.proposals.close();
-    this.pendingReads.refuseAll();
+    this.pendingReads.rejectAll();
     const { isWhole, isVerified } = this.#applier;
     const finish = (): void => this.checkpoints.begin(this.#options.clock.monotonicMs(), done, isVerified);
     if (isWhole) this.#applier.stop(finish);
@@ -159,7 +159,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   #roleChanged(role: LogRole): void {
     this.proposals.close();
     this.membershipChanges.doubt();
-    this.pendingReads.refuseAll();
+    this.pendingReads.rejectAll();
     if (role.role !== "leader") this.clock.follow();
     // Standbys may read before this node takes writes: all of them go by its time from now on.
     else if (this.clock.isWarm) this.clock.lead([]);

@@ -10,7 +10,7 @@ export interface ConfirmedWriteOptions {
   /** Waits after an error. @returns whether to repeat a write that began at `sinceMs` */
   readonly mayRepeat: (error: unknown, sinceMs: number) => Promise<boolean>;
   /** Called when the store has responded to a write. */
-  readonly answered: () => void;
+  readonly responded: () => void;
   readonly nowMs: () => number;
 }
 
@@ -49,12 +49,12 @@ export class ConfirmedWrites {
   }
 
   async #confirmed(key: string, value: Uint8Array, write: () => Promise<boolean>): Promise<boolean> {
-    const { store, mayRepeat, answered, nowMs } = this.#options;
+    const { store, mayRepeat, responded, nowMs } = this.#options;
     const sinceMs = nowMs();
     for (;;) {
       try {
         const isDone = await write();
-        answered();
+        responded();
         if (isDone) return true;
         return isSame(await store.get(key), value);
       } catch (error) {

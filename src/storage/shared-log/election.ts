@@ -20,9 +20,9 @@ export interface ElectionOptions {
   readonly logger: Logger;
 }
 
-const ANSWER_MS = 300;
+const RESPONSE_MS = 300;
 /** A member that has more, but does not lead after it was let so often, cannot reach the store. */
-const MAX_REFUSALS = 20;
+const MAX_REJECTIONS = 20;
 
 export class Election {
   readonly #options: ElectionOptions;
@@ -31,7 +31,7 @@ export class Election {
     | { readonly term: number; readonly from: Set<number>; readonly end: (ahead: number) => void }
     | undefined;
   /** Since this node has had the same last entry. */
-  #refused = { index: 0, times: 0 };
+  #rejected = { index: 0, times: 0 };
 
   constructor(options: ElectionOptions) {
     this.#options = options;
@@ -54,13 +54,13 @@ export class Election {
     for (const to of others)
       notes.sendMessage({ kind: "vote", from: id, to, term, lastIndex, lastTerm, transfer: false });
     if (from.size === 0) end(0);
-    else void pause(ANSWER_MS).then(() => end(0));
+    else void pause(RESPONSE_MS).then(() => end(0));
     const ahead = await promise;
     // This process was paused, and has not received the answers yet.
-    if (ahead === 0 && access.nowMs() - sinceMs > 2 * ANSWER_MS) return this.hold(term);
-    const times = this.#refused.index === lastIndex ? this.#refused.times : 0;
-    if (ahead !== 0 && times < MAX_REFUSALS) {
-      this.#refused = { index: lastIndex, times: times + 1 };
+    if (ahead === 0 && access.nowMs() - sinceMs > 2 * RESPONSE_MS) return this.hold(term);
+    const times = this.#rejected.index === lastIndex ? this.#rejected.times : 0;
+    if (ahead !== 0 && times < MAX_REJECTIONS) {
+      this.#rejected = { index: lastIndex, times: times + 1 };
       logger.warn("the shared store has lost entries that another node has: it will lead", { node: ahead });
       return ahead;
     }
@@ -69,7 +69,7 @@ export class Election {
   }
 
   receive(message: Message): void {
-    if (message.kind === "vote") this.#answer(message);
+    if (message.kind === "vote") this.#respond(message);
     if (message.kind !== "vote-response" || message.term !== this.#asked?.term) return;
     const { from, end } = this.#asked;
     from.delete(message.from);
@@ -77,7 +77,7 @@ export class Election {
     else if (from.size === 0) end(0);
   }
 
-  #answer({ from: to, term, lastIndex, lastTerm }: MessageOf<"vote">): void {
+  #respond({ from: to, term, lastIndex, lastTerm }: MessageOf<"vote">): void {
     const { id: from, entries, notes, replaced, isWhole } = this.#options;
     replaced(term);
     const hasMore = entries.term > lastTerm || (entries.term === lastTerm && entries.committed > lastIndex);

@@ -49,7 +49,7 @@ export class LogAppender {
   ): Extract<AppendOutcome, { kind: "appended" }> {
     const firstIndex = this.lastIndex + 1;
     this.#queue.add(proposed.map((entry, at) => ({ ...entry, term, index: firstIndex + at })));
-    return { kind: "appended", term, firstIndex, lastIndex: this.lastIndex, refusedChange: undefined };
+    return { kind: "appended", term, firstIndex, lastIndex: this.lastIndex, rejectedChange: undefined };
   }
 
   /** An invalid change is replaced by an entry without data. */
@@ -57,7 +57,7 @@ export class LogAppender {
     const next = changedMembers(this.#options.entries.members, change);
     if (typeof next !== "string")
       return this.add(term, [{ kind: "conf-change", data: encodeConfChange(change) }]);
-    return { ...this.add(term, [{ kind: "data", data: EMPTY_BYTES }]), refusedChange: next };
+    return { ...this.add(term, [{ kind: "data", data: EMPTY_BYTES }]), rejectedChange: next };
   }
 
   /** Writes all waiting entries, unless a write is in progress. The lease must be valid. */

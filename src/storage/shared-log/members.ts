@@ -13,7 +13,7 @@ const LEAVE_JOINT: ConfChange = { transition: "auto", steps: [], context: EMPTY_
 /** @returns the members after the change, or the reason why it is refused */
 export function changedMembers(members: Membership, change: ConfChange): Membership | string {
   const outcome = applyChange(members, change);
-  if (!outcome.ok) return outcome.refusal;
+  if (!outcome.ok) return outcome.rejection;
   return isJoint(outcome.membership) ? changedMembers(outcome.membership, LEAVE_JOINT) : outcome.membership;
 }
 

@@ -174,9 +174,9 @@ export class SharedLog implements OrderedLog {
     if (this.#isClosed) return;
     for (const message of batch.messages) {
       if (message.kind === "read-index" && this.#isServing) {
-        const answer = { kind: "read-index-response", from: this.#options.id, to: from } as const;
+        const response = { kind: "read-index-response", from: this.#options.id, to: from } as const;
         const { context } = message;
-        this.#notes.sendMessage({ ...answer, term: this.role.term, context, index: this.applied });
+        this.#notes.sendMessage({ ...response, term: this.role.term, context, index: this.applied });
       } else if (message.kind === "read-index-response" && wasLed) {
         this.#user.readReady({ context: message.context, index: message.index });
       } else this.#start.election.receive(message);

@@ -34,7 +34,7 @@ export class StoreAccess {
     this.writes = new ConfirmedWrites({
       store,
       nowMs: () => clock.monotonicMs(),
-      answered: () => this.health.written(),
+      responded: () => this.health.written(),
       mayRepeat: (error, sinceMs) => this.#mayRepeat(error, sinceMs),
     });
   }
@@ -63,12 +63,12 @@ export class StoreAccess {
   }
 
   /** Waits for a request to the store. No other poll is due before `take` was called. */
-  request<T>(question: Promise<T>, take: (answer: T) => void): void {
+  request<T>(question: Promise<T>, take: (response: T) => void): void {
     this.#isReading = true;
-    const done = (answer: T): void => {
+    const done = (response: T): void => {
       this.#isReading = false;
-      this.health.answered();
-      take(answer);
+      this.health.responded();
+      take(response);
     };
     const failed = (error: unknown): void => {
       if (error instanceof UnknownFormatError) throw error;

@@ -41,7 +41,7 @@ export class StoreHealth {
   }
 
   /** To be called after a successful read, which is possible from a full store too. */
-  answered(): void {
+  responded(): void {
     if (this.#fault === "unreachable") this.written();
   }
 
@@ -64,7 +64,7 @@ function reasonOf(error: unknown): string {
 }
 
 /** The error for clients. @param fault its number @returns `undefined` if there is no fault */
-export function refusalFor(type: string, fault: number): string | undefined {
+export function rejectionFor(type: string, fault: number): string | undefined {
   const kind = FAULTS[fault - 1];
   return kind && `not executed: storage ${type} ${ADVICE[kind]}`;
 }

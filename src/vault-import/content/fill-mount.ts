@@ -5,7 +5,7 @@ import { canonicalPath } from "#lib/http/request-target.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./bring-mounts.ts";
+import type { Came } from "./copy-mounts.ts";
 import { onlyGrants, type WatchedRecord } from "./dropped-restrictions.ts";
 import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
@@ -84,7 +84,7 @@ function importedMount(
   local: LocalChanges,
 ): ImportedMount {
   /** Path of the last write, if it stays behind: it is not counted. */
-  let refused: string | undefined;
+  let rejected: string | undefined;
   /** Whether the last write failed: then nothing of its record was imported. */
   let hasFailed = false;
   /** Whether the last import had the record that is being converted. */
@@ -112,20 +112,20 @@ function importedMount(
           await core.request("update", entry.path + path, parameters);
         },
       );
-      refused = isWritten ? undefined : path;
+      rejected = isWritten ? undefined : path;
       hasFailed = !isWritten;
-      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + path);
+      if (core.failoverwritten(wasImported)) report.overwritten(entry.path + path);
     },
     change: async (work, path) => {
       local.checkWrite(path);
-      if (path !== refused) refused = undefined;
+      if (path !== rejected) rejected = undefined;
       const result = await changeStorage(core, entry, work);
-      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + (path ?? ""));
+      if (core.failoverwritten(wasImported)) report.overwritten(entry.path + (path ?? ""));
       return result;
     },
     came(kind, count) {
-      if (refused === undefined) report.came(kind, count);
-      refused = undefined;
+      if (rejected === undefined) report.came(kind, count);
+      rejected = undefined;
     },
     removed: (kind, count) => report.removed(kind, count),
     canName: (path) => {

@@ -9,7 +9,7 @@ import {
   scopes,
 } from "#core/identity/oidc/provider/provider-records.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { jsonOf, type StoredJson } from "#vault-import/reader/stored-vault.ts";
 import type { ImportPart } from "./import-part.ts";
@@ -17,8 +17,8 @@ import type { ImportPart } from "./import-part.ts";
 interface Kind {
   readonly folder: string;
   readonly title: string;
-  write(storage: View, name: string, stored: StoredJson): void;
-  remove(storage: View, name: string): void;
+  write(storage: StorageView, name: string, stored: StoredJson): void;
+  remove(storage: StorageView, name: string): void;
 }
 
 const KINDS: readonly Kind[] = [
@@ -81,7 +81,7 @@ export async function importApplications(
         if (isGone) remove(storage, name);
         else write(storage, name, jsonOf(value));
       });
-      if (core.takeOverwritten(vault.before?.has(prefix + name)))
+      if (core.failoverwritten(vault.before?.has(prefix + name)))
         report.overwritten(`identity/oidc/${folder}${name}`);
       if (!isGone) report.came(title);
     }

@@ -130,7 +130,7 @@ async function importAuthenticators({ core, vault, report }: ImportPart): Promis
         new Authenticators(transaction, core.namespace).remove({ entityId, formerIds: [] }, methodId),
       );
       report.removed("TOTP authenticators");
-      if (core.takeOverwritten()) report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
+      if (core.failoverwritten()) report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
       continue;
     }
     const secret = decodeBase32(jsonOf(stored).key ?? "");
@@ -139,7 +139,7 @@ async function importAuthenticators({ core, vault, report }: ImportPart): Promis
       new Authenticators(transaction, core.namespace).put(entityId, methodId, secret),
     );
     report.came("TOTP authenticators");
-    if (core.takeOverwritten(vault.before?.has(AUTHENTICATORS + name)))
+    if (core.failoverwritten(vault.before?.has(AUTHENTICATORS + name)))
       report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
   }
 }

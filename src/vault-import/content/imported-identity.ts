@@ -71,7 +71,7 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
       yieldToGroup(records, linked, { own: own.groups, report });
       records.groups.save(undefined, linked);
     });
-    if (core.takeOverwritten()) report.overwritten(`the group ${group.name}`);
+    if (core.failoverwritten()) report.overwritten(`the group ${group.name}`);
     report.came("groups");
   }
   await relinkOwnGroups(options, own.groups);
@@ -164,7 +164,7 @@ async function importEntities(
         );
       records.entities.save(records.entities.byId(entity.id), { ...entity, name });
     });
-    if (core.takeOverwritten()) report.overwritten(`the entity ${entity.name}`);
+    if (core.failoverwritten()) report.overwritten(`the entity ${entity.name}`);
     report.came("entities");
   }
 }

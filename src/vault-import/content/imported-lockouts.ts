@@ -5,7 +5,7 @@ import { StoredLocks } from "#core/lockout/stored-locks.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { decompressed } from "#sdk/vault-format/compression.ts";
-import type { Came } from "./bring-mounts.ts";
+import type { Came } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 
 /** Keys end in `<mount accessor>/<alias name>`; values are the Unix time of the last failed login. */

@@ -1,7 +1,7 @@
 // The mounts of a Vault. They keep their ids, which policies, aliases and quotas refer to.
 
 import { pathAndAbove } from "#core/mounts/mount-names.ts";
-import { bumpMountsGuard, writeMountAccessor } from "#core/mounts/write-mount.ts";
+import { bumpMountsGeneration, writeMountAccessor } from "#core/mounts/write-mount.ts";
 import {
   DEFAULT_MOUNT_CONFIG,
   type MountConfig,
@@ -118,7 +118,7 @@ export function writeImportedMount(transaction: Transaction, entry: MountEntry):
   const { namespace } = storedAt(entry);
   transaction.write(mountRecord, mountKey(namespace, entry.path), entry);
   writeMountAccessor(transaction, namespace, entry);
-  bumpMountsGuard(transaction);
+  bumpMountsGeneration(transaction);
 }
 
 /** Built-in mounts are kept and get the old accessor, which aliases may refer to. */

@@ -6,7 +6,7 @@ import type { DryRun, LocalState } from "#backup/staging/dry-run.ts";
 import { EMPTY_BYTES, sameBytes } from "#lib/base/bytes.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./bring-mounts.ts";
+import type { Came } from "./copy-mounts.ts";
 import { attemptRestriction, failureOf, type ImportPart } from "./import-part.ts";
 import { changeStorage, mountData, type RecordVisitor } from "./mount-access.ts";
 
@@ -50,7 +50,7 @@ export class LocalChanges {
     for (const path of this.#untraced)
       await attemptRestriction(report, `the deletion of ${entry.path}${path}`, async () => {
         await core.request("delete", entry.path + path, {});
-        if (core.takeOverwritten()) report.overwritten(entry.path + path);
+        if (core.failoverwritten()) report.overwritten(entry.path + path);
       });
   }
 

@@ -5,7 +5,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import type { ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { decompressed } from "#sdk/vault-format/compression.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./bring-mounts.ts";
+import type { Came } from "./copy-mounts.ts";
 import { ACCESS_RECORDS, WatchedRecord } from "./dropped-restrictions.ts";
 import type { ImportPart } from "./import-part.ts";
 
@@ -70,7 +70,7 @@ export async function changeStorage<T>(
   const { result } = await core.run((transaction) => {
     const open = core.parts.router.findMount(core.namespace, entry.path);
     if (!open) throw new TypeError("opened an imported mount");
-    const credentials = core.parts.outside.effects.credentials(transaction, core.namespace, open);
+    const credentials = core.parts.effectServices.effects.credentials(transaction, core.namespace, open);
     const where = { namespace: core.namespace, uuid: entry.uuid };
     return work({ ...viewsOfMount(transaction, where, core.thread.cache), credentials });
   });

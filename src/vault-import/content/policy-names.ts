@@ -5,7 +5,7 @@ import type { Rule } from "#core/policies/document/rule.ts";
 import { storedNames } from "#core/policies/policy-store.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./bring-mounts.ts";
+import type { Came } from "./copy-mounts.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
 import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
 import { POLICIES } from "./imported-settings.ts";

@@ -6,7 +6,7 @@ import type { Rule } from "#core/policies/document/rule.ts";
 import { pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";
 import { type NamespaceRecord, namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { BUILT_IN, type Came } from "./bring-mounts.ts";
+import { BUILT_IN, type Came } from "./copy-mounts.ts";
 import { FormerMounts } from "./former-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";

@@ -5,7 +5,7 @@ import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { credentialPrefix, credentialRecord } from "#core/effects/credential-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { ImportChoice } from "../import-choice.ts";
-import type { Came } from "./bring-mounts.ts";
+import type { Came } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 
 export async function checkSharedCredentials(
@@ -13,7 +13,7 @@ export async function checkSharedCredentials(
   came: readonly Came[],
   { allowsRotation }: ImportChoice,
 ): Promise<void> {
-  if (core.parts.outside.effectsOwner.holdReason() !== undefined) return;
+  if (core.parts.effectServices.effectsOwner.holdReason() !== undefined) return;
   for (const { entry } of came) {
     const { path, accessor, plugin } = entry;
     // A plugin's storage is opaque, so any plugin may have a rotation scheduled.

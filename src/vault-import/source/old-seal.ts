@@ -3,7 +3,7 @@
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import { readSealsOfText } from "#config/seal-text.ts";
 import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { EnvelopeSeal } from "#seals/envelope-seal.ts";
 import { sealedByOpenBao } from "#seals/pkcs11/sealed-by-token.ts";
 import { nodeKeySources, readStaticKey } from "#seals/static-key.ts";
@@ -24,7 +24,7 @@ export async function rootKeyOfSeal(
   openSeal: OpenSeal,
 ): Promise<Uint8Array | undefined> {
   if (text === undefined)
-    refuse(
+    throwInvalidRequest(
       `the old server is unsealed by ${type}: its recovery keys cannot decrypt the data; pass its seal block with -seal`,
     );
   const named = sealIn(text, type);
@@ -42,7 +42,7 @@ function sealIn(text: string, type: string): NamedSeal {
   // Units of systemd often keep the token of the seal apart from its block.
   const advice =
     "if the old server has this setting in its environment, such as vault.env, write it into the block";
-  return refuse(
+  return throwInvalidRequest(
     problem ? `the seal block cannot be used: ${problem}; ${advice}` : `it has no seal "${type}"`,
   );
 }
@@ -69,7 +69,7 @@ async function opened(
       return rootKeyIn(await seal.decryptForeign(sealedByOpenBao(wrapped, options)));
     return openWrapped(await dataKey(seal, wrapped, options), wrapped);
   } catch (error) {
-    return refuse(
+    return throwInvalidRequest(
       `the seal ${options.type} cannot decrypt the old server's root key: ${(error as Error).message}`,
     );
   } finally {
@@ -87,6 +87,6 @@ async function dataKey(
     return seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId: `${options.keyName}/${keyId}` });
   if (options.type !== "alicloudkms")
     return seal.decryptForeign({ ciphertext: encodeBase64(encryptedKey), keyId });
-  const answer = await seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId });
-  return answer.length === 32 ? answer : (decodeBase64(utf8Text(answer)) ?? answer);
+  const response = await seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId });
+  return response.length === 32 ? response : (decodeBase64(utf8Text(response)) ?? response);
 }

@@ -1,7 +1,7 @@
 // Reads what a client sends for an import: a length, keys as JSON, and the data, which stay encrypted.
 import { concatBytes, decodeBase64, decodeHex, EMPTY_BYTES, uint32At, utf8Text } from "#lib/base/bytes.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { ShamirError } from "#lib/crypto/shamir/share-counts.ts";
 import { KEYRING, VaultBarrier } from "#sdk/vault-format/vault-barrier.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
@@ -94,11 +94,11 @@ async function readKeys(parts: AsyncIterator<Uint8Array>): Promise<{ keys: Impor
   for (;;) {
     const size = read.length < 4 ? undefined : uint32At(read, 0);
     if (size !== undefined && size > MAX_KEYS_BYTES)
-      refuse("the request does not start with the keys of the data");
+      throwInvalidRequest("the request does not start with the keys of the data");
     if (size !== undefined && read.length >= 4 + size)
       return { keys: parsed(read.subarray(4, 4 + size)), rest: read.subarray(4 + size) };
     const { value, done } = await parts.next();
-    if (done) refuse("the request is incomplete: it ends before the data");
+    if (done) throwInvalidRequest("the request is incomplete: it ends before the data");
     read = concatBytes(read, value);
   }
 }
@@ -107,7 +107,7 @@ function parsed(bytes: Uint8Array): ImportKeys {
   try {
     return JSON.parse(utf8Text(bytes)) as ImportKeys;
   } catch {
-    return refuse("the request does not start with the keys of the data");
+    return throwInvalidRequest("the request does not start with the keys of the data");
   }
 }
 
@@ -152,7 +152,7 @@ async function unlock(
   const read = (key: string): Uint8Array | undefined => store.getRaw(key);
   const keyring = read(KEYRING);
   const old = sealConfigOf(read);
-  if (!keyring || !old) return refuse("this is not Vault data: core/keyring is missing");
+  if (!keyring || !old) return throwInvalidRequest("this is not Vault data: core/keyring is missing");
   const rootKey =
     old.type === "shamir"
       ? ofShares(shares, old.threshold, read)
@@ -160,14 +160,17 @@ async function unlock(
   const barrier = rootKey && VaultBarrier.unlock(rootKey, keyring);
   rootKey?.fill(0);
   return (
-    barrier ?? refuse(`the ${old.type === "shamir" ? "unseal keys do" : "seal does"} not belong to this data`)
+    barrier ??
+    throwInvalidRequest(
+      `the ${old.type === "shamir" ? "unseal keys do" : "seal does"} not belong to this data`,
+    )
   );
 }
 
 function ofShares(texts: readonly string[], threshold: number, read: ReadEntry): Uint8Array | undefined {
   const shares = texts.map(shareOf);
   if (shares.length < threshold)
-    refuse(`${threshold} unseal keys of the old server are needed, ${shares.length} were given`);
+    throwInvalidRequest(`${threshold} unseal keys of the old server are needed, ${shares.length} were given`);
   return combined(shares.slice(0, threshold), read);
 }
 
@@ -176,7 +179,7 @@ function combined(shares: readonly Uint8Array[], read: ReadEntry) {
     return rootKeyOfShares(shares, read);
   } catch (error) {
     if (error instanceof ShamirError)
-      return refuse(`the unseal keys do not match each other: ${error.message}`);
+      return throwInvalidRequest(`the unseal keys do not match each other: ${error.message}`);
     throw error;
   }
 }
@@ -184,6 +187,8 @@ function combined(shares: readonly Uint8Array[], read: ReadEntry) {
 function shareOf(text: string, at: number): Uint8Array {
   const key = pastedKey(text);
   return (
-    decodeHex(key) ?? decodeBase64(key) ?? refuse(`unseal key ${at + 1} is neither hexadecimal nor base64`)
+    decodeHex(key) ??
+    decodeBase64(key) ??
+    throwInvalidRequest(`unseal key ${at + 1} is neither hexadecimal nor base64`)
   );
 }

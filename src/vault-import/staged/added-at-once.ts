@@ -1,14 +1,14 @@
 // Commits a small import with a single log entry. Larger ones rebuild the whole state of each node.
 
 import { type ProposalNeeds, proposeConfirmed } from "#backup/propose-confirmed.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { REQUEST_NOTE, type RequestNote } from "#core/state/write-note.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Write } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import { UNANNOUNCED } from "#storage/shared/event-ring.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
-import type { CommitGuard } from "./plan-base.ts";
+import type { CheckedCommit } from "./plan-base.ts";
 
 /** For the numbers beside each record, and around all of them. */
 const AROUND_RECORD_BYTES = 32;
@@ -18,12 +18,12 @@ const NOTE: RequestNote = { path: "", accessor: "", operation: "import" };
 
 interface Options {
   readonly maxEntryBytes: number;
-  readonly guard: CommitGuard;
+  readonly guard: CheckedCommit;
 }
 
 /** @returns false when one entry cannot hold the changes: nothing was written. @throws VaultError */
 export async function addedAtOnce(
-  needs: ProposalNeeds & Pick<ThreadResources, "status">,
+  needs: ProposalNeeds & Pick<CoreResources, "status">,
   staged: LevelStore,
   { maxEntryBytes, guard }: Options,
 ): Promise<boolean> {

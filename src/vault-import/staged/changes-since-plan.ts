@@ -3,13 +3,13 @@
 import { OF_PEOPLE } from "#backup/staging/staged-store.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 
 interface Options {
-  readonly thread: Pick<ThreadResources, "store" | "cache">;
+  readonly thread: Pick<CoreResources, "store" | "cache">;
   readonly mounts: Mounts;
   /** What the import will write. */
   readonly staged: LevelStore;

@@ -4,13 +4,13 @@
 
 import { CheckFailedError } from "#backup/propose-confirmed.ts";
 import { leaseRecord } from "#core/leases/lease-entry.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
-import { POLICIES_GUARD } from "#core/policies/policy-record.ts";
-import { MOUNTS_GUARD } from "#core/state/mount-entry.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { POLICIES_GENERATION_KEY } from "#core/policies/policy-record.ts";
+import { MOUNTS_GENERATION_KEY } from "#core/state/mount-entry.ts";
 import { tokenRecord } from "#core/state/token-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
@@ -24,10 +24,10 @@ interface Plan {
   readonly base: LevelStore;
 }
 
-type Thread = Pick<ThreadResources, "store" | "barrier" | "logTimeMs" | "pause">;
+type Thread = Pick<CoreResources, "store" | "barrier" | "logTimeMs" | "pause">;
 
 /** Runs `commit`, which must propose the checks with its writes. */
-export type CommitGuard = (commit: (checks: readonly Check[]) => Promise<unknown>) => Promise<void>;
+export type CheckedCommit = (commit: (checks: readonly Check[]) => Promise<unknown>) => Promise<void>;
 
 const NO_ELEMENT = new Uint8Array(ELEMENT_BYTES);
 const BATCH = 500;
@@ -46,8 +46,10 @@ const SECRET_ID = /^logical\/[^/]+\/[^/]+\/secret-id\/[\da-f]{32}\//;
 const DERIVED = /^(?:token-(?:accessor|parent|login)|lease-index)\//;
 
 /** The plan's checks of paths and access read all mounts, and those of a full import all policies. */
-function guardsOf(staged: KvReader): string[] {
-  return staged.get(IMPORTED_KEY) ? [MOUNTS_GUARD, POLICIES_GUARD] : [MOUNTS_GUARD];
+function generationKeysOf(staged: KvReader): string[] {
+  return staged.get(IMPORTED_KEY)
+    ? [MOUNTS_GENERATION_KEY, POLICIES_GENERATION_KEY]
+    : [MOUNTS_GENERATION_KEY];
 }
 
 /** @param live the cluster's state from before the conversion @param read keys that were only read */
@@ -59,7 +61,7 @@ export async function recordBase(
     base.write(
       keys.map((key) => ({ key, value: encodeStored(versionIn(live, key), NO_ELEMENT, EMPTY_BYTES) })),
     );
-  const keys = guardsOf(staged);
+  const keys = generationKeysOf(staged);
   for (const source of [read, sharedKeys(live, staged, "")])
     for await (const key of source) if (keys.push(key) >= BATCH) await save(keys.splice(0));
   await save(keys);
@@ -69,7 +71,7 @@ export async function recordBase(
 export async function commitIfCurrent(
   thread: Thread,
   plan: Plan,
-  commit: Parameters<CommitGuard>[0],
+  commit: Parameters<CheckedCommit>[0],
 ): Promise<void> {
   const keys = await scan(thread, plan);
   for (let attempt = 1; ; attempt++) {
@@ -117,7 +119,7 @@ function versionIn(store: KvReader, key: string): number {
 function rejectChanged(key: string): never {
   // The rest of a key may be a secret, such as the ID of a cubbyhole.
   const kind = key.startsWith("guard/") ? key.split("/").at(-1) : `${key.split("/")[0]} records`;
-  return refuse(
+  return throwInvalidRequest(
     `not imported: data that the plan depends on (${kind}) has changed in this cluster since the plan: import again`,
   );
 }

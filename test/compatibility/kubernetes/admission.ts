@@ -49,8 +49,8 @@ export function admissionStories(on: () => KubernetesStage): void {
         ],
       );
       await cluster.kubectl("delete pod web -n strict --now");
-      const refused = cluster.apply(pod('vault.hashicorp.com/agent-limits-mem: "128MB"'));
-      await assert.rejects(refused, /agent-limits-mem is "128MB": write a quantity/);
+      const rejected = cluster.apply(pod('vault.hashicorp.com/agent-limits-mem: "128MB"'));
+      await assert.rejects(rejected, /agent-limits-mem is "128MB": write a quantity/);
     });
   });
 }

@@ -76,9 +76,9 @@ export function pagePodStories(on: () => KubernetesStage): void {
       ];
       for (const [binding, reason] of broken) {
         await on().write("auth/kubernetes/role/web", binding);
-        const refused = on().run(["agent", `-config=${config}`]);
-        await until(String(reason), () => reason.test(refused.output) || undefined, START_MS);
-        await refused.end("SIGTERM");
+        const rejected = on().run(["agent", `-config=${config}`]);
+        await until(String(reason), () => reason.test(rejected.output) || undefined, START_MS);
+        await rejected.end("SIGTERM");
       }
     });
   });

@@ -19,8 +19,8 @@ export async function stage(subject: EngineSubject): Promise<TestCore> {
   return first.succeeded({ ...disk, store: disk.store.snapshot(), clock });
 }
 
-async function prepare({ engine, mount, outside, prepare }: EngineSubject): Promise<TestCore> {
-  const core = await aCore({ engines: [engine], mounts: [mount], ...(outside && { outside }) });
+async function prepare({ engine, mount, egress, prepare }: EngineSubject): Promise<TestCore> {
+  const core = await aCore({ engines: [engine], mounts: [mount], ...(egress && { egress }) });
   await prepare(core);
   return core;
 }

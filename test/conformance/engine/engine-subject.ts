@@ -1,6 +1,7 @@
 // The description of an engine for the engine contract.
+
+import type { Egress } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestMount } from "#test/core-harness/test-mount.ts";
 
@@ -14,7 +15,7 @@ export interface EngineSubject {
   /** By path: further values without which other settings have no effect. */
   settings?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** Answers what the engine asks of other servers. Default: they are unreachable. */
-  outside?: () => Outside;
+  egress?: () => Egress;
   /** Makes what the samples name. */
   prepare(core: TestCore): Promise<void>;
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { bodyFields, type Declared, declaredBy, stage } from "./engine-stage.ts";
 import type { EngineCase, EngineSubject } from "./engine-subject.ts";
 
@@ -79,11 +79,11 @@ async function withUnknown(subject: EngineSubject): Promise<void> {
   }
 }
 
-function evaluate({ title }: Declared, answer: TestAnswer, field = ""): void {
+function evaluate({ title }: Declared, response: TestResponse, field = ""): void {
   const what = `${title} ${field}`;
   // Terraform looks for 500 where the role of an accessor is gone.
-  const isGone = answer.status === 500 && /^role "[^"]*" does not exist$/.test(answer.errors[0] ?? "");
-  assert.ok(answer.status < 500 || isGone, `${what}: ${answer.status}, ${String(answer.thrown)}`);
-  const said = JSON.stringify([answer.errors, answer.warnings]);
+  const isGone = response.status === 500 && /^role "[^"]*" does not exist$/.test(response.errors[0] ?? "");
+  assert.ok(response.status < 500 || isGone, `${what}: ${response.status}, ${String(response.thrown)}`);
+  const said = JSON.stringify([response.errors, response.warnings]);
   assert.ok(!said.includes(CANARY), `${what} repeats a value: ${said}`);
 }

@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from "node:util";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestRequest } from "#test/core-harness/test-request.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { bodyFields, type Declared, declaredBy, stage } from "./engine-stage.ts";
 import type { EngineCase, EngineSubject } from "./engine-subject.ts";
 import { HAVE_DEFAULTS, isReadDifferently } from "./read-back-exceptions.ts";
@@ -38,7 +38,7 @@ const PAGE = ["after", "limit"];
 
 /** Whoever asks the engine under test. */
 export interface Client {
-  request(request: TestRequest): Promise<Pick<TestAnswer, "status" | "errors" | "data">>;
+  request(request: TestRequest): Promise<Pick<TestResponse, "status" | "errors" | "data">>;
 }
 
 async function kept(subject: EngineSubject): Promise<void> {

@@ -1,8 +1,8 @@
 // Handlers collect writes and may run again: nothing happens but what they return, and only where they may write.
 import assert from "node:assert/strict";
 import type { Proposal } from "#storage/consensus.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { type Declared, declaredBy, keysOf, stage } from "./engine-stage.ts";
 import type { EngineCase, EngineSubject } from "./engine-subject.ts";
 
@@ -14,7 +14,7 @@ export function writeCases(subject: EngineSubject): EngineCase[] {
     },
     { name: "what is declared to only read proposes nothing", check: () => readOnly(subject) },
     { name: "all that is written lies below the mount", check: () => confined(subject) },
-    { name: "a write that was not executed leaves nothing behind", check: () => refusedWrites(subject) },
+    { name: "a write that was not executed leaves nothing behind", check: () => rejectedWrites(subject) },
   ];
 }
 
@@ -23,7 +23,7 @@ async function retried(subject: EngineSubject): Promise<void> {
     const plain = await stage(subject);
     const expected = await plain.request(declared.request);
     const contended = await stage(subject);
-    contended.consensus.refuseNext(1, { kind: "conflict", key: "made up" });
+    contended.consensus.rejectNext(1, { kind: "conflict", key: "made up" });
     const actual = await contended.request(declared.request);
     assert.deepEqual(comparable(actual), comparable(expected), declared.title);
     assert.equal(keysOf(contended, subject).length, keysOf(plain, subject).length, declared.title);
@@ -43,7 +43,7 @@ async function looks(core: TestCore, subject: EngineSubject): Promise<unknown[]>
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /** Without what is random in every answer. */
-function comparable({ status, data, auth, warnings, errors }: TestAnswer): unknown {
+function comparable({ status, data, auth, warnings, errors }: TestResponse): unknown {
   const plain = data && JSON.parse(JSON.stringify(data).replace(UUID, "<uuid>"));
   return { status, data: plain, warnings, errors, policies: auth?.policies, lease: auth?.lease_duration };
 }
@@ -77,12 +77,12 @@ async function confined(subject: EngineSubject): Promise<void> {
   }
 }
 
-async function refusedWrites(subject: EngineSubject): Promise<void> {
+async function rejectedWrites(subject: EngineSubject): Promise<void> {
   const core = await stage(subject);
   const before = keysOf(core, subject);
   for (const declared of declaredBy(subject).filter(({ writes }) => writes)) {
     if (!(await wouldWrite(subject, declared))) continue;
-    core.consensus.refuseNext(1, { kind: "not-leader" });
+    core.consensus.rejectNext(1, { kind: "not-leader" });
     const { status } = await core.request(declared.request);
     assert.equal(status, 503, declared.title);
   }

@@ -8,7 +8,7 @@ import { gzipSync } from "node:zlib";
 import { X509Certificate, X509Crl } from "@peculiar/x509";
 import { parse as parseCsv } from "csv-parse/sync";
 import { readRequest } from "#integrations/kmip/message/messages.ts";
-import { KmipRefusal } from "#integrations/kmip/message/refusal.ts";
+import { KmipRejection } from "#integrations/kmip/message/rejection.ts";
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
@@ -50,7 +50,7 @@ fuzz("KMIP TTLV", {
     Buffer.from(hex, "hex"),
   ),
   parse: readRequest,
-  rejectsWith: KmipRefusal,
+  rejectsWith: KmipRejection,
 });
 
 fuzz("BER", { samples: DER, parse: derOf, rejectsWith: RangeError });
@@ -106,7 +106,7 @@ fuzz("templates", {
   ],
   parse: (input) =>
     new Template(input).render({
-      vaultAnswer: () => undefined,
+      vaultResponse: () => undefined,
       environmentVariable: () => "value",
       files: { read: () => new Uint8Array(), write: () => {} },
       nowMs: () => 0,

@@ -48,7 +48,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "secrets/nomad.md": "a server of Nomad",
   "reference/performance.md": "benches that take minutes",
   "auth/oidc.md": "test/docs/oidc.test.ts",
-  "operate/disaster-recovery.md": "test/integration/cluster/take-over.test.ts",
+  "operate/disaster-recovery.md": "test/integration/cluster/failover.test.ts",
   "get-started/quick-start.md": "typed before all others",
   "internals/writing-an-engine.md": "test/docs/writing-an-engine.test.ts",
 };

@@ -135,19 +135,19 @@ describe("snapshots in buckets of Amazon", { skip: minioMissing() }, () => {
   });
 
   test("what is wrong is told in the words of S3", async (t) => {
-    const refusal = async (changes: StorageValues<"aws-s3">) => {
+    const rejection = async (changes: StorageValues<"aws-s3">) => {
       const storage = await opened(changes);
       return await storage.keep(file, "nightly-9.snap").then(
         () => "none",
         (error: Error) => error.message,
       );
     };
-    assert.match(await refusal({ aws_s3_bucket: "nowhere" }), /returned 404 NoSuchBucket/);
-    assert.match(await refusal({ aws_secret_access_key: "wrong" }), /returned 403 SignatureDoesNotMatch/);
-    assert.match(await refusal({ aws_access_key_id: "nobody" }), /returned 403 InvalidAccessKeyId/);
-    assert.match(await refusal({ aws_s3_endpoint: "http://127.0.0.1:1" }), /connection refused/);
+    assert.match(await rejection({ aws_s3_bucket: "nowhere" }), /returned 404 NoSuchBucket/);
+    assert.match(await rejection({ aws_secret_access_key: "wrong" }), /returned 403 SignatureDoesNotMatch/);
+    assert.match(await rejection({ aws_access_key_id: "nobody" }), /returned 403 InvalidAccessKeyId/);
+    assert.match(await rejection({ aws_s3_endpoint: "http://127.0.0.1:1" }), /connection refused/);
     const { now } = Date;
     t.mock.method(Date, "now", () => now() - 3_600_000);
-    assert.match(await refusal({}), /returned 403 RequestTimeTooSkewed/);
+    assert.match(await rejection({}), /returned 403 RequestTimeTooSkewed/);
   });
 });

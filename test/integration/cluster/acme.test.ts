@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync, randomInt, X509Certificate } from "node:crypto";
 import { after, describe, test } from "node:test";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
-import { ACME_BASE, type AcmeAnswer, AcmeClient, type AcmeServer, show } from "#test/acme/acme-client.ts";
+import { ACME_BASE, AcmeClient, type AcmeResponse, type AcmeServer, show } from "#test/acme/acme-client.ts";
 import { Certbot } from "#test/acme/certbot.ts";
 import { Hosts } from "#test/acme/hosts.ts";
 import { LoadBalancer } from "#test/cluster/load-balancer.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 import { foreignTool } from "../../compatibility/foreign-tool.ts";
 
@@ -221,13 +221,13 @@ class AnyNode implements AcmeServer {
     this.#cluster = cluster;
   }
 
-  async request({ method, path }: { method: "GET"; path: string }): Promise<AcmeAnswer> {
-    return answerOf(await this.#next.send({ method, path: `/v1/${path}` }));
+  async request({ method, path }: { method: "GET"; path: string }): Promise<AcmeResponse> {
+    return responseOf(await this.#next.send({ method, path: `/v1/${path}` }));
   }
 
-  async post(path: string, body: Record<string, string>): Promise<AcmeAnswer> {
+  async post(path: string, body: Record<string, string>): Promise<AcmeResponse> {
     const headers = { "Content-Type": "application/jose+json" };
-    return answerOf(await this.#next.send({ method: "POST", path: `/v1/${path}`, body, headers }));
+    return responseOf(await this.#next.send({ method: "POST", path: `/v1/${path}`, body, headers }));
   }
 
   get #next() {
@@ -236,7 +236,7 @@ class AnyNode implements AcmeServer {
   }
 }
 
-function answerOf({ status, headers, text }: HttpAnswer): AcmeAnswer {
+function responseOf({ status, headers, text }: HttpResponse): AcmeResponse {
   const isJson = String(headers["content-type"]).includes("json");
   return {
     status,

@@ -59,8 +59,8 @@ async function startAllAgain(): Promise<number> {
   await Promise.all(cluster.nodes.map((node) => node.start()));
   const node = cluster.node(1);
   await until("a read is answered", async () => {
-    const answer = await cluster.root(node).get("/v1/kv/a");
-    return answer.status === 200 ? answer.data.n === 1 : undefined;
+    const response = await cluster.root(node).get("/v1/kv/a");
+    return response.status === 200 ? response.data.n === 1 : undefined;
   });
   const tookMs = performance.now() - startedMs;
   await cluster.whole();

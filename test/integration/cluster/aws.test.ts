@@ -68,15 +68,15 @@ describe("aws", { skip: motoMissing() }, async () => {
       .filter((name) => /^vault-/.test(name));
   };
   const leases = async (): Promise<string[]> => {
-    const answer = await (await client()).list("/v1/sys/leases/lookup/aws/creds/web");
-    return answer.status === 200 ? answer.json.data.keys : [];
+    const response = await (await client()).list("/v1/sys/leases/lookup/aws/creds/web");
+    return response.status === 200 ? response.json.data.keys : [];
   };
 
   test("no account is without a lease, and none outlives it", { timeout: 1_800_000 }, async () => {
     const given: Keys[] = [];
     const ask = async () => {
-      const answer = (await (await client()).get("/v1/aws/creds/web")).expect(200);
-      given.push({ id: answer.json.data.access_key, secret: answer.json.data.secret_key });
+      const response = (await (await client()).get("/v1/aws/creds/web")).expect(200);
+      given.push({ id: response.json.data.access_key, secret: response.json.data.secret_key });
     };
     for (const cut of ISSUE) await killLeaderAt(cut, ask);
     await ask();
@@ -106,12 +106,12 @@ describe("aws", { skip: motoMissing() }, async () => {
       while (!isDone) {
         await delay(200);
         const node = cluster.running[seen.size % cluster.running.length] ?? cluster.node(0);
-        const answer = await cluster
+        const response = await cluster
           .root(node)
           .get("/v1/aws/static-creds/robot")
           .catch(() => undefined);
-        if (answer?.status !== 200) continue;
-        const { access_key: id, secret_key: secret } = answer.json.data;
+        if (response?.status !== 200) continue;
+        const { access_key: id, secret_key: secret } = response.json.data;
         seen.add(id);
         assert.ok(await moto.callerOf({ id, secret }), `key number ${seen.size} works`);
       }

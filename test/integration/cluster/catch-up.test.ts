@@ -8,7 +8,7 @@ test("a node that lost its disk takes the state over while writes go on, in litt
   t.diagnostic(JSON.stringify(figures));
   assert.ok(figures.isBySnapshot);
   assert.ok(figures.writesMeanwhile > 0);
-  assert.ok(figures.giverMib < 150, `${figures.giverMib} MiB`);
+  assert.ok(figures.delegatorMib < 150, `${figures.delegatorMib} MiB`);
   assert.ok(figures.takerMib < 150, `${figures.takerMib} MiB`);
 });
 

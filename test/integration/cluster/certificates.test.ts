@@ -60,7 +60,7 @@ async function standingAt(
     { host: "127.0.0.1", port, pins: [await shownBy(asked, "cluster")] },
     { lineage: ids, members: undefined, incarnation },
     { credentials, timeoutMs: 2000, wallMs: Date.now() },
-  ).then((reply) => reply?.status);
+  ).then((response) => response?.status);
 }
 
 test("every node shows another certificate, no request fails, nobody else is elected, the old ones are strangers'", async (t) => {

@@ -7,7 +7,7 @@ import { after, before, describe, test } from "node:test";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { FakedClocks, missingClocks } from "#test/cluster/faked-clocks.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 
 const HOUR_SECONDS = 3600;
@@ -101,9 +101,9 @@ class Token {
 
   async isAlive(): Promise<void> {
     for (const node of this.#cluster.nodes) {
-      const answer = await this.#lookUpAt(node);
+      const response = await this.#lookUpAt(node);
       const expected = this.#ttlSeconds - this.#ageSeconds;
-      const { ttl } = answer.expect(200).data;
+      const { ttl } = response.expect(200).data;
       assert.ok(Math.abs(ttl - expected) < 30, `${node.name} gives it ${ttl} s, not ${expected}`);
     }
   }
@@ -113,10 +113,10 @@ class Token {
   }
 
   /** A busy machine may change its leader at any time: then no node knows. */
-  #lookUpAt(node: ClusterNode): Promise<HttpAnswer> {
+  #lookUpAt(node: ClusterNode): Promise<HttpResponse> {
     return until(`${node.name} knows`, async () => {
-      const answer = await node.as(this.#secret).get("/v1/auth/token/lookup-self");
-      return answer.status === 503 ? undefined : answer;
+      const response = await node.as(this.#secret).get("/v1/auth/token/lookup-self");
+      return response.status === 503 ? undefined : response;
     });
   }
 
@@ -125,8 +125,8 @@ class Token {
     const latestSeconds = Math.max(this.#ttlSeconds, this.#ageSeconds) + 10;
     await until("the token's end", async () => {
       const [node] = this.#cluster.nodes;
-      const answer = await node?.as(this.#secret).get("/v1/auth/token/lookup-self");
-      return answer?.status === 403 || undefined;
+      const response = await node?.as(this.#secret).get("/v1/auth/token/lookup-self");
+      return response?.status === 403 || undefined;
     });
     const age = this.#ageSeconds;
     assert.ok(age > this.#ttlSeconds - 1 && age < latestSeconds, `it died after ${age} s`);

@@ -24,9 +24,9 @@ class WaitingClient {
       const notificationId = this.numbers.at(-1) ?? -1;
       const notifications = JSON.stringify([{ namespaceName: "application", notificationId }]);
       const query = new URLSearchParams({ appId: "shop", cluster: "default", notifications });
-      const answer = await fetch(`${this.#address}/notifications/v2?${query}`);
-      if (answer.status !== 200) continue;
-      const [news] = (await answer.json()) as [{ notificationId: number }];
+      const response = await fetch(`${this.#address}/notifications/v2?${query}`);
+      if (response.status !== 200) continue;
+      const [news] = (await response.json()) as [{ notificationId: number }];
       const read = await fetch(`${this.#address}/configs/${PLACE}`);
       if (read.status !== 200) continue;
       this.numbers.push(news.notificationId);

@@ -10,7 +10,7 @@ import { until } from "#test/until.ts";
 const ACCOUNTS = 80;
 const ASKING = 8;
 /** Until a client that was refused asks again: nodes without a leader refuse at once. */
-const REFUSED_MS = 50;
+const REJECTED_MS = 50;
 /** Work that a killed leader has left is due 40 seconds later, and looked for once more 150 seconds after that. */
 const ABANDONED_AFTER_MS = 300_000;
 const ROLE = {
@@ -36,12 +36,12 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
     const ask = async (at: number): Promise<void> => {
       for (let turn = at; given.size < ACCOUNTS; turn++) {
         const node = cluster.running[turn % cluster.running.length] ?? cluster.node(0);
-        const answer = await cluster
+        const response = await cluster
           .root(node)
           .get("/v1/database/creds/reader")
           .catch(() => undefined);
-        if (answer?.status === 200) given.add(answer.json.data.username);
-        else await delay(REFUSED_MS);
+        if (response?.status === 200) given.add(response.json.data.username);
+        else await delay(REJECTED_MS);
       }
     };
     const asking = Promise.all(Array.from({ length: ASKING }, (_, at) => ask(at)));
@@ -52,8 +52,10 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
     await asking;
     await cluster.whole();
     const leases = async (): Promise<string[]> => {
-      const answer = await cluster.root(cluster.node(0)).list("/v1/sys/leases/lookup/database/creds/reader");
-      return answer.status === 200 ? answer.json.data.keys : [];
+      const response = await cluster
+        .root(cluster.node(0))
+        .list("/v1/sys/leases/lookup/database/creds/reader");
+      return response.status === 200 ? response.json.data.keys : [];
     };
     await until(
       "as many accounts as leases",
@@ -113,8 +115,8 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
       await until(
         "the stored password works",
         async () => {
-          const answer = await cluster.root(await cluster.leader()).get("/v1/database/static-creds/robot");
-          return answer.status === 200 && (await server.query("SELECT 1", answer.json.data));
+          const response = await cluster.root(await cluster.leader()).get("/v1/database/static-creds/robot");
+          return response.status === 200 && (await server.query("SELECT 1", response.json.data));
         },
         60_000,
       );

@@ -14,8 +14,8 @@ process.on("exit", (code) => {
 const AUTOPILOT = "/v1/sys/storage/raft/autopilot";
 
 async function configure(settings: object): Promise<void> {
-  const answer = await cluster.root(await cluster.leader()).put(`${AUTOPILOT}/configuration`, settings);
-  answer.expect(200, 204);
+  const response = await cluster.root(await cluster.leader()).put(`${AUTOPILOT}/configuration`, settings);
+  response.expect(200, 204);
 }
 
 test("a dead member stays while the least quorum needs it, and goes when it does not", async () => {

@@ -8,8 +8,8 @@ import { Secret } from "#lib/base/secret.ts";
 import { openAsHolder } from "#seals/holder-secret.ts";
 import { decodeKeyText } from "#seals/key-text.ts";
 import { joinShares } from "#seals/shamir-seal.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 const server = await UnsealedServer.start({ tls: false });
@@ -36,11 +36,11 @@ async function challenge(serverId = WISH.nodeId, pin = WISH.pins[0]): Promise<Ch
   return (await server.anybody.put(`${BOOTSTRAP}/challenge`, asked)).expect(200).data as never;
 }
 
-function answer(joinRequest: JoinRequest, text: string, proof: Uint8Array): Promise<HttpAnswer> {
+function respond(joinRequest: JoinRequest, text: string, proof: Uint8Array): Promise<HttpResponse> {
   return server.anybody.put(`${BOOTSTRAP}/answer`, {
     server_id: joinRequest.nodeId,
     challenge: text,
-    answer: encodeBase64(proof),
+    response: encodeBase64(proof),
     incarnation: String(joinRequest.incarnation),
     cluster_addr: joinRequest.clusterAddr,
     forwarding_addr: joinRequest.forwardingAddr,
@@ -61,17 +61,17 @@ function keyOf({ sealed_secret: sealed }: Challenge): Uint8Array {
 test("a challenge gives the sealed root key to nobody, and a node that asks for one as before is told to be upgraded", async () => {
   const given = await challenge();
   assert.deepEqual(Object.keys(given).sort(), ["challenge", "seal_config", "sealed_secret"]);
-  const refused = await server.anybody.put(`${BOOTSTRAP}/challenge`, { server_id: "old" });
-  assertRefused(refused, 400, /^certificate_sha256: .*older version: install this cluster's version there/);
+  const rejected = await server.anybody.put(`${BOOTSTRAP}/challenge`, { server_id: "old" });
+  assertRejected(rejected, 400, /^certificate_sha256: .*older version: install this cluster's version there/);
 });
 
 test("R20: a wrong answer, a made-up challenge and a name without end are refused", async () => {
   const { challenge: text } = await challenge();
-  assertRefused(await answer(WISH, text, new Uint8Array(32)), 400, "invalid answer given");
-  assertRefused(await answer(WISH, "made-up", new Uint8Array(32)), 400, "invalid answer given");
+  assertRejected(await respond(WISH, text, new Uint8Array(32)), 400, "invalid answer given");
+  assertRejected(await respond(WISH, "made-up", new Uint8Array(32)), 400, "invalid answer given");
   for (const path of ["challenge", "answer"]) {
-    const refused = await server.anybody.put(`${BOOTSTRAP}/${path}`, { server_id: "x".repeat(10_000) });
-    assertRefused(refused, 400, "server id exceeds max length");
+    const rejected = await server.anybody.put(`${BOOTSTRAP}/${path}`, { server_id: "x".repeat(10_000) });
+    assertRejected(rejected, 400, "server id exceeds max length");
   }
 });
 
@@ -81,10 +81,10 @@ test("R20: a used answer repeats the same join and no other; a name that is take
   const key = keyOf(given);
   const proof = proveJoin(key, text, WISH);
   for (const change of [{ incarnation: 78 }, { pins: ["cd".repeat(32)] }, { isNonVoter: false }]) {
-    assertRefused(await answer({ ...WISH, ...change }, text, proof), 400, "invalid answer given");
+    assertRejected(await respond({ ...WISH, ...change }, text, proof), 400, "invalid answer given");
   }
-  (await answer(WISH, text, proof)).expect(200);
-  (await answer(WISH, text, proof)).expect(200);
+  (await respond(WISH, text, proof)).expect(200);
+  (await respond(WISH, text, proof)).expect(200);
   const configuration = await server.root.get("/v1/sys/storage/raft/configuration");
   const servers: { node_id: string; voter: boolean }[] = configuration.expect(200).json.data.config.servers;
   assert.deepEqual(
@@ -94,8 +94,8 @@ test("R20: a used answer repeats the same join and no other; a name that is take
   const own = servers.find(({ voter }) => voter)?.node_id ?? "";
   const other = { ...WISH, incarnation: 79, nodeId: own };
   const second = await challenge(own);
-  assertRefused(
-    await answer(other, second.challenge, proveJoin(keyOf(second), second.challenge, other)),
+  assertRejected(
+    await respond(other, second.challenge, proveJoin(keyOf(second), second.challenge, other)),
     400,
     /is a member, and can be reached/,
   );
@@ -109,8 +109,8 @@ test("R21: who says on the API port that a member has forwarded the request is a
     "X-Vault-Request-Identity": "root",
     "X-Coffer-Member": "1",
   };
-  const refused = await server.anybody.send({ method: "GET", path: "/v1/sys/mounts", headers });
-  assertRefused(refused, 403, /permission denied/);
+  const rejected = await server.anybody.send({ method: "GET", path: "/v1/sys/mounts", headers });
+  assertRejected(rejected, 403, /permission denied/);
 });
 
 test("CVE-2024-8185: challenges are not remembered: thousands of them take no memory", async () => {

@@ -59,8 +59,8 @@ test("keys in hardware", { skip: withoutSoftHsm }, async (t) => {
     (await root.put("/v1/sys/managed-keys/pkcs11/ca/test/sign")).expect(204);
     await writeUntilTaken(root, "/v1/sys/mounts/pki", { type: "pki" });
     const wanted = { common_name: "Root", managed_key_name: "ca" };
-    const refused = (await root.put("/v1/pki/root/generate/kms", wanted)).expect(400);
-    assert.match(refused.text, /allowed_managed_keys does not include ca/);
+    const rejected = (await root.put("/v1/pki/root/generate/kms", wanted)).expect(400);
+    assert.match(rejected.text, /allowed_managed_keys does not include ca/);
     (await root.put("/v1/sys/mounts/pki/tune", { allowed_managed_keys: ["CA"] })).expect(204);
     const made = (
       await root.put("/v1/pki/root/generate/kms", { ...wanted, managed_key_name: "", managed_key_id: UUID })
@@ -205,9 +205,9 @@ test("keys in hardware", { skip: withoutSoftHsm }, async (t) => {
     const root = await leading();
     const [tokens, away] = [join(hsm.folder, "tokens"), join(hsm.folder, "away")];
     renameSync(tokens, away);
-    const refused = await root.put("/v1/pki/issue/web", { common_name: "a.example.org" });
-    assert.equal(refused.status, 502, refused.text);
-    assert.match(refused.text, /HSM rack1/);
+    const rejected = await root.put("/v1/pki/issue/web", { common_name: "a.example.org" });
+    assert.equal(rejected.status, 502, rejected.text);
+    assert.match(rejected.text, /HSM rack1/);
     (await root.get("/v1/pki/roles/web")).expect(200);
     const [restarted] = await cluster.followers();
     assert.ok(restarted);

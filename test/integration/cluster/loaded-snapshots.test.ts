@@ -11,7 +11,7 @@ import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
 import { BUCKET, FakeGcs } from "#test/object-stores/fake-gcs.ts";
 import { KEYS, makeBucket, minioMissing, REGION, startMinio } from "#test/object-stores/minio.ts";
 import { type CommandRun, runCommand } from "#test/run-command.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { startServer } from "#test/server-for-tests.ts";
 import { until } from "#test/until.ts";
@@ -147,16 +147,16 @@ test("the rights are those of today: to recover is neither to read nor to write,
   const id = await loadedId();
   const recovers = await tokenFor('path "old/plain" { capabilities = ["recover"] }');
   const of = (token: string) => root.with({ token });
-  assertRefused(await of(recovers).get(`/v1/old/plain?read_snapshot_id=${id}`), 403, /permission denied/);
+  assertRejected(await of(recovers).get(`/v1/old/plain?read_snapshot_id=${id}`), 403, /permission denied/);
   const elsewhere = { "X-Vault-Recover-Snapshot-Id": id, "X-Vault-Recover-Source-Path": "old/other" };
   const path = "/v1/old/plain";
-  assertRefused(
+  assertRejected(
     await of(recovers).send({ method: "PUT", path, headers: elsewhere }),
     403,
     /permission denied/,
   );
   const copy = `${path}?recover_snapshot_id=${id}&recover_source_path=old/other`;
-  assertRefused(await of(recovers).send({ method: "PUT", path: copy }), 403, /permission denied/);
+  assertRejected(await of(recovers).send({ method: "PUT", path: copy }), 403, /permission denied/);
   assert.equal(
     (await of(recovers).send({ method: "PUT", path: `${path}?recover_snapshot_id=${id}` })).status,
     204,
@@ -165,8 +165,8 @@ test("the rights are those of today: to recover is neither to read nor to write,
     'path "old/*" { capabilities = ["read"] denied_parameters = { "read_snapshot_id" = [] } }',
   );
   assert.equal((await of(reads).get(path)).status, 200);
-  assertRefused(await of(reads).get(`${path}?read_snapshot_id=${id}`), 403, /permission denied/);
-  assertRefused(
+  assertRejected(await of(reads).get(`${path}?read_snapshot_id=${id}`), 403, /permission denied/);
+  assertRejected(
     await of(reads).send({ method: "PUT", path: `${path}?recover_snapshot_id=${id}` }),
     403,
     /permission/,
@@ -185,8 +185,8 @@ test("a namespace gets back its own data, and a new one of the same name nothing
     return made.isDone || undefined;
   });
   await write("gone/sys/mounts/kv", { type: "kv" });
-  const refused = await client.send({ method: "PUT", path: "/v1/gone/kv/a", headers });
-  assertRefused(refused, 400, /gone\/ was deleted and created again/);
+  const rejected = await client.send({ method: "PUT", path: "/v1/gone/kv/a", headers });
+  assertRejected(rejected, 400, /gone\/ was deleted and created again/);
 });
 
 test("recover takes the paths of `kv get`, and finds soft-deleted secrets, lost versions and namespaces", async () => {
@@ -293,16 +293,16 @@ test("tuning by a path below the mount, or with another spelling of a key, obeys
 
 test("a snapshot shows what is stored, and makes nothing new; only one is loaded, and it can be unloaded", async () => {
   const id = await loadedId();
-  const refused = await client.get(`/v1/sys/storage/raft/snapshot?read_snapshot_id=${id}`);
-  assertRefused(refused, 400, /not a stored value/);
-  assertRefused(await client.get(`/v1/old/none?read_snapshot_id=${id}`), 404, "");
-  assertRefused(await client.get("/v1/old/plain?read_snapshot_id=other"), 400, /no loaded snapshot other/);
+  const rejected = await client.get(`/v1/sys/storage/raft/snapshot?read_snapshot_id=${id}`);
+  assertRejected(rejected, 400, /not a stored value/);
+  assertRejected(await client.get(`/v1/old/none?read_snapshot_id=${id}`), 404, "");
+  assertRejected(await client.get("/v1/old/plain?read_snapshot_id=other"), 400, /no loaded snapshot other/);
   const again = { method: "POST", path: LOAD, body: readFileSync(file) };
-  assertRefused(await client.send(again), 400, /already loaded/);
+  assertRejected(await client.send(again), 400, /already loaded/);
   await succeeds(`operator raft snapshot unload ${id}`);
-  assertRefused(await client.get(`/v1/old/plain?read_snapshot_id=${id}`), 400, /no loaded snapshot/);
+  assertRejected(await client.get(`/v1/old/plain?read_snapshot_id=${id}`), 400, /no loaded snapshot/);
   const cut = { ...again, body: readFileSync(file).subarray(0, -200) };
-  assertRefused(await client.send(cut), 400, /not loaded: .*(gzip|truncated|end)/);
+  assertRejected(await client.send(cut), 400, /not loaded: .*(gzip|truncated|end)/);
   assert.equal((await client.send(again)).expect(200).data.status, "ready");
 });
 
@@ -374,7 +374,7 @@ test("a schedule's snapshot is loaded from where it is kept, whatever that is", 
     path: `/v1/${AUTO}/snapshot-load/local`,
     body: { url: "file:///etc/passwd" },
   };
-  assertRefused(await client.send(elsewhere), 400, /url: not a snapshot of the schedule local/);
+  assertRejected(await client.send(elsewhere), 400, /url: not a snapshot of the schedule local/);
 });
 
 test("a schedule with autoload_enabled has its newest snapshot loaded, in place of an older one", async () => {

@@ -26,10 +26,10 @@ test("a leader that is killed during a login storm loses no token that a client 
       const node = cluster.running[turn % cluster.running.length];
       const [path, body] = logins[turn % logins.length] ?? ["", {}];
       // A killed node answers nobody. Its unfinished logins may be lost: their clients have no token.
-      const answer = await node?.client.put(path, body).catch(() => undefined);
-      if (!answer) continue;
-      if (answer.status === 200) tokens.push(answer.json.auth.client_token);
-      else assert.ok(answer.status >= 409, `${answer.status}: ${answer.text}`);
+      const response = await node?.client.put(path, body).catch(() => undefined);
+      if (!response) continue;
+      if (response.status === 200) tokens.push(response.json.auth.client_token);
+      else assert.ok(response.status >= 409, `${response.status}: ${response.text}`);
     }
   });
   try {
@@ -46,8 +46,8 @@ test("a leader that is killed during a login storm loses no token that a client 
   const [node] = cluster.running;
   assert.ok(node);
   for (const token of tokens) {
-    const answer = await node.client.with({ token }).get("/v1/auth/token/lookup-self");
-    assert.equal(answer.status, 200, answer.text);
+    const response = await node.client.with({ token }).get("/v1/auth/token/lookup-self");
+    assert.equal(response.status, 200, response.text);
   }
   assert.equal(new Set(tokens).size, tokens.length);
 });
@@ -73,8 +73,8 @@ test("a login by browser that began before the leader changed ends after it, onc
     const one = await finish();
     return one.status < 500 ? one : undefined;
   };
-  const answer = await until("a node leads again", tries, TIMEOUT_MS);
-  assert.equal(answer.expect(200).json.auth.metadata.role, "web");
+  const response = await until("a node leads again", tries, TIMEOUT_MS);
+  assert.equal(response.expect(200).json.auth.metadata.role, "web");
   assert.equal((await finish()).status, 400);
 });
 

@@ -41,8 +41,8 @@ test("data move from disks into PostgreSQL and back", { skip: postgresqlMissing(
   };
   const valueAt = (node: ClusterNode) =>
     until("the value", async () => {
-      const answer = await node.as(rootToken).get("/v1/kv/a");
-      return answer.status === 200 ? (answer.json.data.at as number) : undefined;
+      const response = await node.as(rootToken).get("/v1/kv/a");
+      return response.status === 200 ? (response.json.data.at as number) : undefined;
     });
 
   const first = cluster.node(0);

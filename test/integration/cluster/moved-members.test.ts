@@ -56,10 +56,10 @@ test("a node on a copy of a member's data directory ends and says why; the membe
     new RegExp(`another process is the member "${member.name}" and runs at ${place}, `),
   );
   // It ends as soon as one member has refused it, which need not be the leader.
-  const refusal = new RegExp(`two processes are the member "${member.name}"`);
+  const rejection = new RegExp(`two processes are the member "${member.name}"`);
   await until(
     "a member's log says so",
-    () => cluster.nodes.some(({ output }) => refusal.test(output)) || undefined,
+    () => cluster.nodes.some(({ output }) => rejection.test(output)) || undefined,
   );
   await writeUntilTaken(cluster.root(member), "/v1/kv/b", { n: 2 });
   assert.ok(member.isRunning);
@@ -115,8 +115,8 @@ test("a copy has taken a member's place: the member says what to do, and that br
   const { address } = await cluster.leader();
   (await member.client.put("/v1/sys/storage/raft/join", { leader_api_addr: address })).expect(200);
   await until("the member reads what it missed", async () => {
-    const answer = await cluster.root(member).get("/v1/kv/meanwhile-19");
-    return answer.status === 200 ? answer.data.n === 19 : undefined;
+    const response = await cluster.root(member).get("/v1/kv/meanwhile-19");
+    return response.status === 200 ? response.data.n === 19 : undefined;
   });
   const servers = await cluster.servers(await cluster.leader());
   assert.equal(servers.filter(({ node_id }) => node_id === member.name).length, 1, "its former self is gone");
@@ -141,8 +141,8 @@ test("a directory that is put back from an older copy: on one node it is noticed
   const areAllAt = async (n: number) => {
     for (const node of members)
       await until(`${node.name} has what was written`, async () => {
-        const answer = await cluster.root(node).get("/v1/kv/copied");
-        return answer.status === 200 ? answer.data.n === n : undefined;
+        const response = await cluster.root(node).get("/v1/kv/copied");
+        return response.status === 200 ? response.data.n === n : undefined;
       });
   };
   await write(1);

@@ -54,7 +54,7 @@ async function shownBy(node: ClusterNode, ca: string): Promise<string> {
 }
 
 /** The status line of a request on an open connection. */
-function answerOn(socket: TLSSocket): Promise<string> {
+function responseOn(socket: TLSSocket): Promise<string> {
   socket.write("GET /v1/sys/seal-status HTTP/1.1\r\nHost: a\r\n\r\n");
   return new Promise((resolve) => socket.once("data", (bytes) => resolve(String(bytes).slice(0, 12))));
 }
@@ -93,7 +93,7 @@ test("they are renewed while the leader is killed, and an open connection stays"
   const [standby] = await cluster.followers();
   assert.ok(standby);
   const open = await visit(standby, root);
-  assert.equal(await answerOn(open), "HTTP/1.1 200");
+  assert.equal(await responseOn(open), "HTTP/1.1 200");
   const before = await shownBy(standby, root);
   const killed = await cluster.leader();
   await killed.end("SIGKILL");
@@ -102,7 +102,7 @@ test("they are renewed while the leader is killed, and an open connection stays"
     async () => ((await shownBy(standby, root)) === before ? undefined : true),
     WAIT_MS,
   );
-  assert.equal(await answerOn(open), "HTTP/1.1 200");
+  assert.equal(await responseOn(open), "HTTP/1.1 200");
   open.destroy();
   await killed.start();
   await until("the killed one has a new one too", () => shownBy(killed, root), WAIT_MS);

@@ -16,7 +16,7 @@ process.on("exit", (code) => {
 const [lost, best, behind] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
 const both = `${behind.dataDirectory} ${best.dataDirectory}`;
 
-const recover = (typed: string) => runCommand(`operator raft recover ${both}`, { answers: [typed] });
+const recover = (typed: string) => runCommand(`operator raft recover ${both}`, { responses: [typed] });
 
 test("nodes that run are left alone", async () => {
   await writeUntilTaken(cluster.root(best), "/v1/sys/mounts/kv", { type: "kv" });
@@ -30,9 +30,9 @@ test("the node with the longest log is picked, and nothing happens until its nam
   await behind.end("SIGTERM");
   await writeUntilTaken(cluster.root(best), "/v1/kv/late", { kept: true });
   await Promise.all([lost.end("SIGKILL"), best.end("SIGKILL")]);
-  const refused = await recover("yes");
-  assert.equal(refused.code, 1);
-  assert.match(refused.stderr, /The name does not match: nothing was changed/);
+  const rejected = await recover("yes");
+  assert.equal(rejected.code, 1);
+  assert.match(rejected.stderr, /The name does not match: nothing was changed/);
   const { code, stdout, stderr } = await recover(best.name);
   assert.equal(code, 0, stderr);
   assert.match(stdout, /Directory +Node +Last Term +Last Index/);
@@ -43,8 +43,8 @@ test("it serves everything that was written, alone", async () => {
   await best.start();
   assert.equal(await cluster.leader(), best);
   const read = await until("it serves", async () => {
-    const answer = await cluster.root(best).get("/v1/kv/late");
-    return answer.status === 200 ? answer : undefined;
+    const response = await cluster.root(best).get("/v1/kv/late");
+    return response.status === 200 ? response : undefined;
   });
   assert.equal(read.data.kept, true);
   await writeUntilTaken(cluster.root(best), "/v1/kv/alone", { written: true });

@@ -161,10 +161,10 @@ test("another service's pod reads its own secret and not this one, and its agent
   const reader = allowed.start("vault-agent-init");
   await until("the end of the init container", () => reader.hasEnded || undefined, WAIT_MS);
   assert.equal(JSON.parse(allowed.read("/vault/secrets/db") ?? "{}").data?.url, "its own", reader.output);
-  await using refused = await podFor("shop/data/orders/db");
-  const agent = refused.start("vault-agent-init");
+  await using rejected = await podFor("shop/data/orders/db");
+  const agent = rejected.start("vault-agent-init");
   await until("the refusal", () => agent.output.includes("permission denied") || undefined, WAIT_MS);
-  assert.equal(refused.read("/vault/secrets/db"), undefined);
+  assert.equal(rejected.read("/vault/secrets/db"), undefined);
 });
 
 test("each broken binding has its own message", async () => {

@@ -59,7 +59,7 @@ describe("three nodes", () => {
     const [follower] = await cluster.followers();
     assert.ok(follower);
     const leader = cluster.root(await cluster.leader());
-    const announce = (token: string) =>
+    const emitEvent = (token: string) =>
       new Promise<number | undefined>((resolve, reject) => {
         const headers = { "X-Vault-Token": token, "Content-Length": "1000000" };
         const url = `${follower.address}/v1/secret/data/large`;
@@ -70,7 +70,10 @@ describe("three nodes", () => {
         sent.once("error", reject).flushHeaders();
       });
     const made = (await leader.put("/v1/auth/token/create", { policies: ["default"] })).expect(200);
-    assert.deepEqual(await Promise.all(["hvs.wrong", made.json.auth.client_token].map(announce)), [403, 403]);
+    assert.deepEqual(
+      await Promise.all(["hvs.wrong", made.json.auth.client_token].map(emitEvent)),
+      [403, 403],
+    );
     const policy = 'path "secret/data/*" { capabilities = ["create"] }';
     (await leader.put("/v1/sys/policies/acl/writer", { policy })).expect(204);
     for (let turn = 0; turn < 5; turn++) {
@@ -153,9 +156,9 @@ class Writer {
 
   async #run(client: ReturnType<TestCluster["root"]>, name: string): Promise<void> {
     while (this.#isOn) {
-      const answer = await client.put(`/v1/secret/data/${name}-${this.written}`, { data: { a: 1 } });
-      if (answer.status === 200) this.written++;
-      else this.failures.push(`${answer.status} ${answer.text}`);
+      const response = await client.put(`/v1/secret/data/${name}-${this.written}`, { data: { a: 1 } });
+      if (response.status === 200) this.written++;
+      else this.failures.push(`${response.status} ${response.text}`);
     }
   }
 }

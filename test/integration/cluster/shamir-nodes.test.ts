@@ -6,7 +6,7 @@ import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { startCluster, unseal } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { until } from "#test/until.ts";
 
 const cluster = await startCluster({ nodes: 3, seal: "shamir" });
@@ -37,8 +37,8 @@ test("a node that missed changes of the unseal keys follows them; after too many
   };
   await miss(2);
   await until("it serves what came after", async () => {
-    const answer = await cluster.root(late).get("/v1/sys/mounts/after-2");
-    return answer.status === 200 || undefined;
+    const response = await cluster.root(late).get("/v1/sys/mounts/after-2");
+    return response.status === 200 || undefined;
   });
   // All have followed: who steals a disk and has an old root key learns nothing by it.
   await until("the way to the new root key is taken away", () => late.whileCopied(isWithoutUpgrades));
@@ -88,8 +88,8 @@ test("sealed nodes vote: one key typed once is enough to serve again", async () 
   await until("it says that it was removed", async () => {
     return (await sealed.client.get("/v1/sys/health")).status === 530 || undefined;
   });
-  const refused = await sealed.client.put("/v1/sys/unseal", { key: cluster.keys[0] });
-  assertRefused(refused, 503, /^this node was removed from its cluster: it can join again/);
+  const rejected = await sealed.client.put("/v1/sys/unseal", { key: cluster.keys[0] });
+  assertRejected(rejected, 503, /^this node was removed from its cluster: it can join again/);
 });
 
 async function isWithoutUpgrades(dataDirectory: string): Promise<true | undefined> {
@@ -113,13 +113,13 @@ test("a node that is told to join is initialised from then on, and the answer to
     (await node.client.put("/v1/sys/init", { secret_shares: 1, secret_threshold: 1 })).status,
     400,
   );
-  const answers = [];
+  const responses = [];
   for (const key of cluster.keys.slice(0, 2)) {
     const { initialized, sealed, t, n } = (await node.client.put("/v1/sys/unseal", { key })).expect(200).json;
-    answers.push({ initialized, sealed, t, n });
+    responses.push({ initialized, sealed, t, n });
   }
   const known = { initialized: true, t: 2, n: 3 };
-  assert.deepEqual(answers, [
+  assert.deepEqual(responses, [
     { ...known, sealed: true },
     { ...known, sealed: false },
   ]);

@@ -55,8 +55,8 @@ async function tests(): Promise<void> {
 
   test("while the database is gone nothing is answered wrongly, and all goes on when it is back", async () => {
     await database.kill();
-    const answer = await cluster.root(cluster.node(0)).put("/v1/kv/a", { at: 12 });
-    assert.ok(answer.status >= 400, `${answer.status}`);
+    const response = await cluster.root(cluster.node(0)).put("/v1/kv/a", { at: 12 });
+    assert.ok(response.status >= 400, `${response.status}`);
     await database.startAgain();
     await write(cluster.node(0), 13);
     for (const node of cluster.nodes) assert.equal(await until("a value", () => valueAt(node)), 13);

@@ -6,7 +6,7 @@ import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { until } from "#test/until.ts";
 import { Shell } from "../../unit/apps/cli/transcript.ts";
 
@@ -42,8 +42,8 @@ test("the site of the first node is the main one: its nodes vote, and those of t
   await writeUntilTaken(leader, "/v1/sys/mounts/kv", { type: "kv" });
   await writeUntilTaken(leader, "/v1/kv/made-in", { site: "geneva" });
   await until("the other site reads it", async () => {
-    const answer = await cluster.root(cluster.node(2)).get("/v1/kv/made-in");
-    return answer.status === 200 && answer.json.data.site === "geneva";
+    const response = await cluster.root(cluster.node(2)).get("/v1/kv/made-in");
+    return response.status === 200 && response.json.data.site === "geneva";
   });
   assert.deepEqual((await votes()).zurich, [false]);
   const state = await leader.get("/v1/sys/storage/raft/autopilot/state");
@@ -52,16 +52,16 @@ test("the site of the first node is the main one: its nodes vote, and those of t
 
 /** Writes one after the other, each with the next number, through one node. */
 function writeSteadily(client: HttpClient, path: string) {
-  const refusals: string[] = [];
+  const rejections: string[] = [];
   let count = 0;
   let isEnding = false;
   const ended = (async () => {
     while (!isEnding) {
-      const answer = await client.put(path, { count: count + 1 });
-      if (answer.isDone) count++;
-      else refusals.push(`${answer.status} ${answer.text}`);
+      const response = await client.put(path, { count: count + 1 });
+      if (response.isDone) count++;
+      else rejections.push(`${response.status} ${response.text}`);
     }
-    return { refusals, count };
+    return { rejections, count };
   })();
   return {
     more: (writes: number) => {
@@ -91,8 +91,8 @@ test("a planned move loses no write and fails no request, and goes back as well"
     const { stdout, stderr } = await shell.run(`coffer operator site move ${to}`);
     assert.equal(stdout.trim(), `Success! ${to} is the primary.`, stderr);
     await writing.more(20);
-    const { refusals, count } = await writing.end();
-    assert.deepEqual(refusals, []);
+    const { rejections, count } = await writing.end();
+    assert.deepEqual(rejections, []);
     const kept = (await cluster.root(cluster.node(0)).get(`/v1/kv/${to}`)).expect(200).data;
     assert.equal(kept.count, count);
     const now = await votes();
@@ -127,23 +127,23 @@ test("a site that is cut off answers reads, and says how old they are", async ()
   for (const node of others) node.signal("SIGSTOP");
   try {
     await until("an outdated answer", async () => {
-      const answer = await far.get("/v1/kv/made-in");
-      return (answer.status === 200 && Number(answer.headers.age) >= 5) || undefined;
+      const response = await far.get("/v1/kv/made-in");
+      return (response.status === 200 && Number(response.headers.age) >= 5) || undefined;
     });
   } finally {
     for (const node of others) node.signal("SIGCONT");
   }
   await until("a present answer", async () => {
-    const answer = await far.get("/v1/kv/made-in");
-    return (answer.status === 200 && answer.headers.age === undefined) || undefined;
+    const response = await far.get("/v1/kv/made-in");
+    return (response.status === 200 && response.headers.age === undefined) || undefined;
   });
 });
 
 test("a site that does not exist, or whose node is down, cannot take over", async () => {
   const root = cluster.root(await cluster.leader());
   const move = (site: string) => root.put("/v1/sys/site/move", { site });
-  assertRefused(await move("basel"), 400, /expected one of the cluster's sites, which are geneva, zurich/);
+  assertRejected(await move("basel"), 400, /expected one of the cluster's sites, which are geneva, zurich/);
   await cluster.node(2).end("SIGKILL");
   await until("the leader misses it", async () => (await move("zurich")).status === 400 || undefined);
-  assertRefused(await move("zurich"), 400, /node3 is not ready: start, unseal or remove it first/);
+  assertRejected(await move("zurich"), 400, /node3 is not ready: start, unseal or remove it first/);
 });

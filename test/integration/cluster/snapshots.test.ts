@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { type OwnSeal, startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { runCommand } from "#test/run-command.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { until } from "#test/until.ts";
 
 const cluster = await startCluster({ nodes: 3 });
@@ -24,7 +24,7 @@ async function anyNode(): Promise<Record<string, string>> {
   return { VAULT_ADDR: follower?.address ?? "", VAULT_TOKEN: cluster.rootToken };
 }
 
-async function upload(content: Uint8Array, path = PATH, token = cluster.rootToken): Promise<HttpAnswer> {
+async function upload(content: Uint8Array, path = PATH, token = cluster.rootToken): Promise<HttpResponse> {
   const leader = await cluster.leader();
   return leader.as(token).send({ method: "POST", path, body: content });
 }
@@ -37,8 +37,8 @@ async function write(path: string, body: unknown): Promise<void> {
 async function readEverywhere(of: TestCluster, path: string, token = of.rootToken): Promise<unknown[]> {
   const read = (at: number) =>
     until(`node ${at} answers`, async () => {
-      const answer = await of.node(at).as(token).get(`/v1/${path}`);
-      return answer.status === 200 || answer.status === 404 ? { value: answer.data?.value } : undefined;
+      const response = await of.node(at).as(token).get(`/v1/${path}`);
+      return response.status === 200 || response.status === 404 ? { value: response.data?.value } : undefined;
     });
   return Promise.all(of.nodes.map(async (_, at) => (await read(at)).value));
 }
@@ -59,7 +59,7 @@ test("a standby gives the archive itself, to those whom the leader allows it: Go
   const { status, headers, bytes } = await follower.as(cluster.rootToken).get(PATH);
   assert.deepEqual([status, headers["content-type"]], [200, "application/gzip"]);
   assert.ok(bytes.length > 1000);
-  assertRefused(await follower.as("hvs.nobody").get(PATH), 403, /invalid token/);
+  assertRejected(await follower.as("hvs.nobody").get(PATH), 403, /invalid token/);
 });
 
 test("a drill tells a snapshot that can be restored from one that cannot, without the cluster", async () => {
@@ -110,11 +110,11 @@ test("a loaded snapshot answers through any node, until another one leads: then 
   const id = await load();
   assert.equal((await readBy(follower, id)).expect(200).data.value, "of the snapshot");
   (await cluster.root(leader).put("/v1/sys/step-down")).expect(204);
-  const refused = await until("the next leader has no copy", async () => {
-    const answer = await readBy(leader, id);
-    return answer.status === 400 ? answer : undefined;
+  const rejected = await until("the next leader has no copy", async () => {
+    const response = await readBy(leader, id);
+    return response.status === 400 ? response : undefined;
   });
-  assertRefused(refused, 400, /is no longer the active node: load it again/);
+  assertRejected(rejected, 400, /is no longer the active node: load it again/);
   assert.equal((await readBy(follower, await load())).expect(200).data.value, "of the snapshot");
 });
 
@@ -127,9 +127,9 @@ test("what is no whole snapshot is refused with what is wrong, and nothing chang
     [good.subarray(0, 700), /not a complete gzip stream|is truncated|no end marker/],
     [good.subarray(0, -700), /not a complete gzip stream|is truncated|no end marker/],
   ] as const) {
-    const answer = await upload(content);
-    assertRefused(answer, 400, reason);
-    assert.ok(answer.json.errors[0].startsWith(integrity), answer.text);
+    const response = await upload(content);
+    assertRejected(response, 400, reason);
+    assert.ok(response.json.errors[0].startsWith(integrity), response.text);
   }
   assert.deepEqual(await readEverywhere(cluster, "kv/kept"), Array(3).fill("of the snapshot"));
 });
@@ -141,8 +141,8 @@ test("GHSA-j6wc-jpvg-xfxq, CVE-2026-104090: to force a restore takes sudo, not o
     .root(await cluster.leader())
     .put("/v1/auth/token/create", { policies: ["backup"] });
   const token = made.expect(200).json.auth.client_token;
-  assertRefused(await upload(Buffer.from("x"), PATH, token), 400, /not a complete gzip stream/);
-  assertRefused(await upload(Buffer.from("x"), `${PATH}-force`, token), 403, /permission denied/);
+  assertRejected(await upload(Buffer.from("x"), PATH, token), 400, /not a complete gzip stream/);
+  assertRejected(await upload(Buffer.from("x"), `${PATH}-force`, token), 403, /permission denied/);
 });
 
 test("S12: nodes that are killed while all data are replaced have the old ones or the new, never some of both", async (t) => {
@@ -225,7 +225,7 @@ test("S9, S10: another cluster's snapshot needs force, and then that cluster's k
   } finally {
     await other[Symbol.asyncDispose]();
   }
-  assertRefused(await upload(content), 400, /^could not verify hash file, possibly the snapshot is using/);
+  assertRejected(await upload(content), 400, /^could not verify hash file, possibly the snapshot is using/);
   assert.deepEqual(await readEverywhere(cluster, "kv/kept"), Array(3).fill("of the snapshot"));
   await write("sys/audit/file", {
     type: "file",

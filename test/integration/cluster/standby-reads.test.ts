@@ -46,16 +46,16 @@ describe("reads through standbys", () => {
       .filter((line) => line.includes('"type":"response"') && line.includes(`"path":"${path}"`)).length;
 
   test("each write is read through every node at once, and most standbys need no leader for that", async () => {
-    const answerThemselves = () =>
+    const responseThemselves = () =>
       standbys.every(
         (node) => node.name === forwarder || answeredBy(node, "secret/data/counter") > ROUNDS / 2,
       );
     // One that has waited in vain, on a busy machine, leaves the reads of a second to the leader.
-    for (let at = 0; at < ROUNDS || !answerThemselves(); at++) {
+    for (let at = 0; at < ROUNDS || !responseThemselves(); at++) {
       assert.ok(at < 100 * ROUNDS, "the standbys forward their reads");
       (await root.put("/v1/secret/data/counter", { data: { at } })).expect(200);
       const reads = standbys.map((node) => cluster.root(node).get("/v1/secret/data/counter"));
-      for (const answer of await Promise.all(reads)) assert.equal(answer.expect(200).data.data.at, at);
+      for (const response of await Promise.all(reads)) assert.equal(response.expect(200).data.data.at, at);
     }
     for (const standby of standbys)
       if (standby.name === forwarder) assert.equal(answeredBy(standby, "secret/data/counter"), 0);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { startCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
-import { assertRefused } from "#test/security/refusal.ts";
+import { assertRejected } from "#test/security/rejection.ts";
 import { until } from "#test/until.ts";
 import { replay, Shell } from "../../unit/apps/cli/transcript.ts";
 
@@ -23,8 +23,8 @@ test("what is written through one node is read through all", async () => {
   }
   for (const node of cluster.nodes) {
     for (const at of cluster.nodes.keys()) {
-      const answer = await cluster.root(node).get(`/v1/kv/from-${at}`);
-      assert.equal(answer.expect(200).data.at, at, `${at} through ${node.name}`);
+      const response = await cluster.root(node).get(`/v1/kv/from-${at}`);
+      assert.equal(response.expect(200).data.at, at, `${at} through ${node.name}`);
     }
   }
 });
@@ -75,8 +75,8 @@ test("a leader that is stopped hands over first", async () => {
   const others = await cluster.followers();
   const stopping = stopped.end("SIGTERM");
   await until("another leader", async () => {
-    const answers = await Promise.all(others.map((node) => node.client.get("/v1/sys/leader")));
-    return answers.some((answer) => answer.json.is_self) || undefined;
+    const responses = await Promise.all(others.map((node) => node.client.get("/v1/sys/leader")));
+    return responses.some((response) => response.json.is_self) || undefined;
   });
   await stopping;
   await stopped.start();
@@ -88,8 +88,8 @@ test("three nodes killed at once come back automatically, with all that was writ
   await Promise.all(cluster.nodes.map((node) => node.start()));
   await cluster.whole();
   for (const node of cluster.nodes) {
-    const answer = await cluster.root(node).get("/v1/kv/without-it");
-    assert.equal(answer.expect(200).data.written, true);
+    const response = await cluster.root(node).get("/v1/kv/without-it");
+    assert.equal(response.expect(200).data.written, true);
   }
 });
 
@@ -103,7 +103,7 @@ test("a change that would cost the quorum is refused, and names who is missing",
     return !data.servers[missing.name].connected || undefined;
   });
   const removal = await root.put("/v1/sys/storage/raft/remove-peer", { server_id: well.name });
-  assertRefused(removal, 400, new RegExp(`lose its quorum, since it cannot reach ${missing.name}`));
+  assertRejected(removal, 400, new RegExp(`lose its quorum, since it cannot reach ${missing.name}`));
   await missing.start();
   await cluster.whole();
 });

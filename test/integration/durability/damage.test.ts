@@ -47,7 +47,7 @@ function flipInTable(dataDirectory: string): void {
   writeFileSync(join(folder, table), bytes.with(20, (bytes[20] ?? 0) ^ 0x10));
 }
 
-function assertRefused({ kind, output }: Verdict, why: RegExp): void {
+function assertRejected({ kind, output }: Verdict, why: RegExp): void {
   assert.equal(kind, "refused");
   assert.match(output, why);
 }
@@ -76,13 +76,13 @@ const scanned: [string, (dataDirectory: string) => Promise<void>][] = [
 ];
 for (const [what, damage] of scanned) {
   test(`after an unclean stop the scan finds a record ${what}`, async () => {
-    assertRefused(await node.evaluate("killed", damage), /the state store is damaged: /);
+    assertRejected(await node.evaluate("killed", damage), /the state store is damaged: /);
   });
 }
 
 test("after an unclean stop a flipped bit in a table of the state is found, and names file and offset", async () => {
   const verdict = await node.evaluate("killed", flipInTable);
-  assertRefused(
+  assertRejected(
     verdict,
     /the state store is damaged: \S+\.ldb at offset \d+: .*; first copy this node's data/,
   );
@@ -99,6 +99,6 @@ const segmentDamage: [string, (log: DamageLog) => void][] = [
 for (const [what, damage] of segmentDamage) {
   test(`${what}: the node does not start, and names file and offset`, async () => {
     const verdict = await node.evaluate("killed", (dataDirectory) => damage(new DamageLog(dataDirectory)));
-    assertRefused(verdict, /the Raft log is damaged: \S+ at offset \d+: |the state store is damaged: /);
+    assertRejected(verdict, /the Raft log is damaged: \S+ at offset \d+: |the state store is damaged: /);
   });
 }

@@ -26,9 +26,9 @@ test("64 writers on one kv version 2 key: versions without a gap, few retries, n
       for (let turn = 0; turn < WRITES; turn++) {
         const author = `${writer}/${turn}`;
         const startedMs = performance.now();
-        const answer = (await root.put("/v1/hot/data/key", { data: { author } })).expect(200);
+        const response = (await root.put("/v1/hot/data/key", { data: { author } })).expect(200);
         waits.push(performance.now() - startedMs);
-        const { version } = answer.data;
+        const { version } = response.data;
         assert.ok(!authors.has(version), `version ${version} was given to ${authors.get(version)} too`);
         authors.set(version, author);
       }
@@ -43,8 +43,8 @@ test("64 writers on one kv version 2 key: versions without a gap, few retries, n
     Array.from({ length: total }, (_, at) => at + 1),
   );
   for (const version of [1, 2, 17, total >> 1, total - 1, total]) {
-    const answer = (await root.get(`/v1/hot/data/key?version=${version}`)).expect(200);
-    assert.equal(answer.data.data.author, authors.get(version));
+    const response = (await root.get(`/v1/hot/data/key?version=${version}`)).expect(200);
+    assert.equal(response.data.data.author, authors.get(version));
   }
   const retries = ((await conflicts(root)) - before) / total;
   const longestMs = Math.max(...waits);

@@ -14,7 +14,7 @@ before(async () => {
 after(() => server[Symbol.asyncDispose]());
 
 /** Method and path, status, and members of the body, where a name may lead into it: `data.keys`. */
-const ANSWERS: readonly [asked: string, status: number, members?: Readonly<Record<string, unknown>>][] = [
+const RESPONSES: readonly [asked: string, status: number, members?: Readonly<Record<string, unknown>>][] = [
   ["GET sys/internal/ui/mounts/kv", 200, { "data.config.default_lease_ttl": 2_764_800 }],
   ["GET sys/internal/ui/feature-flags", 200, { feature_flags: null }],
   ["GET sys/internal/ui/unauthenticated-messages", 200, { data: {} }],
@@ -36,18 +36,18 @@ const ANSWERS: readonly [asked: string, status: number, members?: Readonly<Recor
   ["GET sys/pprof/goroutine", 404],
 ];
 
-for (const [asked, status, members = {}] of ANSWERS) {
+for (const [asked, status, members = {}] of RESPONSES) {
   test(`${asked} → ${status}`, async () => {
     const [method = "", path] = asked.split(" ");
     const body = method === "PUT" ? "{}" : undefined;
-    const answer = (await server.root.send({ method, path: `/v1/${path}`, ...(body && { body }) })).expect(
+    const response = (await server.root.send({ method, path: `/v1/${path}`, ...(body && { body }) })).expect(
       status,
     );
     for (const [place, value] of Object.entries(members)) {
       const found = place
         .split(".")
-        .reduce<unknown>((part, key) => (part as Record<string, unknown>)?.[key], answer.json);
-      assert.deepEqual(found, value, `${place} of ${answer.text.slice(0, 400)}`);
+        .reduce<unknown>((part, key) => (part as Record<string, unknown>)?.[key], response.json);
+      assert.deepEqual(found, value, `${place} of ${response.text.slice(0, 400)}`);
     }
   });
 }
@@ -67,8 +67,8 @@ test("VAULT_NAMESPACE=admin, as HashiCorp's manual has it, means the root namesp
 });
 
 test("a profile is a file for go tool pprof", async () => {
-  const answer = await server.root.send({ method: "GET", path: "/v1/sys/pprof/profile?seconds=1" });
-  assert.deepEqual([answer.status, answer.text.startsWith("\u001f")], [200, true]);
+  const response = await server.root.send({ method: "GET", path: "/v1/sys/pprof/profile?seconds=1" });
+  assert.deepEqual([response.status, response.text.startsWith("\u001f")], [200, true]);
   (await server.root.get("/v1/sys/pprof/profile?seconds=61")).expect(400);
   assert.match((await server.root.get("/v1/sys/pprof/cmdline")).text, / server /);
   (await server.anybody.get("/v1/sys/pprof/cmdline")).expect(403);

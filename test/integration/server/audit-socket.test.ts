@@ -45,10 +45,10 @@ test("entries go to a socket; once its peer is gone the file alone is enough, an
 });
 
 test("a device that reaches nobody is refused when it is enabled", async () => {
-  const refused = await server.root.put("/v1/sys/audit/nobody", {
+  const rejected = await server.root.put("/v1/sys/audit/nobody", {
     type: "socket",
     options: { address: `${server.process.folder}/nobody`, socket_type: "unix" },
   });
-  assert.equal(refused.status, 400);
-  assert.match(refused.json.errors[0], /ENOENT/);
+  assert.equal(rejected.status, 400);
+  assert.match(rejected.json.errors[0], /ENOENT/);
 });

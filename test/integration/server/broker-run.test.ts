@@ -38,7 +38,7 @@ describe("a program uses a secret that it never sees", () => {
     };
     const { code, stderr, questions } = await runCommand("broker add github", {
       environment,
-      answers: [REAL],
+      responses: [REAL],
     });
     assert.deepEqual([code, questions[0]?.hidden], [0, true]);
     assert.match(stderr, /stops working when your token expires or is revoked/);
@@ -47,14 +47,14 @@ describe("a program uses a secret that it never sees", () => {
 
   /** @returns the exit code, and what the API has answered */
   async function ask(...options: readonly string[]): Promise<readonly [number, string]> {
-    const answer = join(server.process.folder, "answer");
-    const curl = `env > ${answer}.env; curl -sS -H "Authorization: Bearer $GITHUB_TOKEN" https://api.github.com/ > ${answer}; exit 7`;
+    const response = join(server.process.folder, "answer");
+    const curl = `env > ${response}.env; curl -sS -H "Authorization: Bearer $GITHUB_TOKEN" https://api.github.com/ > ${response}; exit 7`;
     const words = ["broker", "run", `-further-ca-cert=${authorities}`, ...options, "--", "sh", "-c", curl];
     const { code, stderr } = await runCommand(words, { environment });
     assert.equal(stderr, "");
-    const held = readFileSync(`${answer}.env`, "utf8");
+    const held = readFileSync(`${response}.env`, "utf8");
     assert.ok(!held.includes(REAL) && !held.includes(server.rootToken), held);
-    return [code, readFileSync(answer, "utf8")];
+    return [code, readFileSync(response, "utf8")];
   }
 
   const tokens = async (): Promise<number> =>

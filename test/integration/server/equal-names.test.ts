@@ -107,8 +107,8 @@ describe("namespaces with equal names", () => {
         const token = await make(at);
         const found: string[] = [];
         for (const asked of PLACES) {
-          const answer = await server.as(token).get(`/v1/${asked}kv/data/place`);
-          if (answer.expect(200, 403).status === 200) found.push(answer.data.data.at);
+          const response = await server.as(token).get(`/v1/${asked}kv/data/place`);
+          if (response.expect(200, 403).status === 200) found.push(response.data.data.at);
           const known = await server.root.put(`/v1/${asked}auth/token/lookup`, { token });
           assert.equal(known.status, asked === "" || asked === at ? 200 : 403, `${at} in ${asked}`);
         }
@@ -151,15 +151,15 @@ describe("namespaces with equal names", () => {
       return server.anybody.get(`/v1/${at}config/apollo/notifications/v2?${query}`);
     };
     const known = { "": await number(""), "red/": await number("red/") };
-    const answered: string[] = [];
+    const received: string[] = [];
     const waiting = (["", "red/"] as const).map(async (at) => {
       const { notificationId } = (await polled(at, known[at])).expect(200).json[0];
-      answered.push(at);
+      received.push(at);
       assert.equal(notificationId, await number(at), at);
     });
     await release("red/", 2);
     await waiting[1];
-    assert.deepEqual(answered, ["red/"]);
+    assert.deepEqual(received, ["red/"]);
     await release("", 2);
     await Promise.all(waiting);
   });

@@ -19,7 +19,7 @@ interface Received {
 class EventClient {
   readonly events: Received[] = [];
   closed: { readonly code: number; readonly reason: string } | undefined;
-  refused: number | undefined;
+  rejected: number | undefined;
   readonly #socket: WebSocket;
 
   constructor(server: UnsealedServer, path: string, token: string) {
@@ -32,7 +32,7 @@ class EventClient {
       this.closed = { code, reason: String(reason) };
     });
     this.#socket.on("unexpected-response", (_request, response) => {
-      this.refused = response.statusCode;
+      this.rejected = response.statusCode;
       response.destroy();
     });
     this.#socket.on("error", () => {});
@@ -75,8 +75,8 @@ describe("events", () => {
   });
 
   async function newToken(): Promise<string> {
-    const answer = await server.root.put("/v1/auth/token/create", { policies: ["app"] });
-    return answer.expect(200).json.auth.client_token;
+    const response = await server.root.put("/v1/auth/token/create", { policies: ["app"] });
+    return response.expect(200).json.auth.client_token;
   }
   const write = async (path: string): Promise<void> => {
     (await server.root.put(`/v1/secret/data/${path}`, { data: { a: "1" } })).expect(200);
@@ -141,7 +141,7 @@ describe("events", () => {
     );
     again.close();
     const old = new EventClient(server, `*?cursor=${cursor.split("-")[0]}-1-0`, token);
-    assert.equal(await until("it is refused", async () => old.refused), 410);
+    assert.equal(await until("it is refused", async () => old.rejected), 410);
   });
 
   test("without a WebSocket the answer waits for the next event", async () => {
@@ -165,8 +165,8 @@ describe("events", () => {
     assert.equal(code, 1008);
     assert.match(reason, /^permission denied; cursor [0-9a-f]{8}-\d+-0$/);
     assert.deepEqual(client.events, []);
-    const refused = new EventClient(server, "kv*", token);
-    assert.equal(await until("it is refused", async () => refused.refused), 403);
+    const rejected = new EventClient(server, "kv*", token);
+    assert.equal(await until("it is refused", async () => rejected.rejected), 403);
   });
 
   test("a subscription is closed when its token may no longer subscribe", async () => {

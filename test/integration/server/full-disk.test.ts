@@ -31,17 +31,17 @@ test("a full disk refuses writes alone, also to a server that starts on it", {
   (await write("b")).expect(204);
 
   fill("other");
-  const refused = await until(
+  const rejected = await until(
     "the disk is noticed",
     async () => {
       // A disk that fills while LevelDB writes a table ends the node, and whoever watches over it starts it again.
       if (!server.process.isRunning) await server.restart();
-      const answer = await write("c");
-      return answer.status === 423 ? answer : undefined;
+      const response = await write("c");
+      return response.status === 423 ? response : undefined;
     },
     20_000,
   );
-  assert.match(refused.json.errors[0], /^not stored: the disk of node \S+ that holds \S+\/data is full: /);
+  assert.match(rejected.json.errors[0], /^not stored: the disk of node \S+ that holds \S+\/data is full: /);
   (await root.get("/v1/secret/a")).expect(200);
   await until("deletes use the reserve", async () =>
     (await root.delete("/v1/secret/b")).status === 204 ? true : undefined,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 
 const peer = await UnsealPeer.start();
@@ -42,7 +42,7 @@ class MigratingNode {
     return (await this.root.get("/v1/sys/seal-status")).expect(200).json;
   }
 
-  unseal(key: string, migrate: boolean): Promise<HttpAnswer> {
+  unseal(key: string, migrate: boolean): Promise<HttpResponse> {
     return this.root.put("/v1/sys/unseal", { key, migrate });
   }
 
@@ -82,8 +82,8 @@ test("until the keys are in, nothing has happened: the old configuration goes on
   const plain = (await node.unseal(one, false)).expect(400);
   assert.match(plain.errors[0] ?? "", /'migrate' parameter must be set true/);
   await node.enter([one], true);
-  const refused = (await node.unseal(wrong(two), true)).expect(400);
-  assert.match(refused.errors[0] ?? "", /invalid key/);
+  const rejected = (await node.unseal(wrong(two), true)).expect(400);
+  assert.match(rejected.errors[0] ?? "", /invalid key/);
   assert.equal((await node.status()).progress, 0);
 
   await peer.node.end("SIGTERM");

@@ -28,24 +28,24 @@ describe("large bodies", () => {
     );
 
   test("what could not be stored is refused before it is read, with the limit", async () => {
-    const { answers, peakMiB, readMs } = await postMany(server.rootToken, "kv/large", manyTexts());
-    assert.deepEqual([...new Set(answers.map(({ status }) => status))], [413]);
-    for (const { text } of answers) assert.match(text, TOO_LARGE);
+    const { responses, peakMiB, readMs } = await postMany(server.rootToken, "kv/large", manyTexts());
+    assert.deepEqual([...new Set(responses.map(({ status }) => status))], [413]);
+    for (const { text } of responses) assert.match(text, TOO_LARGE);
     assert.ok(peakMiB < MAX_MIB, `${peakMiB} MiB`);
     assert.ok(readMs.length > 0);
   });
 
   test("nobody's token makes the node read anything", async () => {
-    const { answers, peakMiB } = await postMany("hvs.invented", "kv/large", manyTexts());
-    assert.deepEqual([...new Set(answers.map(({ status }) => status))], [403]);
+    const { responses, peakMiB } = await postMany("hvs.invented", "kv/large", manyTexts());
+    assert.deepEqual([...new Set(responses.map(({ status }) => status))], [403]);
     assert.ok(peakMiB < MAX_MIB, `${peakMiB} MiB`);
   });
 
   test("large batches are served one after the other, and who must wait too long is told when to come again", async () => {
-    const { answers, peakMiB } = await postMany(server.rootToken, "transit/encrypt/k", manyPlaintexts(), 4);
-    const served = answers.filter(({ status }) => status === 200);
+    const { responses, peakMiB } = await postMany(server.rootToken, "transit/encrypt/k", manyPlaintexts(), 4);
+    const served = responses.filter(({ status }) => status === 200);
     assert.ok(served.length > 0);
-    for (const { status, retryAfter } of answers) {
+    for (const { status, retryAfter } of responses) {
       assert.deepEqual([status, retryAfter], status === 200 ? [200, undefined] : [429, "5"]);
     }
     assert.ok(peakMiB < MAX_MIB, `${peakMiB} MiB`);

@@ -83,8 +83,8 @@ audit "file" "declared" { options { file_path = "${file}" } }
     await until(() => existsSync(file) && readFileSync(file, "utf8").includes('"sys/mounts"'), "an entry");
     const listed = (await server.root.get("/v1/sys/audit")).expect(200).data;
     assert.equal(listed["declared/"].type, "file");
-    const refusal = (await server.root.delete("/v1/sys/audit/declared")).expect(400);
-    assert.match(refusal.errors.join(), /configuration-managed/);
+    const rejection = (await server.root.delete("/v1/sys/audit/declared")).expect(400);
+    assert.match(rejection.errors.join(), /configuration-managed/);
 
     renameSync(file, `${file}.1`);
     server.process.signal("SIGHUP");
@@ -130,8 +130,8 @@ test("of several who initialise a node at once, one does, and the others are tol
   await using server = await ServerProcess.start({ tls: false });
   using anybody = clientOf(server);
   const parameters = { secret_shares: 1, secret_threshold: 1 };
-  const answers = await Promise.all([1, 2, 3, 4].map(() => anybody.put("/v1/sys/init", parameters)));
-  const others = answers.filter(({ status }) => status !== 200);
+  const responses = await Promise.all([1, 2, 3, 4].map(() => anybody.put("/v1/sys/init", parameters)));
+  const others = responses.filter(({ status }) => status !== 200);
   assert.equal(others.length, 3);
   for (const other of others) {
     assert.deepEqual(other.expect(400).json, { errors: ["Vault is already initialized"] });
@@ -141,13 +141,13 @@ test("of several who initialise a node at once, one does, and the others are tol
 test("SIGTERM answers what is under way, and ends with 0", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   (await server.root.put("/v1/sys/mounts/kv", { type: "kv" })).expect(204);
-  const answers = Array.from({ length: 50 }, (_, at) =>
+  const responses = Array.from({ length: 50 }, (_, at) =>
     server.root.put(`/v1/kv/k${at}`, { at }).then(
       ({ status }) => status,
       () => undefined,
     ),
   );
-  const [code, ...statuses] = await Promise.all([server.process.end("SIGTERM"), ...answers]);
+  const [code, ...statuses] = await Promise.all([server.process.end("SIGTERM"), ...responses]);
   assert.equal(code, 0);
   await server.restart();
   for (const [at, status] of statuses.entries()) {

@@ -15,12 +15,12 @@ test("some log in while four times as many try as there is time for", async () =
   (await root.put("/v1/auth/userpass/users/ann", { password: "right" })).expect(204);
   const logIn = async (patienceMs: number): Promise<number> => {
     const startedMs = performance.now();
-    const answer = await fetch(`${process.address}/v1/auth/userpass/login/ann`, {
+    const response = await fetch(`${process.address}/v1/auth/userpass/login/ann`, {
       method: "POST",
       body: '{"password":"right"}',
       signal: AbortSignal.timeout(patienceMs),
     });
-    assert.equal(answer.status, 200, await answer.text());
+    assert.equal(response.status, 200, await response.text());
     return performance.now() - startedMs;
   };
   await logIn(60_000);

@@ -14,9 +14,9 @@ const NO_SETTINGS =
 function clientOf({ root }: UnsealedServer): Client {
   return {
     async request({ method, path, body }) {
-      const answer = await root.send({ method, path: `/v1/${path}`, body });
-      const { data, errors = [] } = answer.text === "" ? {} : answer.json;
-      return { status: answer.status, data, errors };
+      const response = await root.send({ method, path: `/v1/${path}`, body });
+      const { data, errors = [] } = response.text === "" ? {} : response.json;
+      return { status: response.status, data, errors };
     },
   };
 }

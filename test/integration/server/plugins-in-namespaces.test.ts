@@ -48,11 +48,12 @@ test("a team's administrator sees the plugins, and cannot add or remove one for 
   const admin = await aTeam("green");
   const path = "/v1/green/sys/plugins/catalog/secret";
   assert.equal((await admin.get(`${path}/ledger`)).expect(200).json.data.command, "ledger");
-  const refused = [
+  const rejected = [
     await admin.put(`${path}/mine`, directory.registration()),
     await admin.send({ method: "DELETE", path: `${path}/ledger` }),
   ];
-  for (const answer of refused) assert.match(answer.expect(400).json.errors[0], /only available in the root/);
+  for (const response of rejected)
+    assert.match(response.expect(400).json.errors[0], /only available in the root/);
   (await server.root.put(`${path}/mine`, directory.registration())).expect(204);
   (await server.root.get("/v1/sys/plugins/catalog/secret/mine")).expect(200);
 });

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decrypt, generateKey, type PrivateKey, readMessage } from "openpgp";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
 
@@ -36,9 +36,9 @@ async function startCluster(init: object, config = "", listener = ""): Promise<C
 async function unseal(anybody: HttpClient, keys: readonly string[]): Promise<boolean> {
   let isSealed = true;
   for (const key of keys) {
-    const answer = await anybody.put("/v1/sys/unseal", { key });
-    if (answer.status !== 200) return false;
-    isSealed = answer.json.sealed;
+    const response = await anybody.put("/v1/sys/unseal", { key });
+    if (response.status !== 200) return false;
+    isSealed = response.json.sealed;
   }
   return !isSealed;
 }
@@ -49,8 +49,8 @@ async function give(
   path: string,
   nonce: string,
   keys: readonly string[],
-): Promise<HttpAnswer["json"]> {
-  let last: HttpAnswer["json"];
+): Promise<HttpResponse["json"]> {
+  let last: HttpResponse["json"];
   for (const key of keys) last = (await client.put(`/v1/${path}`, { key, nonce })).expect(200).json;
   return last.data ?? last;
 }
@@ -164,11 +164,11 @@ test("of two who complete a rekey at once one gets new keys, and they count", as
   const keeper = await newKeeper();
   const parameters = { secret_shares: 1, secret_threshold: 1, pgp_keys: [keeper.publicKey] };
   const { nonce } = (await root.put("/v1/sys/rekey/init", parameters)).expect(200).json;
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     [1, 2, 3].map(() => root.put("/v1/sys/rekey/update", { key: keys[0], nonce })),
   );
-  assert.deepEqual(answers.map(({ status }) => status).sort(), [200, 400, 400]);
-  const made = answers.find(({ status }) => status === 200)?.json.keys_base64[0];
+  assert.deepEqual(responses.map(({ status }) => status).sort(), [200, 400, 400]);
+  const made = responses.find(({ status }) => status === 200)?.json.keys_base64[0];
   (await root.put("/v1/sys/seal")).expect(204);
   assert.equal(await unseal(anybody, [await opened(keeper, made)]), true);
 });

@@ -40,10 +40,10 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
   const { bavail, bsize } = statfsSync(folder);
   const other = join(folder, "other");
   spawnSync("fallocate", ["--length", String(bavail * bsize - ROOM_FOR_PIECES_BYTES), other]);
-  const refused = await root.send({ method: "POST", path: PATH, body: content });
-  assert.equal(refused.status, 423, refused.text);
+  const rejected = await root.send({ method: "POST", path: PATH, body: content });
+  assert.equal(rejected.status, 423, rejected.text);
   assert.match(
-    refused.errors[0] ?? "",
+    rejected.errors[0] ?? "",
     /^not restored: the disk of node \S+ .* needs \d+ MiB more free space$/,
   );
   rmSync(other);

@@ -80,11 +80,11 @@ test("the peer is lost while the node runs: a second seal takes over without the
   const node = cluster.node(0);
   await peer[Symbol.asyncDispose]();
 
-  const reload = async (config: string, answer: RegExp) => {
+  const reload = async (config: string, response: RegExp) => {
     const from = node.output.length;
     node.configure(config);
     node.signal("SIGHUP");
-    await node.printed(answer, from);
+    await node.printed(response, from);
   };
   const lost = peer.seal({ login: 'token = "lost"' });
   await reload(`${lost}\n${STATIC}`, /priority: is required if several seals are enabled/);
@@ -114,6 +114,6 @@ test("where nobody chose so, recovery keys unseal nothing, and say why", async (
     20_000,
   );
   (await anybody.with({ token: made.root_token }).put("/v1/sys/seal")).expect(204);
-  const refused = await anybody.put("/v1/sys/unseal", { key: made.recovery_keys_base64[0], recovery: true });
-  assert.match(refused.expect(400).errors[0] ?? "", /it was initialized without recovery_unseals/);
+  const rejected = await anybody.put("/v1/sys/unseal", { key: made.recovery_keys_base64[0], recovery: true });
+  assert.match(rejected.expect(400).errors[0] ?? "", /it was initialized without recovery_unseals/);
 });

@@ -19,8 +19,8 @@ async function ask(
 ): Promise<{ status: number | undefined; body: ReturnType<typeof JSON.parse> }> {
   return new Promise((resolve, reject) => {
     const headers = { "X-Vault-Token": token };
-    const sent = request({ socketPath, path, headers }, async (answer) => {
-      resolve({ status: answer.statusCode, body: await json(answer) });
+    const sent = request({ socketPath, path, headers }, async (response) => {
+      resolve({ status: response.statusCode, body: await json(response) });
     });
     sent.once("error", reject);
     sent.end();

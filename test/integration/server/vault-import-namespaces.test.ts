@@ -41,8 +41,8 @@ test("teams find their namespaces as they were", async (t) => {
 
   await t.test("with the token from before", async () => {
     const member = server.as(TOKEN);
-    const answer = (await member.get("/v1/team-a/kv/data/db")).expect(200);
-    assert.equal(passwordIn(answer.json), "one");
+    const response = (await member.get("/v1/team-a/kv/data/db")).expect(200);
+    assert.equal(passwordIn(response.json), "one");
     (await member.get("/v1/team-a/sub/kv/x")).expect(403);
     (await member.get("/v1/sys/policies/acl")).expect(403);
   });
@@ -71,8 +71,8 @@ test("with -since, namespaces change as on the old server", async () => {
   await bring(server, "");
   const plan = await bring(server, "-later", { since: true });
   assert.deepEqual([plan.imported.namespaces, plan.removed?.namespaces], [1, 1]);
-  const answer = (await server.as(TOKEN).get("/v1/team-a/kv/data/db")).expect(200);
-  assert.equal(passwordIn(answer.json), "two");
+  const response = (await server.as(TOKEN).get("/v1/team-a/kv/data/db")).expect(200);
+  assert.equal(passwordIn(response.json), "two");
   (await root.get("/v1/team-a/sub/kv/x")).expect(404);
   // It was locked there.
   (await root.get("/v1/team-b/sys/mounts")).expect(503);

@@ -52,8 +52,8 @@ for (const name of ["vault-1.1.3", "vault-2.0.1", "openbao-2.6.2"]) {
     await t.test("secrets have all their versions", async () => {
       for (const [path, { versions }] of Object.entries<{ versions: Record<string, unknown> }>(written.kv2)) {
         for (const [version, data] of Object.entries(versions)) {
-          const answer = await old.get(`/v1/secret/data/${path}?version=${version}`);
-          const found = (answer.json as { data?: { data: unknown } }).data?.data ?? null;
+          const response = await old.get(`/v1/secret/data/${path}?version=${version}`);
+          const found = (response.json as { data?: { data: unknown } }).data?.data ?? null;
           assert.deepEqual(found, data, `version ${version} of ${path}`);
         }
       }
@@ -91,8 +91,8 @@ for (const name of ["vault-1.1.3", "vault-2.0.1", "openbao-2.6.2"]) {
       if (!written["audit-hash"] || isCutDown) return;
       const options = { file_path: `${server.process.folder}/audit.log` };
       (await old.put("/v1/sys/audit/file", { type: "file", options })).expect(204);
-      const answer = (await old.put("/v1/sys/audit-hash/file", { input: "hello" })).expect(200).json;
-      assert.equal((answer as { data: { hash: string } }).data.hash, written["audit-hash"]);
+      const response = (await old.put("/v1/sys/audit-hash/file", { input: "hello" })).expect(200).json;
+      assert.equal((response as { data: { hash: string } }).data.hash, written["audit-hash"]);
     });
     await t.test("programs log in with their secret ids", async () => {
       const { role_id, secret_id } = written.approle;
@@ -217,8 +217,8 @@ test("with -since only what has changed comes", { skip: archivesMissing }, async
   const entries = await entriesOf(NEWEST);
   const since = { since: true };
   const body = concatBytes(withLength(since), ...entries.map(encodeEntry));
-  const refused = (await root.send({ method: "POST", path: "/v1/sys/import", body })).expect(400);
-  assert.match(refused.text, /nothing was imported before: import everything first/);
+  const rejected = (await root.send({ method: "POST", path: "/v1/sys/import", body })).expect(400);
+  assert.match(rejected.text, /nothing was imported before: import everything first/);
 
   const [first = "", second = ""] = Object.keys(kv1);
   const [secret = ""] = Object.keys(kv2);
@@ -318,8 +318,8 @@ test("a client that leaves in the middle leaves nothing behind", { skip: archive
   upload.on("error", () => {});
   upload.write(body.subarray(0, body.length / 2));
   const progress = await until("the server says how far it is", async () => {
-    const answer = await server.root.get(`/v1/sys/import/${id}`);
-    return answer.status === 200 ? answer.json : undefined;
+    const response = await server.root.get(`/v1/sys/import/${id}`);
+    return response.status === 200 ? response.json : undefined;
   });
   assert.equal((progress as { data: { step: string } }).data.step, "receiving");
   upload.destroy();

@@ -212,8 +212,8 @@ function healthOver(agent: Agent): Promise<"answered" | "closed" | "silent"> {
 
 /** By instance. */
 async function query(text: string): Promise<Record<string, string>> {
-  const answer = await prometheus.get(`/api/v1/query?query=${encodeURIComponent(text)}`);
-  const { result } = answer.expect(200).data as {
+  const response = await prometheus.get(`/api/v1/query?query=${encodeURIComponent(text)}`);
+  const { result } = response.expect(200).data as {
     result: { metric: { instance: string }; value: [number, string] }[];
   };
   return Object.fromEntries(result.map(({ metric, value }) => [metric.instance, value[1]]));

@@ -16,9 +16,9 @@ test("the module for Vault of testcontainers takes this image in its place", asy
     .start();
   const read = async (path: string): Promise<Record<string, unknown>> => {
     const headers = { "X-Vault-Token": vault.getRootToken() ?? "" };
-    const answer = await fetch(`${vault.getAddress()}/v1/${path}`, { headers });
-    assert.equal(answer.status, 200, path);
-    return ((await answer.json()) as { data: Record<string, unknown> }).data;
+    const response = await fetch(`${vault.getAddress()}/v1/${path}`, { headers });
+    assert.equal(response.status, 200, path);
+    return ((await response.json()) as { data: Record<string, unknown> }).data;
   };
   assert.equal((await read("transit/keys/my-key")).name, "my-key");
   assert.deepEqual((await read("secret/data/a")).data, { b: "c" });
@@ -27,10 +27,10 @@ test("the module for Vault of testcontainers takes this image in its place", asy
 test("without a command it is a server for development, with the token that is wished for", async (t) => {
   const container = await new CofferContainer().withEnvironment(DEV).withExposedPorts(8200).serving(t);
   const address = `http://${container.getHost()}:${container.getMappedPort(8200)}`;
-  const answer = await fetch(`${address}/v1/auth/token/lookup-self`, {
+  const response = await fetch(`${address}/v1/auth/token/lookup-self`, {
     headers: { "X-Vault-Token": "root" },
   });
-  assert.equal(answer.status, 200);
+  assert.equal(response.status, 200);
 });
 
 test("inside there are vault and sh, and the server is found by its name and is not root", async (t) => {

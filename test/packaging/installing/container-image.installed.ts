@@ -51,11 +51,11 @@ test("loaded from its file, it serves with the fewest rights, and keeps a secret
   const id = docker("run", "--detach", ...RESTRICTED, ...settings, IMAGE, "server");
   const inside = (...words: string[]) => docker("exec", id, ...words);
   /** 0: unsealed, 2: sealed. */
-  const answers = () => {
+  const responses = () => {
     const { status } = spawnSync("docker", ["exec", id, "coffer", "status"], { env: engine.environment });
     return status === 0 || status === 2 || undefined;
   };
-  await until("the server", answers, 60_000);
+  await until("the server", responses, 60_000);
   const processes = docker("top", id, "-o", "pid").split("\n").slice(1);
   const preloads = (pid: string) => /libjemalloc/.test(readFileSync(`/proc/${pid.trim()}/maps`, "utf8"));
   assert.ok(processes.some(preloads), "with jemalloc");
@@ -68,7 +68,7 @@ test("loaded from its file, it serves with the fewest rights, and keeps a secret
   asRoot("vault", "secrets", "enable", "-path=secret", "kv");
   asRoot("vault", "kv", "put", "secret/a", "who=world");
   docker("restart", id);
-  await until("the server again", answers, 60_000);
+  await until("the server again", responses, 60_000);
   unseal();
   assert.equal(asRoot("vault", "kv", "get", "-field=who", "secret/a"), "world");
   docker("stop", id);

@@ -1,22 +1,22 @@
 // Bounds of tokens that a login gives. Each method hands on the settings of its role by itself.
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestRequest } from "#test/core-harness/test-request.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import type { Bound, Bounded } from "#test/security/bound.ts";
 import { coreWith, JWT_ROLE, jwtCore, OWN, signedJwt } from "./bounds-stage.ts";
 
-type LogIn = (core: TestCore, name: string, from?: string) => Promise<TestAnswer>;
+type LogIn = (core: TestCore, name: string, from?: string) => Promise<TestResponse>;
 
 const HOME = "10.1.0.1";
 const AWAY = "192.0.2.1";
 
 const usesOf = async (core: TestCore, token: string, ...froms: string[]): Promise<boolean> => {
-  const answers: TestAnswer[] = [];
+  const responses: TestResponse[] = [];
   for (const from of froms)
-    answers.push(await core.request({ method: "GET", path: "auth/token/lookup-self", token, from }));
-  return answers.every(({ status }) => status === 200);
+    responses.push(await core.request({ method: "GET", path: "auth/token/lookup-self", token, from }));
+  return responses.every(({ status }) => status === 200);
 };
 
 function boundsWith(logIn: LogIn): Bound[] {

@@ -4,8 +4,8 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import type { ComparedAccounts } from "#core/state/compared-accounts.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MemoryStore } from "#test/core-harness/memory-store.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { type LeasingCore, leasingCore } from "#test/effects/leasing-core.ts";
 import { Counterpart, type Faults, WELL } from "./counterpart.ts";
 import type { EngineRow } from "./counterparts-of-engines.ts";
@@ -32,7 +32,7 @@ async function count<T>(works: Works, work: Promise<T>): Promise<T> {
 /** The engine, whose work on accounts is counted while it lasts. */
 function counted(engine: AnyEngine, works: Works): AnyEngine {
   const secrets = engine.secrets?.map((secret) =>
-    secret.isOutside
+    secret.isExternal
       ? {
           ...secret,
           exists: (...of: Parameters<typeof secret.exists>) => count(works, secret.exists(...of)),
@@ -67,7 +67,7 @@ export class AccountsWorld implements AsyncDisposable {
     const works = { underWay: 0 };
     const leasing = await leasingCore({
       engines: [counted(row.engine, works)],
-      outside: () => row.outside(server as Counterpart),
+      egress: () => row.egress(server as Counterpart),
       ownIdentity: { googleToken: async () => ({ value: "token", endsAtMs: undefined }) },
     });
     const { core } = leasing;
@@ -86,19 +86,19 @@ export class AccountsWorld implements AsyncDisposable {
     this.server.faults = { ...WELL, ...faults };
   }
 
-  async must(answer: Promise<TestAnswer>): Promise<TestAnswer> {
-    const { status, errors, ...more } = await this.during(answer);
+  async must(response: Promise<TestResponse>): Promise<TestResponse> {
+    const { status, errors, ...more } = await this.during(response);
     assert.ok(status < 300, `${status} ${errors}`);
     return { status, errors, ...more };
   }
 
   async during<T>(work: Promise<T>): Promise<T> {
     let isDone = false;
-    const answer = count(this.#works, work).finally(() => {
+    const response = count(this.#works, work).finally(() => {
       isDone = true;
     });
     await this.pass(600_000, () => isDone);
-    return await answer;
+    return await response;
   }
 
   /** @returns whether `isOver` came true. Steps become longer while nobody asks anything. */
@@ -132,7 +132,7 @@ export class AccountsWorld implements AsyncDisposable {
 
   /** What a comparison of leases with accounts finds. */
   async compared(): Promise<ComparedAccounts | undefined> {
-    const { comparison } = this.core.thread.outside;
+    const { comparison } = this.core.thread.effectServices;
     const servers = await this.during(comparison.run(new AbortController().signal));
     return servers?.find(({ leases }) => leases > 0) ?? servers?.[0];
   }

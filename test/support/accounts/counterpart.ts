@@ -1,6 +1,6 @@
 // A server of several replicas that share an address, for engines that make accounts. Its model, one for each engine, says what it answers;
 // what goes wrong between the replicas and on the way is the same for all.
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { TestClock } from "#test/core-harness/test-clock.ts";
 
 /** What a replica knows, by name. Accounts are below `account/`. */
@@ -21,11 +21,11 @@ export interface Faults {
   /** Accounts are never deleted. */
   keepsAccounts: boolean;
   /** Whether it does not want the next change. */
-  refuses(): boolean;
+  rejects(): boolean;
   /** How long the request and the answer to it travel. */
   delaysMs(): readonly [request: number, answer: number];
   /** The answer to what has changed something is lost. */
-  losesAnswer(): boolean;
+  losesResponse(): boolean;
 }
 
 export const WELL: Faults = {
@@ -33,16 +33,16 @@ export const WELL: Faults = {
   route: () => 0,
   deletesAt: undefined,
   keepsAccounts: false,
-  refuses: () => false,
+  rejects: () => false,
   delaysMs: () => [0, 0],
-  losesAnswer: () => false,
+  losesResponse: () => false,
 };
 
 export interface Call<T> {
   /** What a replica that knows these things answers. */
-  answer(things: Things): T;
+  respond(things: Things): T;
   /** What it answers to a change that it does not want. */
-  refuse(): T;
+  reject(): T;
   /** The first replica executes it, whichever is asked. */
   isForLeader?: boolean;
   /** Default 10 s, as for the real way out. */
@@ -64,7 +64,7 @@ const TIMEOUT_MS = 10_000;
 export class Counterpart {
   faults: Faults = WELL;
   /** When it has refused to delete an account. */
-  readonly refusedAtMs: number[] = [];
+  readonly rejectedAtMs: number[] = [];
   /** How often it was asked for anything, and how many of these questions wait. */
   asked = 0;
   waiting = 0;
@@ -103,7 +103,7 @@ export class Counterpart {
     this.waiting++;
     const patience = new AbortController();
     const giveUp = this.#clock.pause(timeoutMs, patience.signal).then(() => {
-      throw new OutsideError("timed out", "the server did not respond in time");
+      throw new EgressError("timed out", "the server did not respond in time");
     });
     giveUp.catch(() => undefined);
     const aborted = new Promise<never>((_, reject) => {
@@ -121,42 +121,42 @@ export class Counterpart {
   }
 
   async #travel<T>(call: Call<T>): Promise<T> {
-    const [requestMs, answerMs] = this.faults.delaysMs();
+    const [requestMs, responseMs] = this.faults.delaysMs();
     if (requestMs > 0) await this.#clock.pause(requestMs);
-    const { answer, hasChanged } = this.#execute(call);
-    if (answerMs > 0) await this.#clock.pause(answerMs);
-    if (hasChanged && this.faults.losesAnswer())
-      throw new OutsideError("unusable answer", "the server has closed the connection");
-    return answer;
+    const { response, hasChanged } = this.#execute(call);
+    if (responseMs > 0) await this.#clock.pause(responseMs);
+    if (hasChanged && this.faults.losesResponse())
+      throw new EgressError("unusable answer", "the server has closed the connection");
+    return response;
   }
 
-  #execute<T>(call: Call<T>): { answer: T; hasChanged: boolean } {
+  #execute<T>(call: Call<T>): { response: T; hasChanged: boolean } {
     this.#replicate();
-    const { route, deletesAt, keepsAccounts, refuses } = this.faults;
+    const { route, deletesAt, keepsAccounts, rejects } = this.faults;
     const first = this.#tried(call, call.isForLeader ? 0 : route() % REPLICAS);
     const isMisled = first.deletesAccount && deletesAt !== undefined && !call.isForLeader;
-    const { at, answer, changed, after, deletesAccount } = isMisled ? this.#tried(call, deletesAt) : first;
+    const { at, response, changed, after, deletesAccount } = isMisled ? this.#tried(call, deletesAt) : first;
     if (deletesAccount && keepsAccounts) {
-      this.refusedAtMs.push(this.#clock.logTimeMs());
-      return { answer: call.refuse(), hasChanged: false };
+      this.rejectedAtMs.push(this.#clock.logTimeMs());
+      return { response: call.reject(), hasChanged: false };
     }
-    if (changed.length > 0 && refuses()) return { answer: call.refuse(), hasChanged: false };
+    if (changed.length > 0 && rejects()) return { response: call.reject(), hasChanged: false };
     this.#replicas[at] = after;
     const atMs = this.#clock.monotonicMs() + this.faults.lagMs;
     for (const replica of this.#replicas.keys())
       if (replica !== at)
         for (const key of changed) this.#changes.push({ atMs, replica, key, value: after.get(key) });
-    return { answer, hasChanged: changed.length > 0 };
+    return { response, hasChanged: changed.length > 0 };
   }
 
   #tried<T>(call: Call<T>, at: number) {
     const before = this.#replicas[at] ?? new Map();
     const after: Things = structuredClone(before);
-    const answer = call.answer(after);
+    const response = call.respond(after);
     const isSame = (key: string) => JSON.stringify(before.get(key)) === JSON.stringify(after.get(key));
     const changed = [...new Set([...before.keys(), ...after.keys()])].filter((key) => !isSame(key));
     const deletesAccount = changed.some((key) => key.startsWith(ACCOUNT) && !after.has(key));
-    return { at, answer, changed, after, deletesAccount };
+    return { at, response, changed, after, deletesAccount };
   }
 
   #replicate(): void {

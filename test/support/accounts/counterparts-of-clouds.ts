@@ -1,6 +1,6 @@
 // What the clouds answer to engines that make accounts there.
 import { account, namesIn, type Things } from "./counterpart.ts";
-import { type HttpAnswer, keep, overHttp, type Question, REFUSAL } from "./over-http.ts";
+import { type HttpResponse, keep, overHttp, type Question, REJECTION } from "./over-http.ts";
 
 export const alicloud = overHttp(
   ({ given }, things) => {
@@ -14,12 +14,12 @@ export const alicloud = overHttp(
       return [200, { AccessKey: { AccessKeyId: "LTAIMADE", AccessKeySecret: "made" } }];
     return [200, {}];
   },
-  { no: [403, { Code: "NoPermission", Message: REFUSAL }] },
+  { no: [403, { Code: "NoPermission", Message: REJECTION }] },
 );
 
-const awsFault = (status: number, code: string): HttpAnswer => [
+const awsFault = (status: number, code: string): HttpResponse => [
   status,
-  `<ErrorResponse><Error><Code>${code}</Code><Message>The user with name x: ${code === "AccessDenied" ? REFUSAL : code}</Message></Error></ErrorResponse>`,
+  `<ErrorResponse><Error><Code>${code}</Code><Message>The user with name x: ${code === "AccessDenied" ? REJECTION : code}</Message></Error></ErrorResponse>`,
 ];
 
 export const aws = overHttp(
@@ -71,11 +71,11 @@ export const azure = overHttp(
     }
     return things.delete(account(id)) ? [204] : [404, { error: { code: "Request_ResourceNotFound" } }];
   },
-  { no: [403, { error: { code: "Authorization_RequestDenied", message: REFUSAL } }] },
+  { no: [403, { error: { code: "Authorization_RequestDenied", message: REJECTION } }] },
 );
 
 /** It exists from the start, and gets passwords. */
-function ownApplication({ path, sent }: Question, things: Things): HttpAnswer {
+function ownApplication({ path, sent }: Question, things: Things): HttpResponse {
   const names = namesIn(things);
   if (path.endsWith("/addPassword")) {
     things.set(account(sent.passwordCredential.displayName), {});
@@ -103,5 +103,5 @@ export const gcp = overHttp(
     things.set(account(name), {});
     return [200, { name: `projects/web/serviceAccounts/${ROBOT}/keys/${name}`, privateKeyData: "e30=" }];
   },
-  { no: [400, { error: { code: 400, status: "FAILED_PRECONDITION", message: REFUSAL } }] },
+  { no: [400, { error: { code: 400, status: "FAILED_PRECONDITION", message: REJECTION } }] },
 );

@@ -10,19 +10,19 @@ import { kubernetesSecretsEngine } from "#engines/kubernetes/kubernetes-secrets-
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
 import { nomadEngine } from "#engines/nomad/nomad-engine.ts";
 import { rabbitmqEngine } from "#engines/rabbitmq/rabbitmq-engine.ts";
+import type { Directory, Egress } from "#sdk/logical/egress.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
-import type { Directory, Outside } from "#sdk/logical/outside.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { account, type Counterpart, contentsIn, namesIn, type Things } from "./counterpart.ts";
 import { alicloud, aws, azure, gcp, ROBOT } from "./counterparts-of-clouds.ts";
-import { keep, overHttp, REFUSAL } from "./over-http.ts";
+import { keep, overHttp, REJECTION } from "./over-http.ts";
 
 export interface EngineRow {
   readonly engine: AnyEngine;
   /** Requests to the mount `m/`, in their order. */
   readonly setup: Readonly<Record<string, object>>;
-  readonly outside: (server: Counterpart) => Outside;
+  readonly egress: (server: Counterpart) => Egress;
   /** What the server knows from the start. */
   readonly things?: Things;
 }
@@ -34,7 +34,7 @@ export interface AccountsRow extends EngineRow {
   readonly creds: string;
   readonly method?: "GET" | "POST";
   /** The server chooses the name of the account, and tells it with the answer only. */
-  readonly isNamedByAnswer?: boolean;
+  readonly isNamedByResponse?: boolean;
   /** Its server cannot tell which of all accounts the engine has made. */
   readonly isUnlisted?: boolean;
 }
@@ -46,10 +46,10 @@ const consul = overHttp(
     if (path === "/v1/acl/tokens") return [200, contentsIn(things)];
     const accessor = path.replace(/^\/v1\/acl\/token\/?/, "") || sent.AccessorID;
     if (accessor === "self") return [200, { AccessorID: "self" }];
-    const answer = keep(question, things, account(accessor));
+    const response = keep(question, things, account(accessor));
     if (method === "PUT") return [200, { ...sent, SecretID: "made" }];
     if (method === "DELETE") return [200, "true"];
-    return answer[0] === 404 ? [403, "ACL not found"] : answer;
+    return response[0] === 404 ? [403, "ACL not found"] : response;
   },
   { leaderWrites: true },
 );
@@ -85,12 +85,12 @@ const kubernetes = overHttp((question, things) => {
     : keep(question, things, key);
 });
 
-function ldap(server: Counterpart): Outside {
-  const ask = <T>(answer: (things: Things) => T) =>
+function ldap(server: Counterpart): Egress {
+  const ask = <T>(respond: (things: Things) => T) =>
     server.ask({
-      answer,
-      refuse: () => {
-        throw new OutsideError("refused", REFUSAL);
+      respond,
+      reject: () => {
+        throw new EgressError("refused", REJECTION);
       },
     });
   const directory: Directory = {
@@ -153,7 +153,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "role/main": { remote_policies: ["name:AliyunOSSReadOnlyAccess,type:System"] },
     },
     creds: "creds/main",
-    outside: alicloud,
+    egress: alicloud,
     isUnlisted: true,
   },
   {
@@ -164,7 +164,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "roles/main": { credential_type: "iam_user", policy_document: "{}" },
     },
     creds: "creds/main",
-    outside: aws,
+    egress: aws,
   },
   {
     engine: azureEngine,
@@ -174,14 +174,14 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "roles/main": { azure_roles: json([{ role_id: "/roles/reader", scope: "/subscriptions/sub" }]) },
     },
     creds: "creds/main",
-    outside: azure,
+    egress: azure,
   },
   {
     engine: azureEngine,
     secret: "static_service_principal",
     setup: { config: azureConfig, "roles/main": { application_object_id: "own" } },
     creds: "creds/main",
-    outside: azure,
+    egress: azure,
     isUnlisted: true,
   },
   {
@@ -192,7 +192,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "roles/main": { consul_policies: "reader" },
     },
     creds: "creds/main",
-    outside: consul,
+    egress: consul,
   },
   {
     engine: gcpEngine,
@@ -202,8 +202,8 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "static-account/main": { service_account_email: ROBOT, secret_type: "service_account_key" },
     },
     creds: "static-account/main/key",
-    outside: gcp,
-    isNamedByAnswer: true,
+    egress: gcp,
+    isNamedByResponse: true,
     isUnlisted: true,
   },
   {
@@ -215,7 +215,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
     },
     creds: "creds/main",
     method: "POST",
-    outside: kubernetes,
+    egress: kubernetes,
   },
   {
     engine: ldapSecretsEngine,
@@ -228,7 +228,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       },
     },
     creds: "creds/main",
-    outside: ldap,
+    egress: ldap,
   },
   {
     engine: nomadEngine,
@@ -238,7 +238,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "role/main": { policies: "reader" },
     },
     creds: "creds/main",
-    outside: nomad,
+    egress: nomad,
   },
   {
     engine: rabbitmqEngine,
@@ -252,7 +252,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "roles/main": { vhosts: json({ "/": { read: ".*" } }) },
     },
     creds: "creds/main",
-    outside: rabbitmq,
+    egress: rabbitmq,
   },
   {
     engine: databaseEngine,
@@ -262,7 +262,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
       "roles/main": { db_name: "main", creation_statements: json({ elasticsearch_roles: ["reader"] }) },
     },
     creds: "creds/main",
-    outside: search,
+    egress: search,
   },
 ];
 
@@ -270,7 +270,7 @@ export const ACCOUNTS_ROWS: readonly AccountsRow[] = [
 export const LIBRARY: EngineRow = {
   engine: ldapSecretsEngine,
   setup: { config: directoryConfig, "library/team": { service_account_names: "robot", ttl: "1h" } },
-  outside: ldap,
+  egress: ldap,
   things: new Map([[directoryConfig.userdn, {}]]),
 };
 
@@ -291,7 +291,7 @@ export const PASSWORDS_ROWS: readonly PasswordsRow[] = [
     setup: { config: directoryConfig, "static-role/robot": { ...robot, dn: ROBOT_ENTRY } },
     change: "rotate-role/robot",
     shown: "static-cred/robot",
-    outside: ldap,
+    egress: ldap,
     things: new Map([[ROBOT_ENTRY, {}]]),
   },
   {
@@ -299,7 +299,7 @@ export const PASSWORDS_ROWS: readonly PasswordsRow[] = [
     setup: { "config/main": searchConfig, "static-roles/robot": { ...robot, db_name: "main" } },
     change: "rotate-role/robot",
     shown: "static-creds/robot",
-    outside: search,
+    egress: search,
     things: new Map([["robot", {}]]),
   },
 ];

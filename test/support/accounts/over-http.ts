@@ -1,6 +1,6 @@
 // Ways out that lead to a counterpart: whatever address a mount calls, its model answers.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
-import type { Outside, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { Egress, EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { Counterpart, Things } from "./counterpart.ts";
 
@@ -16,15 +16,15 @@ export interface Question {
 }
 
 /** Text, or an object as JSON. */
-export type HttpAnswer = readonly [status: number, content?: string | object];
-export type HttpModel = (question: Question, things: Things) => HttpAnswer;
+export type HttpResponse = readonly [status: number, content?: string | object];
+export type HttpModel = (question: Question, things: Things) => HttpResponse;
 
-export const REFUSAL = "permission denied to change accounts";
-const NO: HttpAnswer = [403, REFUSAL];
+export const REJECTION = "permission denied to change accounts";
+const NO: HttpResponse = [403, REJECTION];
 
 interface HttpModelOptions {
   /** The refusal of a change, where a status is not enough. */
-  readonly no?: HttpAnswer;
+  readonly no?: HttpResponse;
   /** All replicas hand changes on to the first one. */
   readonly leaderWrites?: boolean;
 }
@@ -32,14 +32,14 @@ interface HttpModelOptions {
 export function overHttp(
   model: HttpModel,
   { no = NO, leaderWrites = false }: HttpModelOptions = {},
-): (server: Counterpart) => Outside {
+): (server: Counterpart) => Egress {
   return (server) => ({
     ...connectOnlyTo([]),
     async exchange({ signal, timeoutMs, ...request }) {
       const question = questionOf(request);
-      const answer = (things: Things) => model(question, things);
+      const respond = (things: Things) => model(question, things);
       const isForLeader = leaderWrites && question.method !== "GET";
-      const call = { answer, refuse: () => no, isForLeader, signal, timeoutMs };
+      const call = { respond, reject: () => no, isForLeader, signal, timeoutMs };
       const [status, content = ""] = await server.ask(call);
       const text = typeof content === "string" ? content : JSON.stringify(content);
       return { status, headers: {}, bytes: utf8(text) };
@@ -47,11 +47,7 @@ export function overHttp(
   });
 }
 
-function questionOf({
-  method,
-  url,
-  body,
-}: Pick<OutsideExchangeRequest, "method" | "url" | "body">): Question {
+function questionOf({ method, url, body }: Pick<EgressExchangeRequest, "method" | "url" | "body">): Question {
   const { host, pathname: path, searchParams } = new URL(url);
   const text = body ? utf8Text(body) : "";
   const isJson = /^[{[]/.test(text);
@@ -60,7 +56,7 @@ function questionOf({
 }
 
 /** Things at their paths, as far as a server has no ways of its own. */
-export function keep({ method, path, sent }: Question, things: Things, key = path): HttpAnswer {
+export function keep({ method, path, sent }: Question, things: Things, key = path): HttpResponse {
   if (method === "GET")
     return things.has(key) ? [200, things.get(key) as object] : [404, { error: "not found" }];
   if (method === "DELETE") return things.delete(key) ? [200, {}] : [404, { error: "not found" }];

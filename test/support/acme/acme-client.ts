@@ -10,17 +10,17 @@ import { writeCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
 import { signerOf } from "#lib/crypto/x509/signer.ts";
 import { octetString } from "#lib/crypto/x509/write-der.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import type { Hosts } from "./hosts.ts";
 
 export const ACME_BASE = "https://pki.example/v1/pki";
 
-export type AcmeAnswer = Pick<TestAnswer, "status" | "headers" | "body">;
+export type AcmeResponse = Pick<TestResponse, "status" | "headers" | "body">;
 
 /** Whoever answers: a core, or the nodes of a cluster. */
 export interface AcmeServer {
-  request(asked: { method: "GET"; path: string; token: null }): Promise<AcmeAnswer>;
-  post(path: string, body: Record<string, string>, token: null): Promise<AcmeAnswer>;
+  request(asked: { method: "GET"; path: string; token: null }): Promise<AcmeResponse>;
+  post(path: string, body: Record<string, string>, token: null): Promise<AcmeResponse>;
 }
 
 const encoded = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString("base64url");
@@ -63,20 +63,20 @@ export class AcmeClient {
   }
 
   /** @param url whole, or below the directory. @param payload absent: a read */
-  async send(url: string, payload?: unknown, header: object = {}): Promise<AcmeAnswer> {
+  async send(url: string, payload?: unknown, header: object = {}): Promise<AcmeResponse> {
     const whole = url.startsWith("https:") ? url : `${ACME_BASE}/${this.directory}/${url}`;
     const who = this.kid === "" ? { jwk: this.jwk } : { kid: this.kid };
     const body = this.signed({ nonce: await this.nonce(), url: whole, ...who, ...header }, payload);
     return this.server.post(whole.replace("https://pki.example/v1/", ""), body, null);
   }
 
-  async register(more: object = {}): Promise<AcmeAnswer> {
-    const answer = await this.send("new-account", { termsOfServiceAgreed: true, ...more });
-    this.kid = answer.headers.Location ?? "";
-    return answer;
+  async register(more: object = {}): Promise<AcmeResponse> {
+    const response = await this.send("new-account", { termsOfServiceAgreed: true, ...more });
+    this.kid = response.headers.Location ?? "";
+    return response;
   }
 
-  async order(...names: string[]): Promise<AcmeAnswer> {
+  async order(...names: string[]): Promise<AcmeResponse> {
     return this.send("new-order", { identifiers: names.map((value) => ({ type: "dns", value })) });
   }
 
@@ -98,7 +98,7 @@ export async function prove(
   client: AcmeClient,
   url: string,
   type: string,
-): Promise<AcmeAnswer> {
+): Promise<AcmeResponse> {
   return client.send(await show(hosts, client, url, type), {});
 }
 

@@ -23,7 +23,7 @@ export class Hosts {
 
   private constructor(address: string) {
     this.#address = address;
-    this.#dns.on("message", (query, peer) => this.#dns.send(this.#answer(query), peer.port, peer.address));
+    this.#dns.on("message", (query, peer) => this.#dns.send(this.#respond(query), peer.port, peer.address));
     this.#web = createServer((request, response) => {
       const file = this.files.get(`${request.headers.host}${request.url}`);
       response.writeHead(file === undefined ? 404 : 200).end(file);
@@ -70,7 +70,7 @@ export class Hosts {
   }
 
   /** One answer of type A or TXT, or none (RFC 1035 §4.1). */
-  #answer(query: Buffer): Buffer {
+  #respond(query: Buffer): Buffer {
     const labels: string[] = [];
     let at = 12;
     for (let length = query[at] ?? 0; length > 0; length = query[at] ?? 0) {

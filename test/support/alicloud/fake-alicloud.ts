@@ -5,7 +5,7 @@ import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export type AliCloudFault = "hang up" | "throttled" | "internal" | "denied";
 
@@ -37,7 +37,7 @@ export class FakeAliCloud implements AsyncDisposable {
 
   static async start(): Promise<FakeAliCloud> {
     const cloud = new FakeAliCloud();
-    cloud.#server = await FakeVault.start((request) => cloud.#answer(request));
+    cloud.#server = await FakeVault.start((request) => cloud.#respond(request));
     cloud.rotate();
     return cloud;
   }
@@ -63,47 +63,47 @@ export class FakeAliCloud implements AsyncDisposable {
     return Date.now() + this.skewMs;
   }
 
-  #answer(request: FakeRequest): FakeAnswer | "hang up" {
+  #respond(request: FakeRequest): FakeResponse | "hang up" {
     const fault = this.fault !== undefined && this.faults-- > 0 ? this.fault : undefined;
     if (fault === "hang up") return "hang up";
     const headers = { Date: new Date(this.#nowMs).toUTCString() };
-    return { ...this.#answerNow(request, fault), headers };
+    return { ...this.#responseNow(request, fault), headers };
   }
 
-  #answerNow(request: FakeRequest, fault: AliCloudFault | undefined): FakeAnswer {
+  #responseNow(request: FakeRequest, fault: AliCloudFault | undefined): FakeResponse {
     if (request.url.startsWith("/latest/")) return this.#instance(request);
-    if (fault === "throttled") return refused(400, "Rejected.Throttling", "QPS limit exceeded");
-    if (fault === "internal") return refused(500, "InternalFailure", "Internal Failure");
-    if (fault === "denied") return refused(403, "Forbidden.NoPermission", "This operation is forbidden");
+    if (fault === "throttled") return rejected(400, "Rejected.Throttling", "QPS limit exceeded");
+    if (fault === "internal") return rejected(500, "InternalFailure", "Internal Failure");
+    if (fault === "denied") return rejected(403, "Forbidden.NoPermission", "This operation is forbidden");
     // A vendor's client may put the parameters into the address instead.
     const parameters = new URLSearchParams(request.body || request.url.split("?")[1]);
     if (parameters.get("Action") === "AssumeRoleWithOIDC") return this.#assumeRole(parameters);
     return this.#faultOf(request.method, parameters) ?? this.#use(parameters);
   }
 
-  #faultOf(method: string, parameters: URLSearchParams): FakeAnswer | undefined {
+  #faultOf(method: string, parameters: URLSearchParams): FakeResponse | undefined {
     const wrong = aliCloudSignatureFault({ method, parameters }, this.accounts, this.#nowMs);
-    if (wrong) return refused(400, wrong, "The request is not accepted");
+    if (wrong) return rejected(400, wrong, "The request is not accepted");
     const nonce = parameters.get("SignatureNonce") ?? "";
     const isNew = this.#nonces.size < this.#nonces.add(nonce).size;
     return isNew
       ? undefined
-      : refused(400, "SignatureNonceUsed", "Specified signature nonce was used already.");
+      : rejected(400, "SignatureNonceUsed", "Specified signature nonce was used already.");
   }
 
-  #use(parameters: URLSearchParams): FakeAnswer {
+  #use(parameters: URLSearchParams): FakeResponse {
     const action = parameters.get("Action");
     if (action === "Encrypt") {
       if (parameters.get("KeyId") !== "alias/coffer")
-        return refused(404, "Forbidden.KeyNotFound", "no such key");
+        return rejected(404, "Forbidden.KeyNotFound", "no such key");
       return this.#encrypt(Buffer.from(parameters.get("Plaintext") ?? "", "base64"));
     }
     return action === "Decrypt"
       ? this.#decrypt(parameters.get("CiphertextBlob") ?? "")
-      : refused(404, "InvalidAction.NotFound", "Specified api is not found.");
+      : rejected(404, "InvalidAction.NotFound", "Specified api is not found.");
   }
 
-  #encrypt(plaintext: Uint8Array): FakeAnswer {
+  #encrypt(plaintext: Uint8Array): FakeResponse {
     const name = `${this.keyId}/${this.version}`;
     const sealed = seal(this.keys.get(name) ?? NOTHING, plaintext, NOTHING);
     // Without padding: every bit of the text counts.
@@ -113,23 +113,23 @@ export class FakeAliCloud implements AsyncDisposable {
     return { json: { CiphertextBlob, KeyId: this.keyId, KeyVersionId: this.version, RequestId: "1" } };
   }
 
-  #decrypt(text: string): FakeAnswer {
+  #decrypt(text: string): FakeResponse {
     const blob = Buffer.from(text, "base64");
     const end = blob.indexOf("\n");
     const [name = "", sum] = blob.subarray(0, Math.max(end, 0)).toString("latin1").trimStart().split(":");
     if (sum !== sumOf(name))
-      return refused(400, "InvalidParameter", "The parameter CiphertextBlob is not valid.");
+      return rejected(400, "InvalidParameter", "The parameter CiphertextBlob is not valid.");
     const key = this.keys.get(name);
-    if (!key) return refused(404, "Forbidden.KeyNotFound", "The specified Key is not found.");
+    if (!key) return rejected(404, "Forbidden.KeyNotFound", "The specified Key is not found.");
     const sealed = new Uint8Array(blob.subarray(end + 1));
     const plaintext = sealed.length >= 28 ? open(key, sealed, NOTHING) : undefined;
-    if (!plaintext) return refused(400, "InvalidParameter", "The parameter CiphertextBlob is not valid.");
+    if (!plaintext) return rejected(400, "InvalidParameter", "The parameter CiphertextBlob is not valid.");
     return { json: { Plaintext: Buffer.from(plaintext).toString("base64"), KeyId: name.split("/")[0] } };
   }
 
-  #assumeRole(parameters: URLSearchParams): FakeAnswer {
+  #assumeRole(parameters: URLSearchParams): FakeResponse {
     const isKnown = parameters.get("RoleArn") === RAM_ROLE && parameters.get("OIDCToken") === this.oidcToken;
-    if (!isKnown) return refused(400, "AuthenticationFail.OIDCToken.Invalid", "This OIDC token is invalid.");
+    if (!isKnown) return rejected(400, "AuthenticationFail.OIDCToken.Invalid", "This OIDC token is invalid.");
     return { json: { Credentials: this.#grant() } };
   }
 
@@ -146,7 +146,7 @@ export class FakeAliCloud implements AsyncDisposable {
   }
 
   /** An instance that does not know sessions. */
-  #instance({ method, url }: FakeRequest): FakeAnswer {
+  #instance({ method, url }: FakeRequest): FakeResponse {
     if (method !== "GET" || this.instanceRole === undefined) return { status: 404 };
     const roles = "/latest/meta-data/ram/security-credentials/";
     if (url === roles) return { text: this.instanceRole };
@@ -189,6 +189,6 @@ function encoded(text: string): string {
   );
 }
 
-function refused(status: number, Code: string, Message: string): FakeAnswer {
+function rejected(status: number, Code: string, Message: string): FakeResponse {
   return { status, json: { HttpStatus: status, Code, Message, RequestId: "1" } };
 }

@@ -1,6 +1,6 @@
 // RAM and STS of Alibaba Cloud on one port of this machine, as far as keys and users go. It verifies every signature, lets a user have two
 // keys, and deletes nothing that is still in use.
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import { type AliCloudAccount, aliCloudSignatureFault } from "./fake-alicloud.ts";
 
 interface Key {
@@ -13,7 +13,7 @@ interface Key {
 const MAX_KEYS = 2;
 const ACCOUNT = "1234567890";
 
-class Refusal extends Error {}
+class Rejection extends Error {}
 
 export class FakeRam implements AsyncDisposable {
   /** Names of the policies of each user, as `System/AliyunOSSReadOnlyAccess`. */
@@ -26,7 +26,7 @@ export class FakeRam implements AsyncDisposable {
 
   static async start(): Promise<FakeRam> {
     const ram = new FakeRam();
-    ram.#server = await FakeVault.start((request) => ram.#answer(request));
+    ram.#server = await FakeVault.start((request) => ram.#respond(request));
     return ram;
   }
 
@@ -43,7 +43,7 @@ export class FakeRam implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer({ method, url, body }: FakeRequest): FakeAnswer {
+  #respond({ method, url, body }: FakeRequest): FakeResponse {
     // Signed calls that somebody else sends have their parameters in the address.
     const parameters = new URLSearchParams(body || url.split("?")[1]);
     const accounts = new Map<string, AliCloudAccount>([...this.keys].filter(([, { isActive }]) => isActive));
@@ -54,7 +54,7 @@ export class FakeRam implements AsyncDisposable {
       const caller = this.keys.get(parameters.get("AccessKeyId") ?? "")?.user ?? "";
       return { json: this.#perform(action, (name) => parameters.get(name) ?? "", caller) };
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof Rejection)) throw error;
       return {
         status: error.message.startsWith("EntityNotExist") ? 404 : 409,
         json: { Code: error.message, Message: action },
@@ -81,7 +81,7 @@ export class FakeRam implements AsyncDisposable {
         return { Arn: `acs:ram::${ACCOUNT}:user/${caller}`, IdentityType: "RAMUser" };
       case "AssumeRole": {
         const seconds = Number(given("DurationSeconds") || 3600);
-        if (seconds < 900) throw new Refusal("InvalidParameter.DurationSeconds");
+        if (seconds < 900) throw new Rejection("InvalidParameter.DurationSeconds");
         const Expiration = new Date(Date.now() + seconds * 1000).toISOString();
         return {
           Credentials: {
@@ -93,7 +93,7 @@ export class FakeRam implements AsyncDisposable {
         };
       }
       case "CreateUser":
-        if (this.users.has(name)) throw new Refusal("EntityAlreadyExists.User");
+        if (this.users.has(name)) throw new Rejection("EntityAlreadyExists.User");
         this.users.set(name, new Set());
         return { User: { UserName: name } };
       case "CreatePolicy":
@@ -101,8 +101,8 @@ export class FakeRam implements AsyncDisposable {
         return { Policy: { PolicyName: given("PolicyName"), PolicyType: "Custom" } };
       case "DeletePolicy":
         if ([...this.users.values()].some((own) => own.has(policy)))
-          throw new Refusal("DeleteConflict.Policy.User");
-        if (!this.policies.delete(policy)) throw new Refusal("EntityNotExist.Policy");
+          throw new Rejection("DeleteConflict.Policy.User");
+        if (!this.policies.delete(policy)) throw new Rejection("EntityNotExist.Policy");
         return {};
     }
     return this.#withUser(action, { name, policy, id: given("UserAccessKeyId"), date });
@@ -113,17 +113,17 @@ export class FakeRam implements AsyncDisposable {
     { name, policy, id, date }: Record<"name" | "policy" | "id" | "date", string>,
   ): unknown {
     const own = this.users.get(name);
-    if (!own) throw new Refusal("EntityNotExist.User");
+    if (!own) throw new Rejection("EntityNotExist.User");
     const keys = Object.entries(this.keysOf(name));
     switch (action) {
       case "GetUser":
         return { User: { UserName: name } };
       case "DeleteUser":
-        if (own.size + keys.length > 0) throw new Refusal("DeleteConflict.User");
+        if (own.size + keys.length > 0) throw new Rejection("DeleteConflict.User");
         this.users.delete(name);
         return {};
       case "AttachPolicyToUser":
-        if (!this.policies.has(policy)) throw new Refusal("EntityNotExist.Policy");
+        if (!this.policies.has(policy)) throw new Rejection("EntityNotExist.Policy");
         own.add(policy);
         return {};
       case "DetachPolicyFromUser":
@@ -144,7 +144,7 @@ export class FakeRam implements AsyncDisposable {
         return { AccessKeys: { AccessKey } };
       }
       case "CreateAccessKey": {
-        if (keys.length >= MAX_KEYS) throw new Refusal("LimitExceeded.User.AccessKey");
+        if (keys.length >= MAX_KEYS) throw new Rejection("LimitExceeded.User.AccessKey");
         const [AccessKeyId, AccessKeySecret] = [`LTAI${crypto.randomUUID()}`, crypto.randomUUID()];
         this.keys.set(AccessKeyId, {
           secret: AccessKeySecret,
@@ -157,12 +157,12 @@ export class FakeRam implements AsyncDisposable {
       case "UpdateAccessKey":
       case "DeleteAccessKey": {
         const key = this.keys.get(id);
-        if (key?.user !== name) throw new Refusal("EntityNotExist.User.AccessKey");
+        if (key?.user !== name) throw new Rejection("EntityNotExist.User.AccessKey");
         if (action === "UpdateAccessKey") key.isActive = false;
         else this.keys.delete(id);
         return {};
       }
     }
-    throw new Refusal("InvalidAction.NotFound");
+    throw new Rejection("InvalidAction.NotFound");
   }
 }

@@ -19,12 +19,12 @@ export async function awsCore(moto: Moto, { id, secret }: Keys = moto.admin, own
       { path: "sys/", type: "system" },
       { path: "aws/", type: "aws" },
     ],
-    outside: () => connectOnlyTo([moto.origin]),
+    egress: () => connectOnlyTo([moto.origin]),
     identityToken: async ({ audience, ttlSeconds }) => ({ token: `a token for ${audience}`, ttlSeconds }),
     ...(own && { ownIdentity: { awsKeys: async () => ({ value: ownKeys(own), endsAtMs: undefined }) } }),
   });
-  const { tokens, outside } = core.thread;
-  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  const { tokens, effectServices } = core.thread;
+  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
   // A turn is a millisecond of the core's clock, and moto needs real ones.
   core.node.turns.onTurn(() => setTimeout(1));
   core.clock.advanceMs(Date.now() - core.clock.wallMs());

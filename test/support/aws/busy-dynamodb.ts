@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-const REFUSAL = {
+const REJECTION = {
   __type: "com.amazonaws.dynamodb.v20120810#ProvisionedThroughputExceededException",
   message: "The level of configured provisioned throughput for the table was exceeded.",
 };
@@ -14,7 +14,7 @@ interface Batch {
 
 export class BusyDynamodb implements AsyncDisposable {
   /** The next so many requests are refused. */
-  refusals = 0;
+  rejections = 0;
   /** Actions, in the order in which they came. */
   readonly asked: string[] = [];
   readonly #server: Server;
@@ -22,7 +22,7 @@ export class BusyDynamodb implements AsyncDisposable {
 
   private constructor(target: string) {
     this.#target = target;
-    this.#server = createServer((request, response) => void this.#answer(request, response));
+    this.#server = createServer((request, response) => void this.#respond(request, response));
   }
 
   /** @param target a service that does not check signatures */
@@ -37,17 +37,17 @@ export class BusyDynamodb implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const text = Buffer.concat(await request.toArray()).toString();
     const action = String(request.headers["x-amz-target"]).split(".")[1] ?? "";
     this.asked.push(action);
-    if (this.refusals > 0) {
-      this.refusals--;
-      response.writeHead(400).end(JSON.stringify(REFUSAL));
+    if (this.rejections > 0) {
+      this.rejections--;
+      response.writeHead(400).end(JSON.stringify(REJECTION));
       return;
     }
-    const answer = action === "BatchWriteItem" ? await this.#writeHalf(text) : await this.#pass(action, text);
-    response.writeHead(answer.status).end(answer.text);
+    const result = action === "BatchWriteItem" ? await this.#writeHalf(text) : await this.#pass(action, text);
+    response.writeHead(result.status).end(result.text);
   }
 
   /** At least one of them, as DynamoDB does. */
@@ -66,8 +66,8 @@ export class BusyDynamodb implements AsyncDisposable {
       "X-Amz-Target": `DynamoDB_20120810.${action}`,
       Authorization: "AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/dynamodb/aws4_request",
     };
-    const answer = await fetch(this.#target, { method: "POST", headers, body });
-    return { status: answer.status, text: await answer.text() };
+    const response = await fetch(this.#target, { method: "POST", headers, body });
+    return { status: response.status, text: await response.text() };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,7 +1,7 @@
 // IAM with users and keys, in the process of a test, that can be away, ask to slow down or not know of new users for as long as the
 // test's clock says.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
-import { type Outside, OutsideError, type OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import { type Egress, EgressError, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 export class FailingAws {
@@ -22,14 +22,14 @@ export class FailingAws {
     for (const user of users) this.users.set(user, new Set());
   }
 
-  outside(): Outside {
-    return { ...connectOnlyTo([]), exchange: async ({ body }) => this.#answer(utf8Text(body ?? utf8(""))) };
+  egress(): Egress {
+    return { ...connectOnlyTo([]), exchange: async ({ body }) => this.#respond(utf8Text(body ?? utf8(""))) };
   }
 
-  #answer(form: string): OutsideExchangeAnswer {
-    if (this.state === "unreachable") throw new OutsideError("unreachable", "AWS cannot be reached");
+  #respond(form: string): EgressExchangeResponse {
+    if (this.state === "unreachable") throw new EgressError("unreachable", "AWS cannot be reached");
     if (this.state === "throttling" || this.throttled-- > 0)
-      return refusal(400, "Throttling", "Rate exceeded");
+      return rejection(400, "Throttling", "Rate exceeded");
     const sent = new URLSearchParams(form);
     const [user, id] = [sent.get("UserName") ?? "", sent.get("AccessKeyId") ?? ""];
     const action = sent.get("Action") ?? "";
@@ -38,44 +38,44 @@ export class FailingAws {
     if (this.isLate && user !== "" && !action.startsWith("Create")) return unknownUser(user);
     switch (action) {
       case "GetUser":
-        return user === "" || keys ? answer("<UserName>coffer</UserName>") : unknownUser(user);
+        return user === "" || keys ? respond("<UserName>coffer</UserName>") : unknownUser(user);
       case "GetCallerIdentity":
-        return answer("<Arn>arn</Arn>");
+        return respond("<Arn>arn</Arn>");
       case "CreateUser":
         this.users.set(user, new Set());
-        return answer("");
+        return respond("");
       case "CreateAccessKey": {
         const made = `AKID${++this.#made}`;
         keys?.add(made);
-        return answer(`<AccessKeyId>${made}</AccessKeyId><SecretAccessKey>of ${made}</SecretAccessKey>`);
+        return respond(`<AccessKeyId>${made}</AccessKeyId><SecretAccessKey>of ${made}</SecretAccessKey>`);
       }
       case "DeleteAccessKey":
-        return keys?.delete(id) ? answer("") : refusal(404, "NoSuchEntity", "There is no such key");
+        return keys?.delete(id) ? respond("") : rejection(404, "NoSuchEntity", "There is no such key");
       case "DeleteUser":
-        return this.users.delete(user) ? answer("") : unknownUser(user);
+        return this.users.delete(user) ? respond("") : unknownUser(user);
       case "ListAccessKeys": {
         if (!keys) return unknownUser(user);
         const members = [...keys, ...this.staleKeys].map(
           (key) => `<member><AccessKeyId>${key}</AccessKeyId><Status>Active</Status></member>`,
         );
-        return answer(members.join(""));
+        return respond(members.join(""));
       }
       default:
-        return answer("");
+        return respond("");
     }
   }
 }
 
-const answer = (xml: string): OutsideExchangeAnswer => ({
+const respond = (xml: string): EgressExchangeResponse => ({
   status: 200,
   headers: {},
   bytes: utf8(`<Answer>${xml}</Answer>`),
 });
 
-const unknownUser = (name: string): OutsideExchangeAnswer =>
-  refusal(404, "NoSuchEntity", `The user with name ${name} cannot be found.`);
+const unknownUser = (name: string): EgressExchangeResponse =>
+  rejection(404, "NoSuchEntity", `The user with name ${name} cannot be found.`);
 
-function refusal(status: number, code: string, message: string): OutsideExchangeAnswer {
+function rejection(status: number, code: string, message: string): EgressExchangeResponse {
   const xml = `<Error><Code>${code}</Code><Message>${message}</Message></Error>`;
   return { status, headers: {}, bytes: utf8(xml) };
 }

@@ -3,7 +3,7 @@
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import type { Keys } from "./moto.ts";
 import { type AwsAccount, signatureFault } from "./verify-signature.ts";
 
@@ -57,7 +57,7 @@ export class FakeAws implements AsyncDisposable {
   /** With one key, by the alias `alias/coffer`. */
   static async start(region?: string): Promise<FakeAws> {
     const aws = new FakeAws(region);
-    aws.#server = await FakeVault.start((request) => aws.#answer(request));
+    aws.#server = await FakeVault.start((request) => aws.#respond(request));
     aws.pointAlias();
     return aws;
   }
@@ -83,25 +83,26 @@ export class FakeAws implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer(request: FakeRequest): FakeAnswer | "hang up" | undefined {
+  #respond(request: FakeRequest): FakeResponse | "hang up" | undefined {
     if (this.isBehindBridge && request.method === "PUT") return undefined;
-    const answer = this.#answerNow(request);
-    if (answer === "hang up") return answer;
-    return { ...answer, headers: { Date: new Date(this.#nowMs).toUTCString() } };
+    const response = this.#responseNow(request);
+    if (response === "hang up") return response;
+    return { ...response, headers: { Date: new Date(this.#nowMs).toUTCString() } };
   }
 
   get #nowMs(): number {
     return Date.now() + this.skewMs;
   }
 
-  #answerNow(request: FakeRequest): FakeAnswer | "hang up" {
+  #responseNow(request: FakeRequest): FakeResponse | "hang up" {
     if (request.url.startsWith("/latest/")) return this.#instance(request);
     if (request.url === "/container-credentials") return this.#container(request);
     const fault = this.fault !== undefined && this.faults-- > 0 ? this.fault : undefined;
     if (fault === "hang up") return "hang up";
-    if (fault === "throttled") return refused("ThrottlingException", "Rate exceeded");
-    if (fault === "internal") return { ...refused("KMSInternalException", "try again"), status: 500 };
-    if (fault === "denied") return refused("AccessDeniedException", "not authorized to perform: kms:Decrypt");
+    if (fault === "throttled") return rejected("ThrottlingException", "Rate exceeded");
+    if (fault === "internal") return { ...rejected("KMSInternalException", "try again"), status: 500 };
+    if (fault === "denied")
+      return rejected("AccessDeniedException", "not authorized to perform: kms:Decrypt");
     if (fault === "no JSON") return { status: 200, text: "<html>Please log in</html>" };
     if (fault === "issuer away")
       return {
@@ -110,7 +111,7 @@ export class FakeAws implements AsyncDisposable {
       };
     if (request.body.startsWith("Action=")) return this.#assumeRole(new URLSearchParams(request.body));
     const wrong = signatureFault(request, this.accounts, this.#nowMs);
-    if (wrong) return refused(wrong, "The request signature is not accepted");
+    if (wrong) return rejected(wrong, "The request signature is not accepted");
     const operation = String(request.headers["x-amz-target"]).replace("TrentService.", "");
     this.operations.push(operation);
     const body = JSON.parse(request.body);
@@ -119,17 +120,17 @@ export class FakeAws implements AsyncDisposable {
       return this.#encrypt(body.KeyId, fault === "other key" ? randomBytes(32) : body.Plaintext);
     return operation === "Decrypt"
       ? this.#decrypt(body.CiphertextBlob)
-      : refused("UnknownOperationException", "");
+      : rejected("UnknownOperationException", "");
   }
 
-  #describe(name: string): FakeAnswer {
+  #describe(name: string): FakeResponse {
     const arn = this.names.get(name);
     return arn
       ? { json: { KeyMetadata: { Arn: arn, KeyId: arn.split("/")[1], Enabled: true } } }
       : noKey(name);
   }
 
-  #encrypt(name: string, plaintext: string | Uint8Array): FakeAnswer {
+  #encrypt(name: string, plaintext: string | Uint8Array): FakeResponse {
     const arn = this.names.get(name);
     const key = arn && this.keys.get(arn);
     if (!key) return noKey(name);
@@ -140,14 +141,14 @@ export class FakeAws implements AsyncDisposable {
     };
   }
 
-  #decrypt(text: string): FakeAnswer {
+  #decrypt(text: string): FakeResponse {
     const blob = Buffer.from(text, "base64");
     const end = blob.indexOf("\n");
     const [arn = "", sum] = blob.subarray(0, Math.max(end, 0)).toString("latin1").split(" ");
     if (sum !== sumOf(arn)) return invalid();
     const key = this.keys.get(arn);
     // As in AWS: the key of another account is not to be told from one that may not be used.
-    if (!key) return refused("AccessDeniedException", "The ciphertext refers to a key that you cannot use");
+    if (!key) return rejected("AccessDeniedException", "The ciphertext refers to a key that you cannot use");
     const sealed = new Uint8Array(blob.subarray(end + 1));
     const plaintext = sealed.length >= 28 ? open(key, sealed, NOTHING) : undefined;
     return plaintext
@@ -155,7 +156,7 @@ export class FakeAws implements AsyncDisposable {
       : invalid();
   }
 
-  #assumeRole(form: URLSearchParams): FakeAnswer {
+  #assumeRole(form: URLSearchParams): FakeResponse {
     const isKnown =
       form.get("RoleArn") === ROLE_ARN && form.get("WebIdentityToken") === this.webIdentityToken;
     if (form.get("Action") !== "AssumeRoleWithWebIdentity" || !isKnown) {
@@ -186,7 +187,7 @@ export class FakeAws implements AsyncDisposable {
   }
 
   /** Version 2 of the metadata service: nothing without a session. */
-  #instance({ method, url, headers }: FakeRequest): FakeAnswer {
+  #instance({ method, url, headers }: FakeRequest): FakeResponse {
     if (method === "PUT" && url === "/latest/api/token") {
       return headers["x-aws-ec2-metadata-token-ttl-seconds"]
         ? { text: "session-of-the-instance" }
@@ -201,7 +202,7 @@ export class FakeAws implements AsyncDisposable {
     return isRole ? { json: { Code: "Success", ...this.#grant() } } : { status: 404 };
   }
 
-  #container({ headers }: FakeRequest): FakeAnswer {
+  #container({ headers }: FakeRequest): FakeResponse {
     if (headers.authorization !== this.containerToken) return { status: 403 };
     return { json: { RoleArn: ROLE_ARN, ...this.#grant() } };
   }
@@ -211,14 +212,14 @@ function sumOf(arn: string): string {
   return sha256(arn).toHex().slice(0, 16);
 }
 
-function refused(code: string, message: string): FakeAnswer {
+function rejected(code: string, message: string): FakeResponse {
   return { status: 400, json: { __type: code, message } };
 }
 
-function noKey(name: string): FakeAnswer {
-  return refused("NotFoundException", `Key '${name}' does not exist`);
+function noKey(name: string): FakeResponse {
+  return rejected("NotFoundException", `Key '${name}' does not exist`);
 }
 
-function invalid(): FakeAnswer {
+function invalid(): FakeResponse {
   return { status: 400, json: { __type: "InvalidCiphertextException" } };
 }

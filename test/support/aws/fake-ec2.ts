@@ -6,7 +6,7 @@ import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
 import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
 import { signerOf } from "#lib/crypto/x509/signer.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 const ACCOUNT = "123456789012";
@@ -61,7 +61,7 @@ export class FakeEc2 {
     return { identity: encodeBase64(document), signature: encodeBase64(signature) };
   }
 
-  outside(): Outside {
+  egress(): Egress {
     return {
       ...connectOnlyTo([]),
       exchange: async ({ body }) => {

@@ -6,9 +6,9 @@ import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts
 import { iamApi, queryAws, stsApi } from "#integrations/clouds/aws/aws-query.ts";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { cloudContext } from "../cloud-context.ts";
 import { missing } from "../databases/database-process.ts";
@@ -129,7 +129,7 @@ export class Moto implements AsyncDisposable {
       const xml = await queryAws(accountOf(keys), api, { action: "GetCallerIdentity", isRepeatable: false });
       return xmlText(xml, "Arn");
     } catch (error) {
-      if (error instanceof ServiceRefusal) return undefined;
+      if (error instanceof ServiceRejection) return undefined;
       throw error;
     }
   }
@@ -155,7 +155,7 @@ function accountOf({ id, secret, token }: Keys): CloudAccount<AwsCredentials> {
   };
   const settings = { keys, ...others, stsEndpoint: undefined };
   // moto loads each service when it is first asked for.
-  const context = { ...cloudContext(), outside: new MountOutside({ timeoutMs: START_MS }) };
+  const context = { ...cloudContext(), egress: new MountEgress({ timeoutMs: START_MS }) };
   return new CloudAccount(
     awsCredentialSource(settings, () => "", context),
     context,

@@ -23,7 +23,7 @@ export class RoadToAws implements AsyncDisposable {
 
   private constructor(target: string) {
     this.#target = new URL(target);
-    this.#server = createServer((incoming, answer) => void this.#pass(incoming, answer));
+    this.#server = createServer((incoming, response) => void this.#pass(incoming, response));
   }
 
   static async start(target: string): Promise<RoadToAws> {
@@ -50,25 +50,25 @@ export class RoadToAws implements AsyncDisposable {
     await once(this.#server, "close");
   }
 
-  async #pass(incoming: IncomingMessage, answer: ServerResponse): Promise<void> {
+  async #pass(incoming: IncomingMessage, result: ServerResponse): Promise<void> {
     const body = Buffer.concat(await incoming.toArray());
     const cut = this.#takeCut(new URLSearchParams(body.toString()));
     if (cut && !cut.isHeard) {
       await cut.end();
-      answer.destroy();
+      result.destroy();
       return;
     }
     // Host is signed, so all headers stay.
     const { method, url: path, headers } = incoming;
     const { hostname: host, port } = this.#target;
     const passed = request({ host, port, method, path, headers });
-    passed.on("error", () => answer.destroy());
+    passed.on("error", () => result.destroy());
     passed.on("response", async (response) => {
       const content = Buffer.concat(await response.toArray());
       if (cut) {
         await cut.end();
-        answer.destroy();
-      } else answer.writeHead(response.statusCode ?? 502, response.headers).end(content);
+        result.destroy();
+      } else result.writeHead(response.statusCode ?? 502, response.headers).end(content);
     });
     passed.end(body);
   }

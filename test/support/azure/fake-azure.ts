@@ -2,7 +2,7 @@
 // gave open the vault.
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const NOTHING = new Uint8Array(0);
 export const CLIENT_SECRET = "canary-of-the-client-secret";
@@ -25,7 +25,7 @@ export class FakeAzure implements AsyncDisposable {
 
   static async start(): Promise<FakeAzure> {
     const azure = new FakeAzure();
-    azure.#server = await FakeVault.start((request) => azure.#answer(request));
+    azure.#server = await FakeVault.start((request) => azure.#respond(request));
     azure.rotate();
     return azure;
   }
@@ -43,7 +43,7 @@ export class FakeAzure implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer(request: FakeRequest): FakeAnswer | "hang up" {
+  #respond(request: FakeRequest): FakeResponse | "hang up" {
     if (this.fault === "hang up") return "hang up";
     const { pathname, searchParams } = new URL(request.url, "http://azure");
     if (pathname === "/tenant/oauth2/v2.0/token") return this.#authorise(new URLSearchParams(request.body));
@@ -59,34 +59,34 @@ export class FakeAzure implements AsyncDisposable {
     }
     if (pathname === "/msi/token") return this.#identify(request, searchParams.get("api-version"));
     const token = String(request.headers.authorization).replace("Bearer ", "");
-    if (!this.tokens.has(token)) return refused(401, "Unauthorized", "AKV10000: Request is missing a token");
+    if (!this.tokens.has(token)) return rejected(401, "Unauthorized", "AKV10000: Request is missing a token");
     if (this.fault === "denied")
-      return refused(403, "Forbidden", "The user does not have keys unwrapKey permission");
+      return rejected(403, "Forbidden", "The user does not have keys unwrapKey permission");
     const [, keyId = "", operation] = /^\/keys\/(.+)\/(wrapkey|unwrapkey)$/.exec(pathname) ?? [];
     const { alg, value } = JSON.parse(request.body);
-    if (alg !== "RSA-OAEP-256") return refused(400, "BadParameter", "Property alg is invalid");
+    if (alg !== "RSA-OAEP-256") return rejected(400, "BadParameter", "Property alg is invalid");
     return operation === "wrapkey" ? this.#wrap(keyId, value) : this.#unwrap(keyId, value);
   }
 
-  #wrap(name: string, value: string): FakeAnswer {
+  #wrap(name: string, value: string): FakeResponse {
     const key = this.keys.get(this.#current);
-    if (name !== "coffer" || !key) return refused(404, "KeyNotFound", "A key with (name/id) was not found");
+    if (name !== "coffer" || !key) return rejected(404, "KeyNotFound", "A key with (name/id) was not found");
     const sealed = Buffer.from(seal(key, Buffer.from(value, "base64url"), NOTHING));
     return {
       json: { kid: `https://v.vault.azure.net/keys/${this.#current}`, value: sealed.toString("base64url") },
     };
   }
 
-  #unwrap(keyId: string, value: string): FakeAnswer {
+  #unwrap(keyId: string, value: string): FakeResponse {
     const key = this.keys.get(keyId);
-    if (!key) return refused(404, "KeyNotFound", "A key with (name/id) was not found");
+    if (!key) return rejected(404, "KeyNotFound", "A key with (name/id) was not found");
     const sealed = new Uint8Array(Buffer.from(value, "base64url"));
     const plaintext = sealed.length >= 28 ? open(key, sealed, NOTHING) : undefined;
-    if (!plaintext) return refused(400, "BadParameter", "The parameter is incorrect.");
+    if (!plaintext) return rejected(400, "BadParameter", "The parameter is incorrect.");
     return { json: { kid: keyId, value: Buffer.from(plaintext).toString("base64url") } };
   }
 
-  #authorise(form: URLSearchParams): FakeAnswer {
+  #authorise(form: URLSearchParams): FakeResponse {
     const isProved =
       form.get("client_secret") === CLIENT_SECRET || form.get("client_assertion") === this.federatedToken;
     const isAsked =
@@ -99,7 +99,7 @@ export class FakeAzure implements AsyncDisposable {
   }
 
   /** App Service and Container Apps tell the end of a token, not its life. */
-  #identify({ headers }: FakeRequest, version: string | null): FakeAnswer {
+  #identify({ headers }: FakeRequest, version: string | null): FakeResponse {
     if (version === "2019-08-01") {
       if (headers["x-identity-header"] !== this.identityHeader) return { status: 401 };
       const { json } = this.#grant() as { json: { access_token: string } };
@@ -110,13 +110,13 @@ export class FakeAzure implements AsyncDisposable {
     return { status: 401, headers: { "WWW-Authenticate": `Basic realm=${this.arcKey.path}` } };
   }
 
-  #grant(): FakeAnswer {
+  #grant(): FakeResponse {
     const token = randomBytes(16).toHex();
     this.tokens.add(token);
     return { json: { access_token: token, expires_in: 3599, token_type: "Bearer" } };
   }
 }
 
-function refused(status: number, code: string, message: string): FakeAnswer {
+function rejected(status: number, code: string, message: string): FakeResponse {
   return { status, json: { error: { code, message } } };
 }

@@ -2,7 +2,7 @@
 // them (https://learn.microsoft.com/graph/api/resources/application). Its parts hear of new things one call late, and the first page of a
 // list is always empty.
 import { randomUUID } from "node:crypto";
-import type { FakeAnswer } from "#test/fakes/fake-vault.ts";
+import type { FakeResponse } from "#test/fakes/fake-vault.ts";
 import { APPLICATION, type AzureRequest, type FakeTenant } from "./fake-tenant.ts";
 
 interface Password {
@@ -53,8 +53,8 @@ export class FakeDirectory {
       request.host === "management.azure.com" ? this.#manage(request) : this.#graph(request);
   }
 
-  #manage({ method, path, query, body }: AzureRequest): FakeAnswer | undefined {
-    if (query.get("api-version") !== "2022-04-01") return refusal(400, "MissingApiVersionParameter");
+  #manage({ method, path, query, body }: AzureRequest): FakeResponse | undefined {
+    if (query.get("api-version") !== "2022-04-01") return rejection(400, "MissingApiVersionParameter");
     const reader = { id: READER, properties: { roleName: "Reader" } };
     if (method === "GET" && path === READER) return { json: reader };
     if (method === "GET" && path === READER.replace("/reader", ""))
@@ -68,12 +68,12 @@ export class FakeDirectory {
     if (method === "DELETE") return this.assignments.delete(path) ? { json: {} } : { status: 204 };
     const { properties } = JSON.parse(body);
     if (!this.principals.has(properties.principalId) || this.#isNew(`assigned ${properties.principalId}`))
-      return refusal(400, "PrincipalNotFound");
+      return rejection(400, "PrincipalNotFound");
     this.assignments.set(path, properties);
     return { status: 201, json: { id: path } };
   }
 
-  #graph({ method, path: versioned, query, body }: AzureRequest): FakeAnswer | undefined {
+  #graph({ method, path: versioned, query, body }: AzureRequest): FakeResponse | undefined {
     const path = versioned.replace(/^\/v1\.0/, "");
     const [, folder = "", id = "", action = ""] = path.split("/");
     const sent = body === "" ? {} : JSON.parse(body);
@@ -102,7 +102,7 @@ export class FakeDirectory {
       case "POST servicePrincipals": {
         const known = [...this.applications.values()].some(({ appId }) => appId === sent.appId);
         if (!known || this.#isNew(sent.appId))
-          return refusal(
+          return rejection(
             400,
             "Request_BadRequest",
             "The appId does not reference a valid application object.",
@@ -128,7 +128,7 @@ export class FakeDirectory {
     return { ...application, passwordCredentials: application.passwordCredentials.slice(0, 1) };
   }
 
-  #make(displayName: string): FakeAnswer {
+  #make(displayName: string): FakeResponse {
     const made = { id: randomUUID(), appId: randomUUID(), displayName, passwordCredentials: [] };
     this.applications.set(made.id, made);
     return { status: 201, json: made };
@@ -138,7 +138,7 @@ export class FakeDirectory {
     id: string,
     action: string,
     { passwordCredential, keyId }: Record<string, unknown>,
-  ): FakeAnswer | undefined {
+  ): FakeResponse | undefined {
     const passwords = this.applications.get(id)?.passwordCredentials;
     if (!passwords) return undefined;
     if (action === "addPassword") {
@@ -153,12 +153,12 @@ export class FakeDirectory {
       return { json: { ...made, secretText } };
     }
     const at = passwords.findIndex((one) => one.keyId === keyId);
-    if (at < 0) return refusal(400, "Request_BadRequest", "No password credential found with keyId.");
+    if (at < 0) return rejection(400, "Request_BadRequest", "No password credential found with keyId.");
     passwords.splice(at, 1);
     return { status: 204 };
   }
 
-  #delete(id: string): FakeAnswer | undefined {
+  #delete(id: string): FakeResponse | undefined {
     const application = this.applications.get(id);
     if (!application) return undefined;
     this.applications.delete(id);
@@ -175,10 +175,10 @@ export class FakeDirectory {
   }
 }
 
-function found(application: Application | undefined): FakeAnswer | undefined {
+function found(application: Application | undefined): FakeResponse | undefined {
   return application && { json: application };
 }
 
-function refusal(status: number, code: string, message = code): FakeAnswer {
+function rejection(status: number, code: string, message = code): FakeResponse {
   return { status, json: { error: { code, message } } };
 }

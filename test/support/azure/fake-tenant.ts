@@ -1,6 +1,6 @@
 // A tenant of Azure: it signs tokens of identities, publishes its keys, lets an application in by its secret, and knows machines.
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from "jose";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export const TENANT = "11111111-2222-3333-4444-555555555555";
 export const APPLICATION = { client_id: "coffer-app", client_secret: "canary-of-the-application" };
@@ -28,7 +28,7 @@ export class FakeTenant implements AsyncDisposable {
   /** Tokens of another issuer that stand for the application. */
   readonly assertions = new Set<string>();
   /** Answers what is no resource. */
-  other: (request: AzureRequest) => FakeAnswer | undefined = () => undefined;
+  other: (request: AzureRequest) => FakeResponse | undefined = () => undefined;
   /** By the path of the resource, in lower case. */
   readonly resources = new Map<string, object>();
   readonly #server: FakeVault;
@@ -43,7 +43,7 @@ export class FakeTenant implements AsyncDisposable {
     const keys = await generateKeyPair("RS256");
     let tenant: FakeTenant | undefined;
     const jwk = { ...(await exportJWK(keys.publicKey)), kid: "one", use: "sig" };
-    const server = await FakeVault.start((request) => tenant?.answer(request, jwk));
+    const server = await FakeVault.start((request) => tenant?.respond(request, jwk));
     tenant = new FakeTenant(keys, server);
     return tenant;
   }
@@ -68,18 +68,18 @@ export class FakeTenant implements AsyncDisposable {
       .sign(this.#keys.privateKey);
   }
 
-  answer({ method, url, headers, body }: FakeRequest, jwk: object): FakeAnswer {
+  respond({ method, url, headers, body }: FakeRequest, jwk: object): FakeResponse {
     const { pathname, searchParams: query } = new URL(url, "http://azure");
     const [, host = "", ...path] = pathname.split("/");
     if (host === "login.microsoftonline.com") return this.#authority(path.join("/"), body, jwk);
     if (headers.authorization !== "Bearer token-of-the-application") return { status: 401, json: {} };
     const resource = this.resources.get(path.join("/").toLowerCase());
     if (resource) return { json: resource };
-    const answer = this.other({ method, host, path: `/${path.join("/")}`, query, body });
-    return answer ?? { status: 404, json: { error: { code: "ResourceNotFound" } } };
+    const response = this.other({ method, host, path: `/${path.join("/")}`, query, body });
+    return response ?? { status: 404, json: { error: { code: "ResourceNotFound" } } };
   }
 
-  #authority(path: string, body: string, jwk: object): FakeAnswer {
+  #authority(path: string, body: string, jwk: object): FakeResponse {
     const base = `https://login.microsoftonline.com/${TENANT}`;
     if (path === `${TENANT}/.well-known/openid-configuration`)
       return { json: { issuer: ISSUER, jwks_uri: `${base}/discovery/keys` } };

@@ -34,7 +34,7 @@ export interface LabRequest {
   readonly token?: string;
 }
 
-export interface LabAnswer {
+export interface LabResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
@@ -102,7 +102,13 @@ export class BrokerLab implements AsyncDisposable {
   }
 
   /** What a program sends, by default with the placeholder. */
-  async request({ method = "GET", path = "/", headers, body, ...way }: LabRequest = {}): Promise<LabAnswer> {
+  async request({
+    method = "GET",
+    path = "/",
+    headers,
+    body,
+    ...way
+  }: LabRequest = {}): Promise<LabResponse> {
     const socket = await this.tunnel(way);
     const given = headers ?? { authorization: `Bearer ${PLACEHOLDER}` };
     const asking = httpsRequest({
@@ -114,13 +120,13 @@ export class BrokerLab implements AsyncDisposable {
       createConnection: () => socket,
     });
     asking.end(body);
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
       asking.once("response", resolve);
       asking.once("error", reject);
     });
-    const bytes = await buffer(answer);
+    const bytes = await buffer(response);
     socket.destroy();
-    return { status: answer.statusCode ?? 0, headers: answer.headers, text: bytes.toString(), bytes };
+    return { status: response.statusCode ?? 0, headers: response.headers, text: bytes.toString(), bytes };
   }
 
   /** A program's connection to the API, after both handshakes. */

@@ -1,6 +1,6 @@
 // The cluster as the broker's proxy sees it, in memory.
 import { createSecureContext, type SecureContext } from "node:tls";
-import { BrokerRefusal } from "#apps/broker/broker-refusal.ts";
+import { BrokerRejection } from "#apps/broker/broker-rejection.ts";
 import type {
   BrokerCluster,
   Credential,
@@ -45,7 +45,7 @@ export class FakeBrokerCluster implements BrokerCluster {
 
   async session({ token }: Program): Promise<Session> {
     const services = this.programs.get(token);
-    if (services === undefined) throw new BrokerRefusal(403, "permission denied");
+    if (services === undefined) throw new BrokerRejection(403, "permission denied");
     return { accessor: `accessor of ${token}`, services };
   }
 
@@ -55,7 +55,7 @@ export class FakeBrokerCluster implements BrokerCluster {
 
   async credential({ service }: Use): Promise<Credential> {
     const credential = this.credentials.get(service.name);
-    if (credential === undefined) throw new BrokerRefusal(403, `${service.name} has no credential`);
+    if (credential === undefined) throw new BrokerRejection(403, `${service.name} has no credential`);
     return credential;
   }
 

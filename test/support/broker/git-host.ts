@@ -28,9 +28,9 @@ export function gitHost(folder: string, password: string): Host {
       },
     });
     incoming.pipe(backend.stdin);
-    void answer();
+    void respond();
 
-    async function answer(): Promise<void> {
+    async function respond(): Promise<void> {
       const whole = Buffer.concat(await backend.stdout.toArray());
       const end = whole.indexOf("\r\n\r\n");
       const lines = whole.subarray(0, end).toString().split("\r\n");

@@ -75,7 +75,7 @@ export class OpensslAuthority implements AsyncDisposable {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const authority = new OpensslAuthority(folder, server);
-    server.on("request", (incoming, outgoing) => void authority.#answer(incoming, outgoing));
+    server.on("request", (incoming, outgoing) => void authority.#respond(incoming, outgoing));
     return authority;
   }
 
@@ -97,7 +97,7 @@ export class OpensslAuthority implements AsyncDisposable {
     await this.#openssl("ca", "-config", "ca.cnf", "-revoke", `${name}.pem`);
   }
 
-  async #answer(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+  async #respond(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const parts: Buffer[] = [];
     for await (const part of incoming) parts.push(part);
     this.asked.push(incoming.url ?? "");

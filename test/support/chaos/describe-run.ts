@@ -1,5 +1,5 @@
 // A run as tables: what was broken and how long writes stood still, what clients did and what they were told.
-import type { Outcome } from "./load/answer-of.ts";
+import type { Outcome } from "./load/response-of.ts";
 import type { ChaosReport, Round } from "./run-chaos.ts";
 
 const OUTCOMES: readonly Outcome[] = ["answered", "not executed", "unknown", "unexpected"];

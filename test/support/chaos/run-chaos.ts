@@ -14,7 +14,7 @@ import { networkFaults } from "./faults/network-faults.ts";
 import { SmallDisks } from "./faults/small-disks.ts";
 import { storeFaults } from "./faults/store-faults.ts";
 import type { RunHistory } from "./history/run-history.ts";
-import { DISK_FULL } from "./load/answer-of.ts";
+import { DISK_FULL } from "./load/response-of.ts";
 import { Workload } from "./load/workload.ts";
 import { TestNetwork } from "./network/test-network.ts";
 
@@ -90,7 +90,7 @@ class ChaosRun {
   readonly #options: ChaosOptions;
   readonly #site: Site;
   readonly #rounds: Round[] = [];
-  readonly #wrongRefusals: string[] = [];
+  readonly #wrongRejections: string[] = [];
   readonly #startedMs = performance.now();
 
   constructor(options: ChaosOptions, site: Site) {
@@ -117,7 +117,7 @@ class ChaosRun {
         if (performance.now() >= untilMs) break;
         await this.#round(planned);
       }
-      return [...this.#wrongRefusals];
+      return [...this.#wrongRejections];
     } catch (error) {
       return [(error as Error).message];
     }
@@ -141,7 +141,7 @@ class ChaosRun {
     const wholeMs = Math.round(performance.now() - healedMs);
     const longestGapMs = this.#site.work.history.longestGapMs(fromMs);
     this.#rounds.push({ faults: planned.map(({ name }) => name), longestGapMs });
-    this.#evaluateRefusals(planned, fromMs);
+    this.#evaluateRejections(planned, fromMs);
     this.#evaluateWaits(planned, fromMs);
     const { length } = this.#site.work.history.calls;
     const electionMs = await this.#electionMs();
@@ -152,12 +152,12 @@ class ChaosRun {
   }
 
   /** A write finds room as long as one disk alone is full. */
-  #evaluateRefusals(planned: readonly PlannedFault[], fromMs: number): void {
+  #evaluateRejections(planned: readonly PlannedFault[], fromMs: number): void {
     if (planned.filter(({ name }) => name === "disk full").length > 1) return;
     const { calls } = this.#site.work.history;
-    const refused = calls.filter(({ atMs, status }) => atMs >= fromMs && status === DISK_FULL);
-    for (const { name, node, atMs, reason } of refused)
-      this.#wrongRefusals.push(`${name} through ${node} at ${atMs} ms: ${reason}`);
+    const rejected = calls.filter(({ atMs, status }) => atMs >= fromMs && status === DISK_FULL);
+    for (const { name, node, atMs, reason } of rejected)
+      this.#wrongRejections.push(`${name} through ${node} at ${atMs} ms: ${reason}`);
   }
 
   /** All nodes run and reach each other: whoever asks them is answered, whatever the store does. */
@@ -166,7 +166,7 @@ class ChaosRun {
     const { calls } = this.#site.work.history;
     for (const { name, node, atMs, status, tookMs } of calls)
       if (atMs >= fromMs && status === 0)
-        this.#wrongRefusals.push(`${name} through ${node} at ${atMs} ms: no answer after ${tookMs} ms`);
+        this.#wrongRejections.push(`${name} through ${node} at ${atMs} ms: no answer after ${tookMs} ms`);
   }
 
   async #break({ name, seed, afterMs }: PlannedFault, victims: ClusterNode[]): Promise<void> {
@@ -183,8 +183,8 @@ class ChaosRun {
   async #leaderNow(): Promise<ClusterNode | undefined> {
     const { nodes } = this.#site.cluster;
     const asked = nodes.map(async (node) => {
-      const answer = await node.client.with({ timeoutMs: 500 }).get("/v1/sys/leader");
-      if (answer.json.is_self !== true) throw new Error("follows");
+      const response = await node.client.with({ timeoutMs: 500 }).get("/v1/sys/leader");
+      if (response.json.is_self !== true) throw new Error("follows");
       return node;
     });
     return Promise.any(asked).catch(() => undefined);
@@ -193,8 +193,8 @@ class ChaosRun {
   /** In force: it follows what network, disk and processor take. */
   async #electionMs(): Promise<number> {
     const { cluster } = this.#site;
-    const answer = await cluster.root(await cluster.leader()).get("/v1/sys/metrics?format=prometheus");
-    const [, seconds] = /^coffer_raft_election_timeout_seconds\S* (\S+)$/m.exec(answer.text) ?? [];
+    const response = await cluster.root(await cluster.leader()).get("/v1/sys/metrics?format=prometheus");
+    const [, seconds] = /^coffer_raft_election_timeout_seconds\S* (\S+)$/m.exec(response.text) ?? [];
     return Math.round(Number(seconds) * 1000);
   }
 

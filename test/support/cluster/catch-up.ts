@@ -23,7 +23,7 @@ export interface CatchUpFigures {
   readonly isBySnapshot: boolean;
   readonly writesMeanwhile: number;
   /** Growth of anonymous memory, at its highest. */
-  readonly giverMib: number;
+  readonly delegatorMib: number;
   readonly takerMib: number;
 }
 
@@ -43,11 +43,11 @@ export async function catchUp(options: CatchUpOptions): Promise<CatchUpFigures> 
   if (isDiskLost) taker.loseDisk();
   await fill(cluster, mib);
   const archive = await saved(cluster);
-  const giver = await cluster.leader();
-  const writes = keepWriting(cluster, giver);
-  const giverMemory = new HighestMemory(giver);
+  const delegator = await cluster.leader();
+  const writes = keepWriting(cluster, delegator);
+  const delegatorMemory = new HighestMemory(delegator);
   const startedMs = performance.now();
-  const target = await appliedIndex(giver);
+  const target = await appliedIndex(delegator);
   const from = taker.output.length;
   await taker.start();
   const takerMemory = new HighestMemory(taker);
@@ -55,7 +55,7 @@ export async function catchUp(options: CatchUpOptions): Promise<CatchUpFigures> 
   const seconds = (performance.now() - startedMs) / 1000;
   const writesMeanwhile = await writes.stop();
   const isBySnapshot = /downloaded a complete snapshot/.test(taker.output.slice(from));
-  const memory = { giverMib: giverMemory.stop(), takerMib: takerMemory.stop() };
+  const memory = { delegatorMib: delegatorMemory.stop(), takerMib: takerMemory.stop() };
   return { ...archive, seconds, isBySnapshot, writesMeanwhile, ...memory };
 }
 
@@ -77,11 +77,11 @@ async function saved(
 ): Promise<Pick<CatchUpFigures, "archiveMib" | "archiveMibPerSecond">> {
   const { address } = await cluster.leader();
   const startedMs = performance.now();
-  const answer = await fetch(`${address}/v1/sys/storage/raft/snapshot`, {
+  const response = await fetch(`${address}/v1/sys/storage/raft/snapshot`, {
     headers: { "X-Vault-Token": cluster.rootToken },
   });
   let bytes = 0;
-  for await (const chunk of answer.body ?? []) bytes += chunk.length;
+  for await (const chunk of response.body ?? []) bytes += chunk.length;
   const archiveMib = bytes / 1024 / 1024;
   return { archiveMib, archiveMibPerSecond: (archiveMib * 1000) / (performance.now() - startedMs) };
 }

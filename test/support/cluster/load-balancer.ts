@@ -68,9 +68,9 @@ export class LoadBalancer implements AsyncDisposable {
 function isReady(port: number): Promise<boolean> {
   const path = "/v1/sys/health?standbyok=true&perfstandbyok=true";
   return new Promise((resolve) => {
-    const asked = get({ host: "127.0.0.1", port, path, agent: false, timeout: READY_MS }, (answer) => {
-      answer.resume();
-      resolve(answer.statusCode === 200);
+    const asked = get({ host: "127.0.0.1", port, path, agent: false, timeout: READY_MS }, (response) => {
+      response.resume();
+      resolve(response.statusCode === 200);
     });
     asked.on("timeout", () => asked.destroy()).on("error", () => resolve(false));
   });

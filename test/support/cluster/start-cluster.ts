@@ -138,8 +138,8 @@ export class TestCluster implements AsyncDisposable {
   async servers(
     node: ClusterNode,
   ): Promise<{ node_id: string; address: string; leader: boolean; voter: boolean; site?: string }[]> {
-    const answer = await this.root(node).get("/v1/sys/storage/raft/configuration");
-    return answer.status === 200 ? answer.json.data.config.servers : [];
+    const response = await this.root(node).get("/v1/sys/storage/raft/configuration");
+    return response.status === 200 ? response.json.data.config.servers : [];
   }
 
   async #leaders(): Promise<ClusterNode[]> {
@@ -260,8 +260,8 @@ export async function unseal(cluster: TestCluster, node: ClusterNode): Promise<v
     `${node.name} takes the unseal keys`,
     async () => {
       for (const key of cluster.keys) {
-        const answer = await node.client.put("/v1/sys/unseal", { key });
-        if (answer.status === 200 && answer.json.sealed === false) return true;
+        const response = await node.client.put("/v1/sys/unseal", { key });
+        if (response.status === 200 && response.json.sealed === false) return true;
       }
       return undefined;
     },

@@ -7,10 +7,10 @@ export async function writeUntilTaken(client: HttpClient, path: string, body: un
   await until(`${path} is written`, async () => {
     const wasPerhapsDone = isPerhapsDone;
     isPerhapsDone = true;
-    const answer = await client.put(path, body);
+    const response = await client.put(path, body);
     // A leader that was lost in the middle may have mounted it.
-    if (answer.isDone || (wasPerhapsDone && answer.text.includes("path is already in use"))) return true;
-    isPerhapsDone = wasPerhapsDone || answer.status === 409;
-    throw new Error(`${answer.status} ${answer.text}`);
+    if (response.isDone || (wasPerhapsDone && response.text.includes("path is already in use"))) return true;
+    isPerhapsDone = wasPerhapsDone || response.status === 409;
+    throw new Error(`${response.status} ${response.text}`);
   });
 }

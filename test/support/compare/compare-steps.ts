@@ -21,8 +21,8 @@ export async function* differences(
     if (step.differs !== undefined || !isCompared(step)) continue;
     yield differenceOf(
       step,
-      { answer: mine, kept: ours.kept },
-      { answer: other, kept: theirs.kept },
+      { response: mine, kept: ours.kept },
+      { response: other, kept: theirs.kept },
       isVault,
     );
   }

@@ -4,7 +4,7 @@ import { RawConnection } from "#test/http/raw-connection.ts";
 import { textOfBody } from "./describe-pem.ts";
 import type { Step } from "./step.ts";
 
-export interface SeenAnswer {
+export interface SeenResponse {
   status: number;
   headers: Readonly<Record<string, string>>;
   text: string;
@@ -24,19 +24,19 @@ export class ComparedServer {
     this.#address = new URL(address);
   }
 
-  async ask(step: Step): Promise<SeenAnswer> {
+  async ask(step: Step): Promise<SeenResponse> {
     const deadline = Date.now() + TIMEOUT_MS;
     for (;;) {
-      const answer = await this.#once(step);
-      if (step.until === undefined || answer.status === step.until || Date.now() > deadline) {
-        this.#keep(step, answer);
-        return answer;
+      const response = await this.#once(step);
+      if (step.until === undefined || response.status === step.until || Date.now() > deadline) {
+        this.#keep(step, response);
+        return response;
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
 
-  async #once(step: Step): Promise<SeenAnswer> {
+  async #once(step: Step): Promise<SeenResponse> {
     const body = this.#bodyOf(step);
     const headers: Record<string, string> = {};
     for (const [name, value] of Object.entries(step.headers ?? {})) headers[name] = this.#filled(value);
@@ -51,13 +51,13 @@ export class ComparedServer {
   }
 
   /** Node's client knows no LIST. */
-  async #raw({ path, headers }: { path: string; headers: Record<string, string> }): Promise<SeenAnswer> {
+  async #raw({ path, headers }: { path: string; headers: Record<string, string> }): Promise<SeenResponse> {
     await using connection = await RawConnection.open({ port: Number(this.#address.port) });
     const lines = Object.entries({ Host: this.#address.host, ...headers }).map(
       ([name, value]) => `${name}: ${value}\r\n`,
     );
     await connection.send(`LIST ${path} HTTP/1.1\r\n${lines.join("")}\r\n`);
-    const { status, headers: seen, body } = await connection.answer();
+    const { status, headers: seen, body } = await connection.respond();
     return { status, headers: seen, text: body };
   }
 
@@ -67,10 +67,10 @@ export class ComparedServer {
     headers: Record<string, string>;
     body: string | Buffer | undefined;
     from?: string;
-  }): Promise<SeenAnswer> {
+  }): Promise<SeenResponse> {
     const { method, path, headers, body, from: localAddress } = asked;
     const { hostname, port } = this.#address;
-    const { promise, resolve, reject } = Promise.withResolvers<SeenAnswer>();
+    const { promise, resolve, reject } = Promise.withResolvers<SeenResponse>();
     const outgoing = request({ hostname, port, path, method, headers, localAddress }, async (incoming) => {
       const chunks: Buffer[] = [];
       for await (const chunk of incoming) chunks.push(chunk);
@@ -83,17 +83,17 @@ export class ComparedServer {
     return promise;
   }
 
-  #keep({ keep = {} }: Step, { text }: SeenAnswer): void {
+  #keep({ keep = {} }: Step, { text }: SeenResponse): void {
     for (const [name, place] of Object.entries(keep)) {
       let value: unknown;
       try {
-        const answer = JSON.parse(text);
+        const response = JSON.parse(text);
         value =
           typeof place === "function"
-            ? place(answer.data)
+            ? place(response.data)
             : place
                 .split(".")
-                .reduce<unknown>((part, key) => (part as Record<string, unknown>)?.[key], answer);
+                .reduce<unknown>((part, key) => (part as Record<string, unknown>)?.[key], response);
       } catch {
         value = undefined;
       }

@@ -64,13 +64,13 @@ function describeBlock(label: string, der: Uint8Array): string[] {
   if (label === "X509 CRL") return describeList(der);
   if (label === "CERTIFICATE REQUEST") return describeRequest(der);
   if (label === "OCSP RESPONSE") {
-    const answer = readOcspResponse(der);
-    if (!answer) return [`OCSP ${Buffer.from(der).toString("hex")}`];
-    return answer.statuses.map(({ status, thisUpdateMs, nextUpdateMs }) =>
+    const response = readOcspResponse(der);
+    if (!response) return [`OCSP ${Buffer.from(der).toString("hex")}`];
+    return response.statuses.map(({ status, thisUpdateMs, nextUpdateMs }) =>
       [
         `OCSP ${status.kind}`,
         lifeOf(thisUpdateMs, nextUpdateMs),
-        `${answer.certificates.length} certificates`,
+        `${response.certificates.length} certificates`,
       ].join(", "),
     );
   }

@@ -1,12 +1,12 @@
 // Where a client would notice that two servers answer a step differently.
-import type { SeenAnswer } from "./compared-server.ts";
-import { isBetterRefusal, isKnown } from "./known-differences.ts";
+import type { SeenResponse } from "./compared-server.ts";
+import { isBetterRejection, isKnown } from "./known-differences.ts";
 import { isKnownOfVault, isOnlyOurs } from "./known-vault-differences.ts";
 import { normalise } from "./normalise.ts";
 import type { Step } from "./step.ts";
 
 export interface Side {
-  readonly answer: SeenAnswer;
+  readonly response: SeenResponse;
   readonly kept: ReadonlyMap<string, string>;
 }
 
@@ -19,10 +19,10 @@ export interface Difference {
 
 /** @param isVault HashiCorp's own server: it is newer than OpenBao's API, and ours may tell more than it does */
 export function differenceOf(step: Step, mine: Side, other: Side, isVault: boolean): Difference | undefined {
-  if (isBetterRefusal(mine.answer, other.answer)) return undefined;
-  if (isVault && isOnlyOurs(mine.answer, other.answer)) return undefined;
-  const mineLines = normalise(mine.answer, mine.kept);
-  const otherLines = normalise(other.answer, other.kept);
+  if (isBetterRejection(mine.response, other.response)) return undefined;
+  if (isVault && isOnlyOurs(mine.response, other.response)) return undefined;
+  const mineLines = normalise(mine.response, mine.kept);
+  const otherLines = normalise(other.response, other.kept);
   const isAccepted = (line: string) => isKnown(step, line) || (isVault && isKnownOfVault(step, line));
   const lacking = (lines: readonly string[], others: readonly string[]) =>
     lines.filter(

@@ -1,5 +1,5 @@
 // Where the two servers may differ, and why.
-import type { SeenAnswer } from "./compared-server.ts";
+import type { SeenResponse } from "./compared-server.ts";
 import { type Known, matches } from "./known.ts";
 import { ACCESS_DIFFERENCES } from "./known-access-differences.ts";
 import { CERTIFICATE_DIFFERENCES } from "./known-certificate-differences.ts";
@@ -116,7 +116,7 @@ const KNOWN: readonly Known[] = [
 ];
 
 /** A client's fault is answered 4xx, never 500. */
-export function isBetterRefusal(mine: SeenAnswer, other: SeenAnswer): boolean {
+export function isBetterRejection(mine: SeenResponse, other: SeenResponse): boolean {
   return other.status === 500 && mine.status >= 400 && mine.status < 500;
 }
 

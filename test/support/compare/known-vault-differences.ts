@@ -1,5 +1,5 @@
 // Where answers may differ from those of HashiCorp's Vault 2.0, beside what known-differences.ts says of both servers.
-import type { SeenAnswer } from "./compared-server.ts";
+import type { SeenResponse } from "./compared-server.ts";
 import { type Known, matches } from "./known.ts";
 import type { Step } from "./step.ts";
 
@@ -92,7 +92,7 @@ export function isKnownOfVault(step: Step, line: string): boolean {
 }
 
 /** Paths of OpenBao's that Vault lacks. */
-export function isOnlyOurs(mine: SeenAnswer, other: SeenAnswer): boolean {
+export function isOnlyOurs(mine: SeenResponse, other: SeenResponse): boolean {
   return (
     other.status === 404 &&
     mine.status !== 404 &&

@@ -1,5 +1,5 @@
 // Makes answers of two servers comparable: what must differ from one server to another (ids, times, keys) becomes its kind.
-import type { SeenAnswer } from "./compared-server.ts";
+import type { SeenResponse } from "./compared-server.ts";
 import { describePem } from "./describe-pem.ts";
 
 const KINDS: readonly [RegExp, string][] = [
@@ -34,13 +34,13 @@ const COMPARED_HEADERS = [
   "x-vault-namespace",
 ];
 
-export function normalise(answer: SeenAnswer, kept: ReadonlyMap<string, string>): string[] {
-  const lines = [`status ${answer.status}`];
+export function normalise(response: SeenResponse, kept: ReadonlyMap<string, string>): string[] {
+  const lines = [`status ${response.status}`];
   for (const name of COMPARED_HEADERS) {
-    if (answer.headers[name] !== undefined) lines.push(`${name}: ${plain(answer.headers[name], kept)}`);
+    if (response.headers[name] !== undefined) lines.push(`${name}: ${plain(response.headers[name], kept)}`);
   }
-  const json = parsed(answer.text);
-  if (json === undefined) lines.push(...textLines("body", answer.text, kept));
+  const json = parsed(response.text);
+  if (json === undefined) lines.push(...textLines("body", response.text, kept));
   else describe("", json, kept, lines);
   return lines;
 }

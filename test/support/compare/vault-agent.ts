@@ -105,11 +105,11 @@ async function watchProxy(place: Place, root: HttpClient, folder: string): Promi
   );
   const proxy = new PrintingProcess(place.program, ["proxy", `-config=${folder}/proxy.hcl`]);
   using through = new HttpClient({ address: `http://127.0.0.1:${port}` });
-  const answers = async () => (await through.get(SECRET).catch(() => undefined))?.status === 200;
+  const responses = async () => (await through.get(SECRET).catch(() => undefined))?.status === 200;
   try {
-    const works = await seen(answers);
+    const works = await seen(responses);
     await revoke(root, join(folder, "token-of-proxy"));
-    const again = await seen(answers);
+    const again = await seen(responses);
     return [
       ...(works ? ["proxy answers with its own token"] : [proxy.output]),
       ...(again ? ["proxy logs in again after its token was revoked"] : []),

@@ -24,7 +24,7 @@ export class ContainerEngine implements AsyncDisposable {
 
   /** Undefined: there is none, and none can be started here. @throws Error when one is there and does not start */
   static async find(): Promise<ContainerEngine | undefined> {
-    if (answers(process.env)) return new ContainerEngine(process.env.DOCKER_HOST);
+    if (responses(process.env)) return new ContainerEngine(process.env.DOCKER_HOST);
     const isHere = ["docker", "dockerd"].every((name) => spawnSync(name, ["--version"]).status === 0);
     return isHere && process.getuid?.() === 0 ? ContainerEngine.#start() : undefined;
   }
@@ -44,7 +44,7 @@ export class ContainerEngine implements AsyncDisposable {
     closeSync(log);
     const engine = new ContainerEngine(host, daemon, folder);
     const deadline = Date.now() + START_MS;
-    while (!answers({ ...process.env, DOCKER_HOST: host })) {
+    while (!responses({ ...process.env, DOCKER_HOST: host })) {
       if (daemon.exitCode !== null || Date.now() > deadline) {
         const said = readFileSync(place("log"), "utf8").slice(-4000);
         await engine[Symbol.asyncDispose]();
@@ -70,6 +70,6 @@ export class ContainerEngine implements AsyncDisposable {
   }
 }
 
-function answers(env: NodeJS.ProcessEnv): boolean {
+function responses(env: NodeJS.ProcessEnv): boolean {
   return spawnSync("docker", ["info", "--format", "{{.ServerVersion}}"], { env, timeout: 5000 }).status === 0;
 }

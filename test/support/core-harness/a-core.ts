@@ -10,9 +10,9 @@ import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { seedTokens } from "#core/tokens/token-issuer.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { connectOnlyTo } from "./connect-only-to.ts";
 import { type Rules, SimplePolicies } from "./simple-policies.ts";
 import { TestCore } from "./test-core.ts";
@@ -32,7 +32,7 @@ export interface CoreOptions {
   audit?: AuditLog;
   leases?: readonly TokenLeaseRevoker[];
   /** Default: mounts reach no other server. */
-  outside?: () => Outside;
+  egress?: () => Egress;
   /** Of the server itself. Default: it has none. */
   ownIdentity?: MountContext["ownIdentity"];
   identityToken?: MountContext["identityToken"];
@@ -49,12 +49,12 @@ export async function aCore(options: CoreOptions = {}): Promise<TestCore> {
     mounts = [],
     audit = noAudit,
     leases = [],
-    outside = () => connectOnlyTo([]),
+    egress = () => connectOnlyTo([]),
   } = options;
   const policies = new SimplePolicies(options.policies);
   const { policyTexts, ownIdentity = {}, identityToken } = options;
   const hasStoredPolicies = policyTexts !== undefined;
-  const parts = { engines, policies, hasStoredPolicies, audit, leases, outside, ownIdentity, identityToken };
+  const parts = { engines, policies, hasStoredPolicies, audit, leases, egress, ownIdentity, identityToken };
   const core = new TestCore(node, parts, ROOT_TOKEN);
   await initialise(core, [TOKEN_MOUNT, ...mounts], options);
   return core;

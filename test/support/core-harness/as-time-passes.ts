@@ -26,9 +26,9 @@ export function asTimePasses(
 /** Moves the core's clock while a request waits, as for a cloud that needs some seconds. */
 export async function whileTimePasses<T>(core: TestCore, work: () => Promise<T>): Promise<T> {
   let isDone = false;
-  const answer = work().finally(() => {
+  const response = work().finally(() => {
     isDone = true;
   });
   await asTimePasses(core, 0, () => isDone);
-  return await answer;
+  return await response;
 }

@@ -64,11 +64,11 @@ test("a token that nobody gave is refused", async () => {
 
 test("injected outcomes reach the client as what they mean", async () => {
   const core = await withNotes();
-  core.consensus.refuseNext(1, { kind: "unknown", reason: "the leader died" });
+  core.consensus.rejectNext(1, { kind: "unknown", reason: "the leader died" });
   assert.equal((await core.post("notes/a", { text: "x" })).status, 409);
-  core.consensus.refuseNext(1, { kind: "not-leader" });
+  core.consensus.rejectNext(1, { kind: "not-leader" });
   assert.equal((await core.post("notes/a", { text: "x" })).status, 503);
-  core.consensus.refuseNext(1, { kind: "conflict", key: "any" });
+  core.consensus.rejectNext(1, { kind: "conflict", key: "any" });
   assert.equal((await core.post("notes/a", { text: "x" })).status, 204);
 });
 

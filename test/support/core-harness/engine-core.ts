@@ -21,10 +21,10 @@ export async function engineCore(engine: AnyEngine, ...origins: readonly string[
       { path: "sys/", type: "system" },
       { path: `${engine.type}/`, type: engine.type },
     ],
-    outside: () => connectOnlyTo(origins),
+    egress: () => connectOnlyTo(origins),
   });
-  const { tokens, outside } = core.thread;
-  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  const { tokens, effectServices } = core.thread;
+  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
   // A turn is a millisecond of the core's clock, and other servers need real ones.
   core.node.turns.onTurn(() => setTimeout(1));
   // They have clocks of their own.

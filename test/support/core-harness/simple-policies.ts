@@ -2,8 +2,8 @@
 // over a shorter one. Replaces core/policies in tests of other parts.
 
 import type { Acl, AclQuestion } from "#core/model/acl.ts";
-import type { PolicyHolder } from "#core/model/policy-holder.ts";
-import type { Scope } from "#sdk/logical/giver.ts";
+import type { PolicySubject } from "#core/model/policy-subject.ts";
+import type { Scope } from "#sdk/logical/delegator.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 
 export type Rules = Readonly<Record<string, readonly Capability[]>>;
@@ -35,11 +35,11 @@ export class SimplePolicies {
   }
 
   /** None is stored. */
-  authority() {
+  authPreconditions() {
     return [];
   }
 
-  aclOf({ namespace, policies }: PolicyHolder): Acl {
+  aclOf({ namespace, policies }: PolicySubject): Acl {
     return this.aclFor(namespace, policies);
   }
 

@@ -19,7 +19,7 @@ interface Offered {
   checks: readonly Check[];
   keys: readonly string[];
   payload: Uint8Array;
-  answer(outcome: Outcome): void;
+  respond(outcome: Outcome): void;
 }
 
 export interface TestConsensusOptions {
@@ -86,7 +86,7 @@ export class TestConsensus implements Consensus {
   }
 
   /** The next `count` proposals are not executed. */
-  refuseNext(count: number, outcome: Outcome): void {
+  rejectNext(count: number, outcome: Outcome): void {
     let left = count;
     const stop = this.intercept(() => {
       if (--left <= 0) stop();
@@ -115,9 +115,9 @@ export class TestConsensus implements Consensus {
    */
   stepDown(): void {
     this.#options.status.setRole("follower");
-    for (const { candidate } of this.#checks.clear()) candidate.answer({ kind: "not-leader" });
+    for (const { candidate } of this.#checks.clear()) candidate.respond({ kind: "not-leader" });
     for (const offered of this.#accepted.splice(0))
-      offered.answer({ kind: "unknown", reason: "the leader changed" });
+      offered.respond({ kind: "unknown", reason: "the leader changed" });
   }
 
   /** Proposals that are under way do not hear that they are committed, and no further one is. `stepDownLate` follows. */
@@ -144,19 +144,19 @@ export class TestConsensus implements Consensus {
     return new Promise((resolve) => this.#encode(proposal, resolve));
   }
 
-  #encode(proposal: Proposal, answer: (outcome: Outcome) => void): void {
+  #encode(proposal: Proposal, respond: (outcome: Outcome) => void): void {
     const batch = new ProposalBatch();
     const bytes = batch.add(1, proposal, MAX_ENTRY_BYTES);
     if (batch.isEmpty) throw new RangeError(`an entry of ${bytes} bytes is larger than max_entry_size`);
     for (const { checks, payload } of readProposals(batch.take())) {
       const keys = decodePayload(payload).writes.map((write) => write.key);
-      this.#evaluate({ name: proposalName(proposal.id), checks, keys, payload, answer });
+      this.#evaluate({ name: proposalName(proposal.id), checks, keys, payload, respond });
     }
   }
 
   #evaluate(offered: Offered): void {
     const verdict = this.#checks.offer(offered, this.#options.clock.monotonicMs());
-    if (verdict.kind === "conflict") offered.answer(verdict);
+    if (verdict.kind === "conflict") offered.respond(verdict);
     if (verdict.kind === "accept") this.#accepted.push(offered);
   }
 
@@ -165,7 +165,7 @@ export class TestConsensus implements Consensus {
     const { clock } = this.#options;
     if (!this.#isHeld && this.#accepted.length > 0) await this.#apply(this.#accepted.splice(0));
     const nowMs = clock.monotonicMs();
-    for (const { candidate, key } of this.#checks.expire(nowMs)) candidate.answer({ kind: "conflict", key });
+    for (const { candidate, key } of this.#checks.expire(nowMs)) candidate.respond({ kind: "conflict", key });
     for (const offered of this.#checks.takeReady(nowMs)) this.#evaluate(offered);
   }
 
@@ -182,12 +182,12 @@ export class TestConsensus implements Consensus {
     status.set("appliedIndex", machine.applied.index);
     batch.forEach((offered, at) => {
       const woken = this.#checks.settle(offered.keys, clock.monotonicMs());
-      offered.answer(
+      offered.respond(
         this.#isLeaving
           ? { kind: "unknown", reason: "the leader changed" }
           : { kind: "committed", version: machine.versionAt(from + at + 1) },
       );
-      for (const { candidate, key } of woken) candidate.answer({ kind: "conflict", key });
+      for (const { candidate, key } of woken) candidate.respond({ kind: "conflict", key });
     });
   }
 }

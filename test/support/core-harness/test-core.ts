@@ -1,16 +1,16 @@
 // A core that tests call like a client, without HTTP: `get`, `post`, `list`, `delete` and `request`.
 
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { MemoryStore } from "./memory-store.ts";
 import type { RecordingLogger } from "./recording-logger.ts";
 import type { SimplePolicies } from "./simple-policies.ts";
-import { answered, refused, type TestAnswer } from "./test-answer.ts";
 import type { TestClock } from "./test-clock.ts";
 import type { TestConsensus } from "./test-consensus.ts";
 import { TestNode } from "./test-node.ts";
 import { asRequest, type TestRequest } from "./test-request.ts";
+import { rejected, responded, type TestResponse } from "./test-response.ts";
 import { TestThread, type ThreadOptions } from "./test-thread.ts";
 
 type Body = NonNullable<TestRequest["body"]>;
@@ -50,29 +50,29 @@ export class TestCore {
   }
 
   /** Never rejects for an invalid request, which gets an answer with a status. */
-  async request(test: TestRequest): Promise<TestAnswer> {
+  async request(test: TestRequest): Promise<TestResponse> {
     const request = asRequest(test, this.rootToken);
     try {
-      const answer = await this.node.turns.during(this.#handle(request));
-      return answered(answer);
+      const result = await this.node.turns.during(this.#handle(request));
+      return responded(result);
     } catch (error) {
-      return refused(error);
+      return rejected(error);
     }
   }
 
-  get(path: string, token?: string | null): Promise<TestAnswer> {
+  get(path: string, token?: string | null): Promise<TestResponse> {
     return this.request({ method: "GET", path, token });
   }
 
-  list(path: string, token?: string | null): Promise<TestAnswer> {
+  list(path: string, token?: string | null): Promise<TestResponse> {
     return this.request({ method: "LIST", path, token });
   }
 
-  post(path: string, body: Body = {}, token?: string | null): Promise<TestAnswer> {
+  post(path: string, body: Body = {}, token?: string | null): Promise<TestResponse> {
     return this.request({ method: "POST", path, body, token });
   }
 
-  delete(path: string, token?: string | null): Promise<TestAnswer> {
+  delete(path: string, token?: string | null): Promise<TestResponse> {
     return this.request({ method: "DELETE", path, token });
   }
 
@@ -104,7 +104,7 @@ export class TestCore {
       liveEntryOf: (namespace, { path }) => this.thread.mounts.at(namespace, path),
       formerEntryOf: (_namespace, entry) => entry,
       transaction: () => new Transaction({ store, barrier: thread.barrier, nowMs: this.clock.logTimeMs() }),
-      credentials: (...of) => thread.outside.effects.credentials(...of),
+      credentials: (...of) => thread.effectServices.effects.credentials(...of),
       restoreMount: () => Promise.reject(new Error("only a real server restores mounts")),
     });
     return id;
@@ -115,12 +115,12 @@ export class TestCore {
     this.thread.runner.start();
     this.thread.sweeper.start();
     this.thread.engineTasks.start();
-    this.thread.outsideTask.start();
+    this.thread.egressTask.start();
   }
 
   async stopLeaderTasks(): Promise<void> {
-    const { runner, sweeper, engineTasks, outsideTask } = this.thread;
-    await Promise.all([runner.stop(), sweeper.stop(), engineTasks.stop(), outsideTask.stop()]);
+    const { runner, sweeper, engineTasks, egressTask } = this.thread;
+    await Promise.all([runner.stop(), sweeper.stop(), engineTasks.stop(), egressTask.stop()]);
   }
 
   /** Lets time pass turn by turn until `condition` is true. */
@@ -129,7 +129,7 @@ export class TestCore {
   }
 
   // A handler may throw before it returns a promise.
-  async #handle(request: Request): Promise<Answer> {
+  async #handle(request: Request): Promise<CoreResponse> {
     return this.thread.pipeline.handle(request);
   }
 }

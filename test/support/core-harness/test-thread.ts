@@ -1,7 +1,7 @@
 // One request thread with the real cache, barrier, router, services, proposer and pipeline. Several threads of one
 // node see each other's writes as in production: through the store and the ring of changed keys.
 
-import { makeOutsideParts, type OutsideParts } from "#apps/server/request/outside-parts.ts";
+import { createEffectServices, type EffectServices } from "#apps/server/request/effect-services.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { expiredWaitingLogins } from "#core/identity/factors/waiting-login.ts";
@@ -44,13 +44,13 @@ import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import { Tokens, tokenEngine } from "#core/tokens/tokens.ts";
 import { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
 import { WrappingJwt } from "#core/wrapping/wrapping-jwt.ts";
-import { writeAnswer } from "#http-api/write-answer.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { writeResponse } from "#http-api/write-response.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { KeyWork, MountContext } from "#sdk/logical/mount-context.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { ChangeRingReader } from "#storage/shared/change-ring.ts";
 import { plainPasswords } from "./plain-passwords.ts";
@@ -67,7 +67,7 @@ export interface ThreadOptions {
   audit: AuditLog;
   leases: readonly TokenLeaseRevoker[];
   /** Mounts reach nothing outside, unless the test names its own fakes. */
-  outside: () => Outside;
+  egress: () => Egress;
   /** Default: the server has none. */
   ownIdentity: MountContext["ownIdentity"];
   identityToken: MountContext["identityToken"];
@@ -90,7 +90,7 @@ export class TestThread {
   readonly router: Router;
   readonly wrapping: ResponseWrapping;
   readonly wrappingJwt = new WrappingJwt(() => "https://coffer.test:8200");
-  readonly outside: OutsideParts;
+  readonly effectServices: EffectServices;
   readonly lockout: Lockout;
   readonly removal: MountRemoval;
   readonly move: MountMove;
@@ -101,7 +101,7 @@ export class TestThread {
   readonly sweeper: ExpirySweeper;
   readonly engineTasks: EngineTasks;
   /** Work on other servers. */
-  readonly outsideTask: LeaderTask;
+  readonly egressTask: LeaderTask;
   /** Tests add the names of members that run an earlier version. */
   readonly outdatedMembers: string[] = [];
   readonly #node: TestNode;
@@ -142,16 +142,16 @@ export class TestThread {
       mountOf: (...of) => this.mounts.byAccessor(...of),
       authMounts: (...of) => this.mounts.list(...of, "auth"),
       wallMs: () => clock.wallMs(),
-      outside: options.outside(),
+      egress: options.egress(),
       pause: clock.pause,
     });
-    this.outside = this.#makeOutside();
-    this.outsideTask = new LeaderTask((signal) => this.outside.queues.run(signal));
+    this.effectServices = this.#makeEgress();
+    this.egressTask = new LeaderTask((signal) => this.effectServices.queues.run(signal));
     this.tokens = this.#makeTokens();
     const builtIn = [tokenEngine(this.tokens), identityEngine(this.#identityOptions())];
     catalog.add([...builtIn, ...options.engines]);
-    const { transactor, tokens, outside, mounts, jobs } = this;
-    const { leases } = outside;
+    const { transactor, tokens, effectServices, mounts, jobs } = this;
+    const { leases } = effectServices;
     this.removal = new MountRemoval({
       leaderTerm: () => status.openLeaderTerm,
       mounts,
@@ -200,7 +200,7 @@ export class TestThread {
     this.wrapping = new ResponseWrapping({
       tokens: tokens.forWrapping,
       jwt: this.wrappingJwt,
-      write: writeAnswer,
+      write: writeResponse,
     });
     this.lockout = new Lockout({
       ...common,
@@ -211,10 +211,10 @@ export class TestThread {
     this.pipeline = this.#makePipeline();
   }
 
-  #makeOutside(): OutsideParts {
+  #makeEgress(): EffectServices {
     const { clock, disk, status, logger, clusterId } = this.#node;
     const { cache, barrier, transactor, mounts, router, jobs } = this;
-    return makeOutsideParts(
+    return createEffectServices(
       {
         store: disk.store,
         barrier,
@@ -253,11 +253,11 @@ export class TestThread {
         pathOfAccessor: (...of) => mounts.pathOfAccessor(...of),
         findMount: (...at) => router.findMount(...at),
         limitsOf: (entry) => mounts.limitsOf(entry),
-        credentials: (...of) => this.outside.effects.credentials(...of),
+        credentials: (...of) => this.effectServices.effects.credentials(...of),
       }),
       cubbyholes: { of: (token) => this.#cubbyholePrefix(token) },
-      leases: [this.outside.leases, ...this.#options.leases],
-      restoredAtMs: (nowMs) => this.outside.effectsOwner.restoredAtMs(nowMs),
+      leases: [this.effectServices.leases, ...this.#options.leases],
+      restoredAtMs: (nowMs) => this.effectServices.effectsOwner.restoredAtMs(nowMs),
     });
   }
 
@@ -287,8 +287,8 @@ export class TestThread {
       tokens: this.tokens,
       lockout: this.lockout,
       wrapping: this.wrapping,
-      leases: this.outside.leases,
-      effects: this.outside.effects,
+      leases: this.effectServices.leases,
+      effects: this.effectServices.effects,
       logger,
       logTimeMs: () => clock.logTimeMs(),
       findRoute: (namespace, path) => this.router.find(namespace, path),
@@ -309,7 +309,8 @@ export class TestThread {
       appliedIndex: () => status.get("appliedIndex"),
       hasOtherSites: () => false,
       snapshots: {
-        open: async (id) => this.snapshots.get(id) ?? refuse(`there is no loaded snapshot ${id}`),
+        open: async (id) =>
+          this.snapshots.get(id) ?? throwInvalidRequest(`there is no loaded snapshot ${id}`),
       },
     });
   }
@@ -332,7 +333,7 @@ export class TestThread {
       keyWork: this.#keyWork,
       passwords: plainPasswords,
       makePassword: (policy) => this.#passwordPolicies.makePassword(namespace, policy),
-      outside: this.#options.outside(),
+      egress: this.#options.egress(),
       ownIdentity: this.#options.ownIdentity,
       ...(this.#options.identityToken && { identityToken: this.#options.identityToken }),
       commitPart: partWriter({ transactor: this.transactor, cache: this.cache, namespace }, entry),

@@ -18,7 +18,7 @@ export function withEarlierRecords<E>(engine: Engine<E>): Engine<E> {
       update: writes((_engine, call): undefined => {
         const { rest = "", record = "" } = call.fields;
         const [area, ...key] = rest.split("/");
-        call[area === "settings" ? area : "storage"].put(key.join("/"), utf8(record));
+        call[area === "settings" ? "cachedStorage" : "storage"].put(key.join("/"), utf8(record));
       }),
     },
   });

@@ -12,7 +12,7 @@ const [BAD_VERSION, BAD_LOGIN, SYNTAX, INVALID] = [0x000a, 0x0100, 0x2000, 0x220
 const VARCHAR = 0x0d;
 const TEXT = "'((?:[^']|'')*)'";
 
-type Reply = [opcode: number, body: Buffer];
+type Response = [opcode: number, body: Buffer];
 
 export class FakeCassandra implements AsyncDisposable {
   readonly port: number;
@@ -57,9 +57,9 @@ export class FakeCassandra implements AsyncDisposable {
         const [header, body] = [bytes.subarray(0, HEADER_BYTES), bytes.subarray(HEADER_BYTES, end)];
         bytes = bytes.subarray(end);
         const isKnown = header.readUInt8(0) === VERSION;
-        const [opcode, answer] = isKnown
-          ? this.#answer(header.readUInt8(4), body)
-          : refusal(
+        const [opcode, result] = isKnown
+          ? this.#respond(header.readUInt8(4), body)
+          : rejection(
               BAD_VERSION,
               "Invalid or unsupported protocol version (5); supported versions are (4/v4)",
             );
@@ -67,32 +67,32 @@ export class FakeCassandra implements AsyncDisposable {
         head.writeUInt8(0x80 | VERSION, 0);
         head.writeUInt8(0, 1);
         head.writeUInt8(opcode, 4);
-        head.writeInt32BE(answer.length, 5);
-        socket.write(Buffer.concat([head, answer]));
+        head.writeInt32BE(result.length, 5);
+        socket.write(Buffer.concat([head, result]));
         if (!isKnown) socket.end();
       }
     });
   }
 
-  #answer(opcode: number, body: Buffer): Reply {
+  #respond(opcode: number, body: Buffer): Response {
     if (opcode === STARTUP) return [AUTHENTICATE, text("org.apache.cassandra.auth.PasswordAuthenticator")];
     if (opcode === AUTH_RESPONSE) {
       const [, name = "", password] = body.subarray(4).toString().split("\0");
       if (this.people.get(name) === password) return [AUTH_SUCCESS, integer(-1)];
-      return refusal(BAD_LOGIN, `Provided username ${name} and/or password are incorrect`);
+      return rejection(BAD_LOGIN, `Provided username ${name} and/or password are incorrect`);
     }
-    if (opcode !== QUERY) return refusal(BAD_VERSION, `unexpected message ${opcode}`);
+    if (opcode !== QUERY) return rejection(BAD_VERSION, `unexpected message ${opcode}`);
     return this.#run(body.subarray(4, 4 + body.readInt32BE(0)).toString());
   }
 
-  #run(query: string): Reply {
+  #run(query: string): Response {
     if (query === "LIST USERS") return [RESULT, rowsOf([...this.people.keys()])];
     const form = new RegExp(`^(CREATE|ALTER|DROP) USER ${TEXT}(?: WITH PASSWORD ${TEXT})?(?: NOSUPERUSER)?$`);
     const [, change, ...texts] = form.exec(query) ?? [];
-    if (!change) return refusal(SYNTAX, `line 1:0 no viable alternative at input '${query.split(" ")[0]}'`);
+    if (!change) return rejection(SYNTAX, `line 1:0 no viable alternative at input '${query.split(" ")[0]}'`);
     const [name = "", password = ""] = texts.map((part) => part?.replaceAll("''", "'"));
     if (this.people.has(name) === (change === "CREATE")) {
-      return refusal(INVALID, `${name} ${change === "CREATE" ? "already exists" : "doesn't exist"}`);
+      return rejection(INVALID, `${name} ${change === "CREATE" ? "already exists" : "doesn't exist"}`);
     }
     if (change === "DROP") this.people.delete(name);
     else this.people.set(name, password);
@@ -114,7 +114,7 @@ function text(value: string): Buffer {
   return Buffer.concat([short(Buffer.byteLength(value)), Buffer.from(value)]);
 }
 
-function refusal(code: number, message: string): Reply {
+function rejection(code: number, message: string): Response {
   return [ERROR, Buffer.concat([integer(code), text(message)])];
 }
 

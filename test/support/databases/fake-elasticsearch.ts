@@ -11,8 +11,8 @@ interface User {
   password: string;
   roles: string[];
 }
-type Answer = [status: number, body: object];
-const refused = (reason: string): Answer => [
+type FakeResponse = [status: number, body: object];
+const rejected = (reason: string): FakeResponse => [
   400,
   { error: { type: "validation_exception", reason }, status: 400 },
 ];
@@ -32,7 +32,7 @@ export class FakeElasticsearch implements AsyncDisposable {
     this.#server = createServer({ cert: certificatePem, key: keyPem }, async (request, response) => {
       let text = "";
       for await (const chunk of request) text += chunk;
-      const [status, body] = this.#answer(request.method ?? "", request.url ?? "", {
+      const [status, body] = this.#respond(request.method ?? "", request.url ?? "", {
         login: request.headers.authorization ?? "",
         isJson: request.headers["content-type"] === "application/json",
         text,
@@ -70,7 +70,11 @@ export class FakeElasticsearch implements AsyncDisposable {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #answer(method: string, url: string, request: { login: string; isJson: boolean; text: string }): Answer {
+  #respond(
+    method: string,
+    url: string,
+    request: { login: string; isJson: boolean; text: string },
+  ): FakeResponse {
     const [, name = "", ...rest] = /^Basic (.+)$/.exec(request.login) ?? [];
     const [username = "", ...password] = Buffer.from(name, "base64").toString().split(":");
     if (rest.length > 0 || this.people.get(username)?.password !== password.join(":")) {
@@ -92,26 +96,27 @@ export class FakeElasticsearch implements AsyncDisposable {
       return all.delete(given ?? "") ? [200, { found: true }] : [404, { found: false }];
     if (method !== "PUT" && method !== "POST") return [405, {}];
     if (kind === "role") return this.#putRole(given ?? "", body);
-    if (body.password.length < MIN_PASSWORD) return refused("passwords must be at least [6] characters long");
+    if (body.password.length < MIN_PASSWORD)
+      return rejected("passwords must be at least [6] characters long");
     if (part === "_password") return this.#change(given ?? "", body.password);
     if (!NAME.test(given ?? "") || !Array.isArray(body.roles))
-      return refused("Validation Failed: 1: roles are missing;");
+      return rejected("Validation Failed: 1: roles are missing;");
     this.people.set(given ?? "", body);
     return [200, { created: true }];
   }
 
-  #putRole(name: string, role: object): Answer {
+  #putRole(name: string, role: object): FakeResponse {
     const unknown = Object.keys(role).find(
       (key) => !["cluster", "indices", "run_as", "metadata"].includes(key),
     );
-    if (unknown) return refused(`failed to parse role [${name}]. unexpected field [${unknown}]`);
+    if (unknown) return rejected(`failed to parse role [${name}]. unexpected field [${unknown}]`);
     this.roles.set(name, role);
     return [200, { role: { created: true } }];
   }
 
-  #change(name: string, password: string): Answer {
+  #change(name: string, password: string): FakeResponse {
     const user = this.people.get(name);
-    if (!user) return refused("user must exist in order to change password");
+    if (!user) return rejected("user must exist in order to change password");
     user.password = password;
     return [200, {}];
   }

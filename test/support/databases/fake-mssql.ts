@@ -22,7 +22,7 @@ interface State {
   readonly users: Map<string, { login: string; password: string }>;
 }
 
-class Refused extends Error {
+class Rejected extends Error {
   readonly number: number;
   constructor(number: number, message: string) {
     super(message);
@@ -41,7 +41,8 @@ const STATEMENTS: readonly [string, Run][] = [
   [
     `CREATE LOGIN ${NAME} WITH PASSWORD = ${TEXT}`,
     ({ state }, _, name = "", password = "") => {
-      if (state.logins.has(name)) throw new Refused(15_025, `The server principal '${name}' already exists.`);
+      if (state.logins.has(name))
+        throw new Rejected(15_025, `The server principal '${name}' already exists.`);
       state.logins.set(name, { password, isDisabled: false });
     },
   ],
@@ -49,7 +50,7 @@ const STATEMENTS: readonly [string, Run][] = [
     `CREATE USER ${NAME} FOR LOGIN ${NAME}`,
     ({ state }, { database }, name, login = "") => {
       if (!state.logins.has(login))
-        throw new Refused(15_007, `'${login}' is not a valid login or you do not have permission.`);
+        throw new Rejected(15_007, `'${login}' is not a valid login or you do not have permission.`);
       state.users.set(`${database}/${name}`, { login, password: "" });
     },
   ],
@@ -67,7 +68,7 @@ const STATEMENTS: readonly [string, Run][] = [
     ({ state }, _, name = "", password) => {
       const login = state.logins.get(name);
       if (!login)
-        throw new Refused(
+        throw new Rejected(
           15_151,
           `Cannot alter the login '${name}', because it does not exist or you do not have permission.`,
         );
@@ -88,12 +89,12 @@ const STATEMENTS: readonly [string, Run][] = [
     (server, _, name = "") => {
       const { state, clients } = server;
       if (!state.logins.has(name))
-        throw new Refused(
+        throw new Rejected(
           15_151,
           `Cannot drop the login '${name}', because it does not exist or you do not have permission.`,
         );
       if ([...clients].some((client) => client.name === name))
-        throw new Refused(15_434, `Could not drop login '${name}' as the user is currently logged in.`);
+        throw new Rejected(15_434, `Could not drop login '${name}' as the user is currently logged in.`);
       state.logins.delete(name);
     },
   ],
@@ -192,7 +193,7 @@ export class FakeMssql implements AsyncDisposable {
     if (first.readUInt8(0) !== tds.PRELOGIN) throw new Error("expected a PRELOGIN");
     const stream = tds.secured(socket, this.#pair);
     stream.on("error", () => socket.destroy());
-    socket.write(tds.preloginAnswer(true));
+    socket.write(tds.preloginResponse(true));
     await this.#serve(socket, stream);
   }
 
@@ -206,20 +207,20 @@ export class FakeMssql implements AsyncDisposable {
     for await (const { type, payload } of tds.messagesOf(stream)) {
       if (type === tds.LOGIN) {
         client = this.#logIn(socket, payload);
-        if (client) tds.answer(stream, tds.loginAccepted(client.database));
+        if (client) tds.respond(stream, tds.loginAccepted(client.database));
         else
-          tds.answer(
+          tds.respond(
             stream,
-            tds.refusal(18_456, `Login failed for user '${tds.readLogin(payload).username}'.`),
+            tds.rejection(18_456, `Login failed for user '${tds.readLogin(payload).username}'.`),
           );
       } else if (type === tds.TRANSACTION) {
         const kind = tds.afterHeaders(payload).readUInt16LE(0);
         const isBegin = kind === tds.BEGIN;
         if (kind === tds.ROLLBACK && before) this.state = before;
         before = isBegin ? structuredClone(this.state) : undefined;
-        tds.answer(stream, tds.transactionChanged(isBegin));
+        tds.respond(stream, tds.transactionChanged(isBegin));
       } else if (type === tds.BATCH && client) {
-        tds.answer(stream, this.#run(client, tds.afterHeaders(payload).toString("utf16le")));
+        tds.respond(stream, this.#run(client, tds.afterHeaders(payload).toString("utf16le")));
       }
     }
   }
@@ -247,10 +248,10 @@ export class FakeMssql implements AsyncDisposable {
         const rows = run(this, client, ...parts);
         return rows ? tds.table(rows[0]?.map((_, at) => `c${at}`) ?? ["c0"], rows) : Buffer.alloc(0);
       } catch (error) {
-        if (error instanceof Refused) return tds.refusal(error.number, error.message);
+        if (error instanceof Rejected) return tds.rejection(error.number, error.message);
         throw error;
       }
     }
-    return tds.refusal(102, "Incorrect syntax near the beginning.");
+    return tds.rejection(102, "Incorrect syntax near the beginning.");
   }
 }

@@ -62,12 +62,12 @@ auth-enabled = true
   /** @returns the rows of the first answer */
   async query(q: string, { username, password } = ROOT): Promise<unknown[][]> {
     const login = Buffer.from(`${username}:${password}`).toString("base64");
-    const answer = await fetch(`${this.origin}/query`, {
+    const response = await fetch(`${this.origin}/query`, {
       method: "POST",
       headers: { authorization: `Basic ${login}` },
       body: new URLSearchParams({ q }),
     });
-    const { results = [], error = results[0]?.error } = (await answer.json()) as {
+    const { results = [], error = results[0]?.error } = (await response.json()) as {
       error?: string;
       results?: { error?: string; series?: { values?: unknown[][] }[] }[];
     };

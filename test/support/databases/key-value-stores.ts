@@ -78,8 +78,8 @@ export class KeyValueServer implements AsyncDisposable {
     this.#process = started;
     await until(`${program} answers`, async () => {
       if (started.hasEnded) throw new Error(started.output);
-      const answer = await fetch(this.address + ready).catch(() => undefined);
-      return answer !== undefined && answer.status < 500 ? true : undefined;
+      const response = await fetch(this.address + ready).catch(() => undefined);
+      return response !== undefined && response.status < 500 ? true : undefined;
     });
   }
 

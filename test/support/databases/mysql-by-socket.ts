@@ -48,10 +48,10 @@ function serve(socket: Socket, password: string, demand: Uint8Array): void {
   socket.on("data", (data: Buffer) => {
     const number = data.readUInt8(HEADER_BYTES - 1);
     const content = data.subarray(HEADER_BYTES).toString();
-    const answer = (payload: Uint8Array) => socket.write(packet(number + 1, payload));
-    if (isIn) answer(OK);
-    else if (number === 1) answer(demand);
-    else if (content === password) isIn = answer(OK) || true;
+    const respond = (payload: Uint8Array) => socket.write(packet(number + 1, payload));
+    if (isIn) respond(OK);
+    else if (number === 1) respond(demand);
+    else if (content === password) isIn = respond(OK) || true;
     else socket.end(packet(number + 1, denied()));
   });
   socket.write(packet(0, greeting()));

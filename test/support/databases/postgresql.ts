@@ -64,7 +64,7 @@ export class Postgresql implements AsyncDisposable {
       settings,
       process: await run(folder, port, settings),
     });
-    await server.#answers();
+    await server.#responses();
     return server;
   }
 
@@ -77,12 +77,12 @@ export class Postgresql implements AsyncDisposable {
     const port = await freePort();
     const settings = { recovery_min_apply_delay: lag };
     const server = new Postgresql(folder, port, { settings, process: await run(folder, port, settings) });
-    await server.#answers();
+    await server.#responses();
     return server;
   }
 
   /** It listens some time before it lets anybody in. */
-  async #answers(): Promise<void> {
+  async #responses(): Promise<void> {
     await until("PostgreSQL answers", () => this.query("SELECT 1"));
   }
 
@@ -171,7 +171,7 @@ export class Postgresql implements AsyncDisposable {
 
   async startAgain(): Promise<void> {
     this.#process = await run(this.#folder, this.port, this.#settings);
-    await this.#answers();
+    await this.#responses();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

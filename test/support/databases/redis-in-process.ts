@@ -1,11 +1,11 @@
 // A socket behind which something speaks Redis' protocol, for tests of what the engine does and not of the server: it takes every
 // login, and knows the accounts that a test names.
 import { Duplex } from "node:stream";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 /** An outside with such a server at every address. */
-export function redisEverywhere(accounts: ReadonlySet<string>): Outside {
+export function redisEverywhere(accounts: ReadonlySet<string>): Egress {
   return { ...connectOnlyTo([]), openSocket: () => new RedisInProcess(accounts) };
 }
 

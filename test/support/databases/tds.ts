@@ -9,7 +9,7 @@ export const BATCH = 0x01;
 export const TRANSACTION = 0x0e;
 /** Of a request for a transaction. */
 export const [BEGIN, ROLLBACK] = [5, 8];
-const ANSWER = 0x04;
+const RESPONSE = 0x04;
 const LAST = 0x01;
 const HEADER_BYTES = 8;
 const MAX_PAYLOAD = 4088;
@@ -33,8 +33,8 @@ export function packets(type: number, payload: Buffer): Buffer {
   return Buffer.concat(all);
 }
 
-export function answer(stream: Duplex, ...tokens: readonly Buffer[]): void {
-  stream.write(packets(ANSWER, Buffer.concat([...tokens, done()])));
+export function respond(stream: Duplex, ...tokens: readonly Buffer[]): void {
+  stream.write(packets(RESPONSE, Buffer.concat([...tokens, done()])));
 }
 
 /** Whole messages of a stream. */
@@ -55,10 +55,10 @@ export async function* messagesOf(stream: AsyncIterable<Buffer>): AsyncGenerator
 }
 
 /** Version and encryption, which is on or not supported. */
-export function preloginAnswer(isSecured: boolean): Buffer {
+export function preloginResponse(isSecured: boolean): Buffer {
   const version = Buffer.from([16, 0, 0, 0, 0, 0]);
   const options = Buffer.from([0, 0, 11, 0, 6, 1, 0, 17, 0, 1, 0xff]);
-  return packets(ANSWER, Buffer.concat([options, version, Buffer.from([isSecured ? 1 : 2])]));
+  return packets(RESPONSE, Buffer.concat([options, version, Buffer.from([isSecured ? 1 : 2])]));
 }
 
 /** The handshake travels in messages of PRELOGIN, all that follows outside of them. */
@@ -139,7 +139,7 @@ export function loginAccepted(database: string): Buffer {
   return Buffer.concat([sized(0xe3, uses), sized(0xad, program)]);
 }
 
-export function refusal(number: number, message: string): Buffer {
+export function rejection(number: number, message: string): Buffer {
   const code = Buffer.alloc(6);
   code.writeInt32LE(number);
   code.writeUInt8(1, 4);

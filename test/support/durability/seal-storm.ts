@@ -13,7 +13,7 @@ export interface SealStormOptions {
 export interface SealStormReport {
   acknowledged: number;
   /** Writes that were refused because the node was sealed. */
-  refused: number;
+  rejected: number;
   slowestSealMs: number;
   slowestUnsealMs: number;
   records: number;
@@ -27,7 +27,7 @@ const KEYS = 50;
 export async function runSealStorm(options: SealStormOptions): Promise<SealStormReport> {
   await using server = await UnsealedServer.start({ tls: false, requestThreads: 2 });
   (await server.root.put(`/v1/sys/mounts/${MOUNT}`, { type: "kv" })).expect(204);
-  const report = { acknowledged: 0, refused: 0, slowestSealMs: 0, slowestUnsealMs: 0, records: 0 };
+  const report = { acknowledged: 0, rejected: 0, slowestSealMs: 0, slowestUnsealMs: 0, records: 0 };
   const contents = new Map<string, number>();
   const stop = new AbortController();
   const writers = Array.from({ length: options.writers }, (_, n) =>
@@ -86,12 +86,12 @@ interface WriterInput {
 async function write({ server, writer, stop, contents, report }: WriterInput): Promise<void> {
   for (let number = 1; !stop.aborted; number++) {
     const path = `/v1/${MOUNT}/w${writer}/k${number % KEYS}`;
-    const answer = await server.root.put(path, { number });
-    if (answer.status === 204) {
+    const response = await server.root.put(path, { number });
+    if (response.status === 204) {
       contents.set(path, number);
       report.acknowledged++;
-    } else if (isSealed(answer)) report.refused++;
-    else throw new Error(`a write answers ${answer.status}: ${answer.text}\n${server.process.output}`);
+    } else if (isSealed(response)) report.rejected++;
+    else throw new Error(`a write answers ${response.status}: ${response.text}\n${server.process.output}`);
   }
 }
 
@@ -105,8 +105,9 @@ function isSealed({ status, errors }: { status: number; errors: string[] }): boo
 
 async function checkContents({ root }: UnsealedServer, contents: ReadonlyMap<string, number>): Promise<void> {
   for (const [path, number] of contents) {
-    const answer = (await root.get(path)).expect(200);
-    if (answer.data.number !== number) throw new Error(`${path} holds ${answer.data.number}, not ${number}`);
+    const response = (await root.get(path)).expect(200);
+    if (response.data.number !== number)
+      throw new Error(`${path} holds ${response.data.number}, not ${number}`);
   }
 }
 

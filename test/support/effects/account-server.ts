@@ -1,6 +1,6 @@
 // A model of a server with accounts, for tests of effects: it answers at once unless a test says otherwise.
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 
 /** The methods that the engine of accounts needs of its server. */
 export interface AccountsPort {
@@ -25,7 +25,7 @@ export class AccountServer implements AccountsPort {
 
   create(name: string, password: string): Promise<void> {
     return this.#execute(`create ${name}`, () => {
-      if (this.accounts.has(name)) throw new RefusedAct("taken", `account "${name}" already exists`);
+      if (this.accounts.has(name)) throw new RejectedCallError("taken", `account "${name}" already exists`);
       this.accounts.set(name, password);
     });
   }
@@ -36,7 +36,8 @@ export class AccountServer implements AccountsPort {
 
   drop(name: string): Promise<void> {
     return this.#execute(`drop ${name}`, () => {
-      if (!this.accounts.delete(name)) throw new RefusedAct("refused", `account "${name}" does not exist`);
+      if (!this.accounts.delete(name))
+        throw new RejectedCallError("refused", `account "${name}" does not exist`);
     });
   }
 
@@ -46,20 +47,22 @@ export class AccountServer implements AccountsPort {
 
   setPassword(name: string, password: string): Promise<void> {
     return this.#execute(`alter ${name}`, () => {
-      if (!this.accounts.has(name)) throw new RefusedAct("refused", `account "${name}" does not exist`);
+      if (!this.accounts.has(name))
+        throw new RejectedCallError("refused", `account "${name}" does not exist`);
       this.accounts.set(name, password);
     });
   }
 
   async #execute<T>(statement: string, run: () => T): Promise<T> {
-    if (this.mood === "unreachable") throw new OutsideError("unreachable", "the server cannot be reached");
+    if (this.mood === "unreachable") throw new EgressError("unreachable", "the server cannot be reached");
     if (this.silentAbout.has(statement.slice(statement.indexOf(" ") + 1)))
-      throw new OutsideError("unusable answer", "the server answers 500");
+      throw new EgressError("unusable answer", "the server answers 500");
     this.statements.push(statement);
     if (this.mood === "silent") return new Promise(() => {});
-    if (this.mood === "refuses") throw new RefusedAct("refused", "permission denied to change accounts");
+    if (this.mood === "refuses")
+      throw new RejectedCallError("refused", "permission denied to change accounts");
     const result = run();
-    if (this.mood === "stumbles") throw new RefusedAct("half done", "the second statement is refused");
+    if (this.mood === "stumbles") throw new RejectedCallError("half done", "the second statement is refused");
     return result;
   }
 }

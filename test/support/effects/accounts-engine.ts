@@ -3,8 +3,8 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
-import { defineOutsideSecret, defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { defineExternalSecret, defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { type AnyEngine, defineEngine } from "#sdk/logical/engine.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -44,7 +44,7 @@ export interface AccountsSubject {
 
 export function accountsEngine(subject: AccountsSubject): AnyEngine {
   const { random = () => randomBase62(12), periodMs, keepsNotes = () => false } = subject;
-  const account = defineOutsideSecret<AccountsPort>()({
+  const account = defineExternalSecret<AccountsPort>()({
     name: "account",
     async create(server, { internal, plan, untilWallMs }: Wanted, { signal }) {
       await server.create(internal.account, plan.password, untilWallMs, signal);
@@ -92,7 +92,7 @@ export function accountsEngine(subject: AccountsSubject): AnyEngine {
         pattern: "config",
         summary: "How the server is reached.",
         operations: {
-          update: writes((_engine, { credentials }) => void credentials.retryRefused("main")),
+          update: writes((_engine, { credentials }) => void credentials.retryRejected("main")),
         },
       }),
       definePath<AccountsPort>()(name, {
@@ -156,9 +156,9 @@ export function accountsEngine(subject: AccountsSubject): AnyEngine {
         pattern: "check/:name",
         summary: "Stores a name after the server was asked for it.",
         operations: {
-          update: queriesOutside({
+          update: queriesExternal({
             ask: (server, { fields }: ReadCall<typeof name>) => server.has(fields.name ?? ""),
-            settle: (_engine, isThere, { storage, fields }) => {
+            commitOutcome: (_engine, isThere, { storage, fields }) => {
               storage.put(`checked/${fields.name}`, new Uint8Array(1));
               return { data: { is_there: isThere } };
             },

@@ -32,10 +32,10 @@ export async function leasingCore({
     mounts: [{ path: "sys/", type: "system" }, ...mounts],
   });
   const connect = ({ thread }: TestCore): void => {
-    const { tokens, outside, mounts, removal, jobs, move, namespaceRemoval, cache } = thread;
+    const { tokens, effectServices, mounts, removal, jobs, move, namespaceRemoval, cache } = thread;
     const ofAllNamespaces = [
-      ...leasePaths([outside.leases, tokens.leases]),
-      ...irrevocablePaths(outside.leases),
+      ...leasePaths([effectServices.leases, tokens.leases]),
+      ...irrevocablePaths(effectServices.leases),
       ...mountPaths({ mounts, removal, upgrade: new MountUpgrade(mounts, jobs), withoutLeases }),
       ...remountPaths({ mounts, move, placeOf: (request, path) => placeBelow(cache, request, path) }),
       ...namespacePaths({
@@ -45,7 +45,7 @@ export async function leasingCore({
         seedPolicies: () => {},
       }),
     ].map((path) => ({ ...path, inNamespaces: true as const }));
-    paths.splice(0, paths.length, ...ofAllNamespaces, releasePath(outside.effectsOwner));
+    paths.splice(0, paths.length, ...ofAllNamespaces, releasePath(effectServices.effectsOwner));
   };
   connect(core);
   return {

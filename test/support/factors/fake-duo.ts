@@ -1,6 +1,6 @@
 // Duo's Auth API as duo.com/docs/authapi describes it. It answers nobody whose signature is wrong.
 import { createHmac } from "node:crypto";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export class FakeDuo implements AsyncDisposable {
   readonly integrationKey = "DIXXXXXXXXXXXXXXXXXX";
@@ -17,7 +17,7 @@ export class FakeDuo implements AsyncDisposable {
 
   static async start(): Promise<FakeDuo> {
     const duo = new FakeDuo();
-    duo.#server = await FakeVault.start((request) => duo.#answer(request));
+    duo.#server = await FakeVault.start((request) => duo.#respond(request));
     return duo;
   }
 
@@ -29,7 +29,7 @@ export class FakeDuo implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer(request: FakeRequest): FakeAnswer {
+  #respond(request: FakeRequest): FakeResponse {
     const { pathname, search } = new URL(request.url, this.address);
     const query = request.method === "GET" ? search.slice(1) : request.body;
     if (!this.#isSigned(request, pathname, query)) {
@@ -68,8 +68,8 @@ export class FakeDuo implements AsyncDisposable {
   }
 
   #ask(): string {
-    const answer = this.phone[Math.min(this.#questions, this.phone.length - 1)] ?? "deny";
+    const response = this.phone[Math.min(this.#questions, this.phone.length - 1)] ?? "deny";
     this.#questions++;
-    return answer;
+    return response;
   }
 }

@@ -1,6 +1,6 @@
 // Okta as its APIs for log-ins, users and factors describe it (developer.okta.com/docs/reference/api/authn, /users, /factors). It gives
 // lists in pages, and takes no request without the organisation's token where that is needed.
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export type FactorResult = "WAITING" | "SUCCESS" | "REJECTED" | "TIMEOUT";
 
@@ -31,7 +31,7 @@ export class FakeOkta implements AsyncDisposable {
   static async start(users: readonly OktaUser[]): Promise<FakeOkta> {
     const okta = new FakeOkta();
     okta.users.push(...users);
-    okta.#server = await FakeVault.start((request) => okta.#answer(request));
+    okta.#server = await FakeVault.start((request) => okta.#respond(request));
     return okta;
   }
 
@@ -43,17 +43,17 @@ export class FakeOkta implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer(request: FakeRequest): FakeAnswer {
+  #respond(request: FakeRequest): FakeResponse {
     const url = new URL(request.url, this.address);
     const parts = url.pathname.slice("/api/v1/".length).split("/").map(decodeURIComponent);
     if (parts[0] === "authn") return this.#authenticate(request, parts);
     if (request.headers.authorization !== `SSWS ${this.apiToken}`) {
-      return refusal(401, "E0000011", "Invalid token provided");
+      return rejection(401, "E0000011", "Invalid token provided");
     }
     const [, id, kind, factor, action] = parts;
     if (id === undefined) return { json: this.#search(url.searchParams.get("filter") ?? "") };
     const user = this.users.find(({ login }) => idOf(login) === id);
-    if (!user) return refusal(404, "E0000007", `Not found: Resource not found: ${id} (User)`);
+    if (!user) return rejection(404, "E0000007", `Not found: Resource not found: ${id} (User)`);
     if (kind === "groups") return this.#groupsOf(user, url);
     if (factor === undefined) return { json: factorsOf(user) };
     if (action !== "verify") return { json: { factorResult: this.#ask(user) } };
@@ -70,7 +70,7 @@ export class FakeOkta implements AsyncDisposable {
       .map(({ login }) => ({ id: idOf(login), status: "ACTIVE", profile: { login } }));
   }
 
-  #groupsOf({ login, groups = [] }: OktaUser, url: URL): FakeAnswer {
+  #groupsOf({ login, groups = [] }: OktaUser, url: URL): FakeResponse {
     const from = Number(url.searchParams.get("after") ?? 0);
     const page = groups.slice(from, from + PAGE).map((name) => ({ id: `g-${name}`, profile: { name } }));
     const next = `${this.address}/api/v1/users/${idOf(login)}/groups?after=${from + PAGE}`;
@@ -81,25 +81,25 @@ export class FakeOkta implements AsyncDisposable {
     return { json: page, headers: { link: links.join(", ") } };
   }
 
-  #authenticate({ body }: FakeRequest, [, , factorId]: readonly string[]): FakeAnswer {
+  #authenticate({ body }: FakeRequest, [, , factorId]: readonly string[]): FakeResponse {
     const { username, password, stateToken, passCode } = JSON.parse(body);
     if (factorId !== undefined) return this.#verify(stateToken, factorId, passCode);
     const user = this.users.find((one) => one.login === username && one.password === password);
-    if (!user) return refusal(401, "E0000004", "Authentication failed");
+    if (!user) return rejection(401, "E0000004", "Authentication failed");
     const factors = factorsOf(user);
     const status = user.status ?? (factors.length > 0 ? "MFA_REQUIRED" : "SUCCESS");
     const embedded = { user: { id: idOf(user.login) }, ...(factors.length > 0 && { factors }) };
     return { json: { status, stateToken: `state-${user.login}`, _embedded: embedded } };
   }
 
-  #verify(state: string, factorId: string, passCode: string | undefined): FakeAnswer {
+  #verify(state: string, factorId: string, passCode: string | undefined): FakeResponse {
     const user = this.users.find(({ login }) => state === `state-${login}`);
-    if (!user) return refusal(401, "E0000011", "Invalid token provided");
+    if (!user) return rejection(401, "E0000011", "Invalid token provided");
     const success = { status: "SUCCESS", _embedded: { user: { id: idOf(user.login) } } };
     if (factorId === "totp") {
       return passCode === user.passcode
         ? { json: success }
-        : refusal(403, "E0000068", "Invalid Passcode/Answer");
+        : rejection(403, "E0000068", "Invalid Passcode/Answer");
     }
     const factorResult = this.#ask(user);
     if (factorResult === "SUCCESS") return { json: success };
@@ -111,9 +111,9 @@ export class FakeOkta implements AsyncDisposable {
   }
 
   #ask({ phone = [] }: OktaUser): FactorResult {
-    const answer = phone[Math.min(this.questions, phone.length - 1)] ?? "TIMEOUT";
+    const response = phone[Math.min(this.questions, phone.length - 1)] ?? "TIMEOUT";
     this.questions++;
-    return answer;
+    return response;
   }
 }
 
@@ -130,6 +130,6 @@ function factorsOf({ phone, passcode }: OktaUser): object[] {
   ];
 }
 
-function refusal(status: number, errorCode: string, errorSummary: string): FakeAnswer {
+function rejection(status: number, errorCode: string, errorSummary: string): FakeResponse {
   return { status, json: { errorCode, errorSummary } };
 }

@@ -1,6 +1,6 @@
 // PingID's Authentication API: it takes requests that are signed with the key of the settings file, and signs its answers so.
 import { createHmac } from "node:crypto";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const KEY = Buffer.alloc(32, 7);
 const TOKEN = "1a2b3c4d5e6f";
@@ -16,7 +16,7 @@ export class FakePingid implements AsyncDisposable {
 
   static async start(): Promise<FakePingid> {
     const pingid = new FakePingid();
-    pingid.#server = await FakeVault.start((request) => pingid.#answer(request));
+    pingid.#server = await FakeVault.start((request) => pingid.#respond(request));
     return pingid;
   }
 
@@ -43,7 +43,7 @@ export class FakePingid implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer({ url, body }: FakeRequest): FakeAnswer {
+  #respond({ url, body }: FakeRequest): FakeResponse {
     const [header = "", payload = "", signature] = body.split(".");
     const { reqHeader, reqBody } = JSON.parse(Buffer.from(payload, "base64url").toString());
     const isKnown = reqHeader.orgAlias === ORGANISATION && reqHeader.secretKey === TOKEN;
@@ -56,7 +56,7 @@ export class FakePingid implements AsyncDisposable {
     return this.#say(this.outcome, this.outcome === 200 ? "ok" : "Authentication Denied");
   }
 
-  #say(errorId: number, errorMsg: string): FakeAnswer {
+  #say(errorId: number, errorMsg: string): FakeResponse {
     const encode = (part: object) => Buffer.from(JSON.stringify(part)).toString("base64url");
     const header = encode({ alg: "HS256", orgAlias: ORGANISATION, token: TOKEN });
     const input = `${header}.${encode({ responseBody: { errorId, errorMsg } })}`;

@@ -40,7 +40,7 @@ export class FakeKubernetesApi implements AsyncDisposable {
   /** Every patch that was applied. */
   readonly patches: Operation[][] = [];
   /** Refused with this, while it is set. */
-  refusal: { status: number; message: string } | undefined;
+  rejection: { status: number; message: string } | undefined;
   /** The token that is good now. */
   token = "first-token";
   readonly folder: string;
@@ -87,12 +87,12 @@ export class FakeKubernetesApi implements AsyncDisposable {
   async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const chunks: Buffer[] = [];
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
-    const { status, json } = this.#answer(incoming, Buffer.concat(chunks).toString());
+    const { status, json } = this.#respond(incoming, Buffer.concat(chunks).toString());
     outgoing.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));
   }
 
-  #answer({ method, url, headers }: IncomingMessage, body: string): { status: number; json: unknown } {
-    if (this.refusal) return failure(this.refusal.status, this.refusal.message);
+  #respond({ method, url, headers }: IncomingMessage, body: string): { status: number; json: unknown } {
+    if (this.rejection) return failure(this.rejection.status, this.rejection.message);
     if (headers.authorization !== `Bearer ${this.token}`) return failure(401, "Unauthorized");
     const { pathname, searchParams } = new URL(url ?? "", "https://kubernetes");
     if (method === "GET" && pathname === PODS) {

@@ -24,7 +24,7 @@ interface TokenOptions {
   readonly ofSecret?: string;
 }
 
-interface Answer {
+interface FakeResponse {
   readonly status: number;
   readonly json: unknown;
 }
@@ -119,11 +119,11 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     this.calls.push(`${incoming.method} ${incoming.url}`);
     if (this.fault === "hang") return;
     if (this.fault) return void outgoing.writeHead(200).end(this.fault.text);
-    const { status, json } = await this.#answer(incoming, Buffer.concat(chunks).toString());
+    const { status, json } = await this.#respond(incoming, Buffer.concat(chunks).toString());
     outgoing.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));
   }
 
-  async #answer({ method, url = "", headers }: IncomingMessage, body: string): Promise<Answer> {
+  async #respond({ method, url = "", headers }: IncomingMessage, body: string): Promise<FakeResponse> {
     const bearer = /^Bearer (.+)$/.exec(headers.authorization ?? "")?.[1] ?? "";
     const caller = await this.#accountOf(bearer, [API_AUDIENCE]);
     if (typeof caller === "string") return failure(401, "Unauthorized");
@@ -195,6 +195,6 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   }
 }
 
-function failure(code: number, message: string): Answer {
+function failure(code: number, message: string): FakeResponse {
   return { status: code, json: { kind: "Status", status: "Failure", code, message } };
 }

@@ -11,7 +11,7 @@ interface StoredObject {
   readonly [more: string]: unknown;
 }
 
-interface Answer {
+interface FakeResponse {
   readonly status: number;
   readonly json: object;
 }
@@ -25,7 +25,7 @@ const FOLDERS: Readonly<Record<string, string>> = {
 };
 const MIN_SECONDS = 600;
 
-const refusal = (status: number, message: string): Answer => ({
+const rejection = (status: number, message: string): FakeResponse => ({
   status,
   json: { kind: "Status", apiVersion: "v1", status: "Failure", message, code: status },
 });
@@ -67,41 +67,41 @@ export class FakeKubernetesObjects implements AsyncDisposable {
     const isKnown = incoming.headers.authorization === `Bearer ${this.token}`;
     const { method = "", url = "" } = incoming;
     const { status, json } = isKnown
-      ? this.#answer(method, url, body === "" ? undefined : JSON.parse(body))
-      : refusal(401, "Unauthorized");
+      ? this.#respond(method, url, body === "" ? undefined : JSON.parse(body))
+      : rejection(401, "Unauthorized");
     outgoing.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));
   }
 
-  #answer(method: string, path: string, body: StoredObject | undefined): Answer {
+  #respond(method: string, path: string, body: StoredObject | undefined): FakeResponse {
     if (path === "/version") return { status: 200, json: { major: "1", minor: "34" } };
     if (method === "POST" && path.endsWith("/token")) return this.#newToken(path.slice(0, -6), body);
     if (method === "POST") return this.#create(path, body);
     const found = this.objects.get(path);
-    if (!found) return refusal(404, `${path.split("/").at(-2)} "${path.split("/").at(-1)}" not found`);
+    if (!found) return rejection(404, `${path.split("/").at(-2)} "${path.split("/").at(-1)}" not found`);
     if (method === "DELETE") this.objects.delete(path);
     return { status: 200, json: found };
   }
 
-  #create(folder: string, body: StoredObject | undefined): Answer {
+  #create(folder: string, body: StoredObject | undefined): FakeResponse {
     const type = folder.split("/").at(-1) ?? "";
     const [, namespace] = /\/namespaces\/([^/]+)\//.exec(folder) ?? [];
     if (namespace !== undefined && !this.objects.has(`/api/v1/namespaces/${namespace}`))
-      return refusal(404, `namespaces "${namespace}" not found`);
+      return rejection(404, `namespaces "${namespace}" not found`);
     if (!body || FOLDERS[type] !== `${body.apiVersion} ${body.kind}`)
-      return refusal(400, "wrong kind of object");
-    if (this.forbidden.has(body.kind ?? "")) return refusal(403, `${type} is forbidden`);
+      return rejection(400, "wrong kind of object");
+    if (this.forbidden.has(body.kind ?? "")) return rejection(403, `${type} is forbidden`);
     const path = `${folder}/${body.metadata.name}`;
-    if (this.objects.has(path)) return refusal(409, `${type} "${body.metadata.name}" already exists`);
+    if (this.objects.has(path)) return rejection(409, `${type} "${body.metadata.name}" already exists`);
     this.objects.set(path, body);
     return { status: 201, json: body };
   }
 
-  #newToken(account: string, body: StoredObject | undefined): Answer {
+  #newToken(account: string, body: StoredObject | undefined): FakeResponse {
     if (!this.objects.has(account))
-      return refusal(404, `serviceaccounts "${account.split("/").at(-1)}" not found`);
+      return rejection(404, `serviceaccounts "${account.split("/").at(-1)}" not found`);
     const { expirationSeconds = 3600 } = (body?.spec ?? {}) as { expirationSeconds?: number };
     if (expirationSeconds < MIN_SECONDS) {
-      return refusal(
+      return rejection(
         422,
         "spec.expirationSeconds: Invalid value: may not specify a duration less than 10 minutes",
       );

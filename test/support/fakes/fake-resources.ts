@@ -126,7 +126,7 @@ export class FakeResources implements AsyncDisposable {
     if (!fault && query.get("watch") === "true") return this.#watch(call, response);
     const [status, json] = fault
       ? failure(...fault)
-      : this.#answer(call, body === "" ? {} : (JSON.parse(body) as Changes));
+      : this.#respond(call, body === "" ? {} : (JSON.parse(body) as Changes));
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));
   }
 
@@ -145,7 +145,7 @@ export class FakeResources implements AsyncDisposable {
     response.once("close", () => this.#watchers.delete(watcher));
   }
 
-  #answer({ method, path, query }: ApiCall, body: Changes): readonly [number, unknown] {
+  #respond({ method, path, query }: ApiCall, body: Changes): readonly [number, unknown] {
     if (method === "POST") return this.#create(path, withManager(body, query.get("fieldManager")));
     const place = path.replace(/\/status$/, "");
     const present = this.objects.get(place);

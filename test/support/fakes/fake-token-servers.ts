@@ -9,16 +9,16 @@ export interface FakeToken {
   readonly [more: string]: unknown;
 }
 
-type Answer = readonly [status: number, body: unknown];
+type FakeResponse = readonly [status: number, body: unknown];
 
 abstract class FakeTokenServer implements AsyncDisposable {
   readonly token = "administrator";
   /** By accessor. */
   readonly tokens = new Map<string, FakeToken>();
   /** The answer to the next creation is lost. */
-  losesAnswer = false;
+  losesResponse = false;
   /** Answers to reads end in their middle. */
-  cutsAnswers = false;
+  cutsResponses = false;
   readonly #server: Server;
 
   constructor() {
@@ -35,7 +35,7 @@ abstract class FakeTokenServer implements AsyncDisposable {
   }
 
   protected abstract readonly header: string;
-  protected abstract answer(method: string, url: URL, body: Record<string, unknown>): Answer;
+  protected abstract respond(method: string, url: URL, body: Record<string, unknown>): FakeResponse;
 
   protected make(AccessorID: string, members: object): FakeToken {
     const made = { ...members, AccessorID, SecretID: crypto.randomUUID() };
@@ -48,15 +48,15 @@ abstract class FakeTokenServer implements AsyncDisposable {
     const { method = "", url = "", headers } = incoming;
     const isKnown = headers[this.header] === this.token;
     const [status, body] = isKnown
-      ? this.answer(method, new URL(url, this.url), sent === "" ? {} : JSON.parse(sent))
+      ? this.respond(method, new URL(url, this.url), sent === "" ? {} : JSON.parse(sent))
       : [403, "ACL not found"];
-    if (this.losesAnswer && method !== "GET" && method !== "DELETE") {
-      this.losesAnswer = false;
+    if (this.losesResponse && method !== "GET" && method !== "DELETE") {
+      this.losesResponse = false;
       outgoing.destroy();
       return;
     }
-    const answer = typeof body === "string" ? body : JSON.stringify(body);
-    outgoing.writeHead(status).end(this.cutsAnswers && method === "GET" ? answer.slice(0, -1) : answer);
+    const response = typeof body === "string" ? body : JSON.stringify(body);
+    outgoing.writeHead(status).end(this.cutsResponses && method === "GET" ? response.slice(0, -1) : response);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -69,7 +69,7 @@ export class FakeConsul extends FakeTokenServer {
   protected readonly header = "x-consul-token";
   readonly policies = new Set(["reader"]);
 
-  protected answer(method: string, { pathname }: URL, body: Record<string, unknown>): Answer {
+  protected respond(method: string, { pathname }: URL, body: Record<string, unknown>): FakeResponse {
     const accessor = pathname.slice("/v1/acl/token/".length);
     if (method === "PUT" && pathname === "/v1/acl/token") {
       const { AccessorID, Policies = [] } = body;
@@ -92,7 +92,11 @@ export class FakeConsul extends FakeTokenServer {
 export class FakeNomad extends FakeTokenServer {
   protected readonly header = "x-nomad-token";
 
-  protected answer(method: string, { pathname, searchParams }: URL, body: Record<string, unknown>): Answer {
+  protected respond(
+    method: string,
+    { pathname, searchParams }: URL,
+    body: Record<string, unknown>,
+  ): FakeResponse {
     if (method === "POST" && pathname === "/v1/acl/token") return [200, this.make(crypto.randomUUID(), body)];
     if (method === "GET" && pathname === "/v1/acl/tokens") {
       const [, name] = /^Name == "([^"]+)"$/.exec(searchParams.get("filter") ?? "") ?? [];

@@ -3,7 +3,7 @@
 import type { ServerResponse } from "node:http";
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "./fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "./fake-vault.ts";
 
 export type PeerFault =
   | "silence"
@@ -26,7 +26,7 @@ export interface FakeToken {
 }
 
 const NOTHING = new Uint8Array(0);
-const DENIED: FakeAnswer = { status: 403, json: { errors: ["permission denied"] } };
+const DENIED: FakeResponse = { status: 403, json: { errors: ["permission denied"] } };
 
 export class FakeTransitPeer implements AsyncDisposable {
   /** The n-th is version n + 1. */
@@ -49,7 +49,7 @@ export class FakeTransitPeer implements AsyncDisposable {
 
   static async start(): Promise<FakeTransitPeer> {
     const peer = new FakeTransitPeer();
-    peer.#server = await FakeVault.start((request, response) => peer.#answer(request, response));
+    peer.#server = await FakeVault.start((request, response) => peer.#respond(request, response));
     return peer;
   }
 
@@ -69,7 +69,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer(request: FakeRequest, response: ServerResponse): FakeAnswer | "hang up" | undefined {
+  #respond(request: FakeRequest, response: ServerResponse): FakeResponse | "hang up" | undefined {
     if (this.fault === "trickle") return this.#trickle(response);
     const broken = this.#broken(request);
     if (broken !== "works") return broken;
@@ -94,7 +94,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     }
   }
 
-  #broken({ url }: FakeRequest): FakeAnswer | "hang up" | undefined | "works" {
+  #broken({ url }: FakeRequest): FakeResponse | "hang up" | undefined | "works" {
     switch (this.fault) {
       case "silence":
         return undefined;
@@ -136,7 +136,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     response.on("close", () => clearInterval(timer));
   }
 
-  #logIn(account: unknown, secret: unknown): FakeAnswer {
+  #logIn(account: unknown, secret: unknown): FakeResponse {
     this.logins++;
     const known = this.accounts.get(String(account));
     if (!known || known.secret !== secret) return { status: 400, json: { errors: ["invalid credentials"] } };
@@ -147,14 +147,14 @@ export class FakeTransitPeer implements AsyncDisposable {
     };
   }
 
-  #renew(id: string, token: FakeToken): FakeAnswer {
+  #renew(id: string, token: FakeToken): FakeResponse {
     this.renewals++;
     if (!token.renewable) return { status: 400, json: { errors: ["lease is not renewable"] } };
     const ttl = this.renewedTtl ?? token.ttl;
     return { json: { auth: { client_token: id, lease_duration: ttl, renewable: true } } };
   }
 
-  #encrypt(plaintext: string): FakeAnswer {
+  #encrypt(plaintext: string): FakeResponse {
     this.seen.push(plaintext);
     const version = this.keys.length;
     const key = this.keys.at(-1) ?? NOTHING;
@@ -168,7 +168,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     };
   }
 
-  #decrypt(text: string): FakeAnswer {
+  #decrypt(text: string): FakeResponse {
     const [, version, base64] = /^vault:v(\d+):(.+)$/.exec(text) ?? [];
     const key = this.keys[Number(version) - 1];
     const sealed = new Uint8Array(Buffer.from(base64 ?? "", "base64"));

@@ -1,7 +1,7 @@
 // A Vault in a few lines for programs that log in and read: one kv version 2 engine `kv`, accounts of
 // a database, and tokens that can be taken back.
 import type { ServerResponse } from "node:http";
-import type { FakeAnswer, FakeRequest } from "./fake-vault.ts";
+import type { FakeRequest, FakeResponse } from "./fake-vault.ts";
 
 export class FakeSecrets {
   /** `undefined`: deleted, which leaves its name. */
@@ -41,7 +41,7 @@ export class FakeSecrets {
   readonly handle = (
     { url, headers }: FakeRequest,
     response: ServerResponse,
-  ): FakeAnswer | "hang up" | undefined => {
+  ): FakeResponse | "hang up" | undefined => {
     if (this.isAway) return "hang up";
     if (url.endsWith("/login/app")) {
       this.token = `token-${++this.logins}`;

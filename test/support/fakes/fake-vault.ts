@@ -20,7 +20,7 @@ export interface FakeRequest {
   readonly body: string;
 }
 
-export interface FakeAnswer {
+export interface FakeResponse {
   readonly status?: number;
   readonly headers?: Record<string, string | string[]>;
   readonly json?: unknown;
@@ -31,13 +31,13 @@ export interface FakeAnswer {
 export type FakeHandler = (
   request: FakeRequest,
   response: ServerResponse,
-) => FakeAnswer | "hang up" | undefined;
+) => FakeResponse | "hang up" | undefined;
 
 export interface FakeVaultOptions {
   readonly tls?: { readonly askForClientCertificate?: boolean };
   readonly socketPath?: string;
   /** Answer a request that asks first (`Expect: 100-continue`) without ever taking its body. */
-  readonly refuseBodies?: boolean;
+  readonly rejectBodies?: boolean;
   /** Takes requests for a WebSocket. */
   readonly upgrade?: (incoming: IncomingMessage, channel: Duplex, head: Buffer) => void;
 }
@@ -56,10 +56,10 @@ export class FakeVault implements AsyncDisposable {
   static async start(handler: FakeHandler, options: FakeVaultOptions = {}): Promise<FakeVault> {
     const remembered: FakeRequest[] = [];
     const listener: RequestListener = (incoming, response) =>
-      void answer(incoming, response, handler, remembered);
+      void handle(incoming, response, handler, remembered);
     const server =
       options.tls === undefined ? createServer(listener) : createSecureServer(tlsOf(options.tls), listener);
-    if (options.refuseBodies === true) {
+    if (options.rejectBodies === true) {
       server.on("checkContinue", (incoming: IncomingMessage, response: ServerResponse) => {
         respond(incoming, response, { handler, remembered, body: "" });
       });
@@ -86,13 +86,13 @@ export class FakeVault implements AsyncDisposable {
   }
 }
 
-interface Answering {
+interface Responding {
   readonly handler: FakeHandler;
   readonly remembered: FakeRequest[];
   readonly body: string;
 }
 
-async function answer(
+async function handle(
   incoming: IncomingMessage,
   response: ServerResponse,
   handler: FakeHandler,
@@ -106,21 +106,21 @@ async function answer(
 function respond(
   incoming: IncomingMessage,
   response: ServerResponse,
-  { handler, remembered, body }: Answering,
+  { handler, remembered, body }: Responding,
 ): void {
   const request = { method: incoming.method ?? "", url: incoming.url ?? "", headers: incoming.headers, body };
   remembered.push(request);
-  const answer = handler(request, response);
-  if (answer === "hang up") {
+  const result = handler(request, response);
+  if (result === "hang up") {
     incoming.socket.destroy();
     return;
   }
   // A handler that returns nothing writes to the response itself.
-  if (answer === undefined) return;
-  const text = answer.json === undefined ? (answer.text ?? "") : JSON.stringify(answer.json);
-  response.writeHead(answer.status ?? (text === "" ? 204 : 200), {
+  if (result === undefined) return;
+  const text = result.json === undefined ? (result.text ?? "") : JSON.stringify(result.json);
+  response.writeHead(result.status ?? (text === "" ? 204 : 200), {
     "Content-Type": "application/json",
-    ...answer.headers,
+    ...result.headers,
   });
   response.end(text);
 }

@@ -3,10 +3,10 @@ import { Duplex } from "node:stream";
 import { Server } from "@grpc/grpc-js";
 import { LeaderLinks, type LeaderLinksOptions } from "#cluster/forwarding/caller/leader-links.ts";
 import type { Prove } from "#cluster/forwarding/handshake.ts";
-import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
+import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
-import type { ForwardedAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
+import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import { certificatePin, type NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import { PinnedListener } from "#cluster/membership/network/pinned-listener.ts";
@@ -23,7 +23,7 @@ const RECEIVER = 22;
 const clock: Clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
 
 export interface ForwardingPairOptions {
-  serve(request: Request): MaybePromise<ForwardedAnswer>;
+  serve(request: Request): MaybePromise<ForwardedResponse>;
   callerProves?: Prove;
   receiverProves?: Prove;
   maxBytes?: number;
@@ -36,7 +36,7 @@ export interface ForwardingPair extends AsyncDisposable {
   readonly links: LeaderLinks;
   readonly leader: Leader;
   /** The receiver's reasons for refused callers. */
-  readonly refusals: string[];
+  readonly rejections: string[];
   /** How often the caller has dialled. */
   readonly dialled: number;
   /** Connections of the caller that the receiver still has. */
@@ -68,24 +68,24 @@ export function keyOf(text: string): Prove {
 }
 
 /** @returns an answer of the leader with this text as its body */
-export function said(body: string): ForwardedAnswer {
-  const answer = new RelayedAnswer({
+export function said(body: string): ForwardedResponse {
+  const response = new RelayedResponse({
     status: 200,
     contentType: "application/json",
     headers: { "X-A": "b" },
     body: new TextEncoder().encode(body),
   });
-  return { answer, isNotExecuted: false };
+  return { response, isNotExecuted: false };
 }
 
 export async function aForwardingPair(options: ForwardingPairOptions): Promise<ForwardingPair> {
   const [caller, receiver] = await Promise.all([someCredentials(), someCredentials()]);
-  const refusals: string[] = [];
+  const rejections: string[] = [];
   const losses: string[] = [];
   const silences: number[] = [];
   const echoes: (number | undefined)[] = [];
   const limits = { maxBytes: options.maxBytes ?? 4_000_000, maxTotalBytes: 16_000_000, maxCalls: 256 };
-  const listener = await receive(options, { caller, receiver, refusals, limits });
+  const listener = await receive(options, { caller, receiver, rejections, limits });
   const port = (await options.through?.(listener.port)) ?? listener.port;
   let dialled = 0;
   let isFrozen = false;
@@ -117,7 +117,7 @@ export async function aForwardingPair(options: ForwardingPairOptions): Promise<F
   return {
     links,
     leader,
-    refusals,
+    rejections,
     losses,
     silences,
     echoes,
@@ -166,13 +166,13 @@ function freezable(socket: Duplex, isFrozen: () => boolean): Duplex {
 interface Receiving {
   caller: NodeCredentials;
   receiver: NodeCredentials;
-  refusals: string[];
+  rejections: string[];
   limits: { maxBytes: number; maxTotalBytes: number; maxCalls: number };
 }
 
 async function receive(
   options: ForwardingPairOptions,
-  { caller, receiver, refusals, limits }: Receiving,
+  { caller, receiver, rejections, limits }: Receiving,
 ): Promise<{ port: number; service: ForwardingService; connections: number; close(): Promise<void> }> {
   const members = withWideWindows(new Server());
   const service = new ForwardingService({
@@ -182,7 +182,7 @@ async function receive(
     limits,
     openingMs: 20_000,
     clock,
-    refused: (_caller, reason) => refusals.push(reason),
+    rejected: (_caller, reason) => rejections.push(reason),
   });
   service.addTo(members);
   const listener = new PinnedListener({
@@ -192,7 +192,7 @@ async function receive(
     memberOf: (pin) => (pin === caller.pin ? CALLER : undefined),
     services: { members, strangers: undefined },
     clock,
-    refused: () => {},
+    rejected: () => {},
   });
   const port = await listener.listen();
   return {

@@ -3,7 +3,7 @@
 import { generateKeyPairSync, verify } from "node:crypto";
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const NOTHING = new Uint8Array(0);
 export const KEY_NAME = "projects/p/locations/global/keyRings/r/cryptoKeys/coffer";
@@ -20,7 +20,7 @@ export class FakeGcp implements AsyncDisposable {
 
   static async start(): Promise<FakeGcp> {
     const gcp = new FakeGcp();
-    gcp.#server = await FakeVault.start((request) => gcp.#answer(request));
+    gcp.#server = await FakeVault.start((request) => gcp.#respond(request));
     return gcp;
   }
 
@@ -65,7 +65,7 @@ export class FakeGcp implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer(request: FakeRequest): FakeAnswer | "hang up" {
+  #respond(request: FakeRequest): FakeResponse | "hang up" {
     if (this.fault === "hang up") return "hang up";
     if (request.url === "/token") return this.#exchange(new URLSearchParams(request.body));
     if (request.url === "/computeMetadata/v1/instance/service-accounts/default/token") {
@@ -73,8 +73,8 @@ export class FakeGcp implements AsyncDisposable {
     }
     if (request.url === "/subject") return { json: { value: this.foreignToken } };
     const token = String(request.headers.authorization).replace("Bearer ", "");
-    if (!this.tokens.has(token)) return refused(401, "UNAUTHENTICATED", "Request had invalid credentials.");
-    if (this.fault === "denied") return refused(403, "PERMISSION_DENIED", "Permission denied on resource");
+    if (!this.tokens.has(token)) return rejected(401, "UNAUTHENTICATED", "Request had invalid credentials.");
+    if (this.fault === "denied") return rejected(403, "PERMISSION_DENIED", "Permission denied on resource");
     const body = JSON.parse(request.body);
     if (request.url === "/take-on") {
       const { json } = this.#grant() as { json: { access_token: string } };
@@ -85,25 +85,25 @@ export class FakeGcp implements AsyncDisposable {
       return this.#encrypt(Buffer.from(body.plaintext, "base64"));
     if (request.url === `/v1/${KEY_NAME}:decrypt`)
       return this.#decrypt(Buffer.from(body.ciphertext, "base64"));
-    return refused(404, "NOT_FOUND", "CryptoKey not found");
+    return rejected(404, "NOT_FOUND", "CryptoKey not found");
   }
 
-  #encrypt(plaintext: Uint8Array): FakeAnswer {
+  #encrypt(plaintext: Uint8Array): FakeResponse {
     const version = this.versions.length;
     const sealed = seal(this.versions.at(-1) ?? NOTHING, plaintext, NOTHING);
     const ciphertext = Buffer.concat([Buffer.of(version), sealed]).toString("base64");
     return { json: { name: `${KEY_NAME}/cryptoKeyVersions/${version}`, ciphertext } };
   }
 
-  #decrypt(ciphertext: Uint8Array): FakeAnswer {
+  #decrypt(ciphertext: Uint8Array): FakeResponse {
     const key = this.versions[(ciphertext[0] ?? 0) - 1];
     const sealed = new Uint8Array(ciphertext.subarray(1));
     const plaintext = key && sealed.length >= 28 ? open(key, sealed, NOTHING) : undefined;
-    if (!plaintext) return refused(400, "INVALID_ARGUMENT", "Decryption failed: the ciphertext is invalid.");
+    if (!plaintext) return rejected(400, "INVALID_ARGUMENT", "Decryption failed: the ciphertext is invalid.");
     return { json: { plaintext: Buffer.from(plaintext).toString("base64") } };
   }
 
-  #exchange(form: URLSearchParams): FakeAnswer {
+  #exchange(form: URLSearchParams): FakeResponse {
     if (form.get("refresh_token") === "canary-of-the-user" && form.get("grant_type") === "refresh_token")
       return this.#grant();
     const isFederated = form.get("grant_type") === "urn:ietf:params:oauth:grant-type:token-exchange";
@@ -120,13 +120,13 @@ export class FakeGcp implements AsyncDisposable {
     return { status: 400, json: { error: "invalid_grant", error_description: "Invalid JWT Signature." } };
   }
 
-  #grant(): FakeAnswer {
+  #grant(): FakeResponse {
     const token = randomBytes(16).toHex();
     this.tokens.add(token);
     return { json: { access_token: token, expires_in: 3599, token_type: "Bearer" } };
   }
 }
 
-function refused(code: number, status: string, message: string): FakeAnswer {
+function rejected(code: number, status: string, message: string): FakeResponse {
   return { status: code, json: { error: { code, status, message } } };
 }

@@ -1,7 +1,7 @@
 // Google Cloud with accounts and machines: it signs tokens for both, publishes its own keys and those of accounts, lets one account in by
 // its key, and knows what exists.
 import { exportJWK, exportPKCS8, generateKeyPair, type JWTPayload, SignJWT } from "jose";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 type KeyPair = Awaited<ReturnType<typeof generateKeyPair>>;
 /** Google's own, that of the account `robot`, and that of Coffer's account. */
@@ -40,7 +40,7 @@ export class FakeGoogle implements AsyncDisposable {
     const pair = () => generateKeyPair("RS256", { extractable: true });
     const keys = [await pair(), await pair(), await pair()] as const;
     let google: FakeGoogle | undefined;
-    const server = await FakeVault.start((request) => google?.answer(request));
+    const server = await FakeVault.start((request) => google?.respond(request));
     google = new FakeGoogle(server, keys);
     const published = async ({ publicKey }: KeyPair, kid: string) => ({
       keys: [{ ...(await exportJWK(publicKey)), kid, use: "sig" }],
@@ -82,7 +82,7 @@ export class FakeGoogle implements AsyncDisposable {
     return signed(this.#keys[0], "google", { ...usual, ...claims }, 3600);
   }
 
-  answer({ url, headers, body }: FakeRequest): FakeAnswer {
+  respond({ url, headers, body }: FakeRequest): FakeResponse {
     const { pathname } = new URL(url, "http://google");
     const path = pathname.slice(1);
     const isPublic = path.startsWith("www.googleapis.com/");
@@ -99,14 +99,14 @@ export class FakeGoogle implements AsyncDisposable {
     return thing ? { json: thing } : { status: 404, json: { error: { code: 404, status: "NOT_FOUND" } } };
   }
 
-  #exchange(form: URLSearchParams): FakeAnswer {
+  #exchange(form: URLSearchParams): FakeResponse {
     const isTrusted = this.foreignTokens.get(form.get("audience") ?? "") === form.get("subject_token");
     return isTrusted
       ? { json: { access_token: "token-of-the-pool", expires_in: 3600 } }
       : { status: 400, json: { error: "invalid_grant" } };
   }
 
-  #tokenFor(form: URLSearchParams): FakeAnswer {
+  #tokenFor(form: URLSearchParams): FakeResponse {
     const isSigned = form.get("grant_type") === "urn:ietf:params:oauth:grant-type:jwt-bearer";
     return isSigned
       ? { json: { access_token: "token-of-coffer", expires_in: 3600 } }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync, type KeyObject, randomUUID } from "node:crypto";
 import { decodeJwt, decodeProtectedHeader, jwtVerify } from "jose";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export const ORIGINS = ["iam", "iamcredentials", "pubsub", "storage", "cloudresourcemanager"].map(
   (name) => `https://${name}.googleapis.com`,
@@ -30,7 +30,7 @@ export class FakeIam implements AsyncDisposable {
   /** Who asks may not look up accounts. */
   isHidden = false;
   /** Statements for tokens that were refused. */
-  refusedStatements = 0;
+  rejectedStatements = 0;
   /** For the ends of tokens. */
   nowMs = () => Date.now();
   #made = 0;
@@ -45,7 +45,7 @@ export class FakeIam implements AsyncDisposable {
     let iam: FakeIam | undefined;
     // An answer that needs a verification is sent when there is one.
     const server = await FakeVault.start((request, response) => {
-      iam?.answer(request).then(({ status = 200, json = {} }) => {
+      iam?.respond(request).then(({ status = 200, json = {} }) => {
         response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(json));
       });
       return undefined;
@@ -83,10 +83,10 @@ export class FakeIam implements AsyncDisposable {
     return Object.fromEntries(found.filter(([, roles]) => roles.length > 0));
   }
 
-  async answer({ method, url, headers, body }: FakeRequest): Promise<FakeAnswer> {
+  async respond({ method, url, headers, body }: FakeRequest): Promise<FakeResponse> {
     const { pathname } = new URL(url, "http://google");
     if (pathname === "/token") return await this.#tokenFor(new URLSearchParams(body));
-    if (headers.authorization !== `Bearer token of ${COFFER}`) return refusal(401, "UNAUTHENTICATED");
+    if (headers.authorization !== `Bearer token of ${COFFER}`) return rejection(401, "UNAUTHENTICATED");
     const sent = body === "" ? {} : JSON.parse(body);
     const [, place = "", action] =
       /^\/(.*?)(?:[:/]((?:get|set)IamPolicy|generateAccessToken))?$/.exec(pathname) ?? [];
@@ -98,13 +98,15 @@ export class FakeIam implements AsyncDisposable {
       const expireTime = new Date(this.nowMs() + Number.parseInt(sent.lifetime, 10) * 1000).toISOString();
       return this.accounts.has(account)
         ? { json: { accessToken: `token of ${account}`, expireTime } }
-        : refusal(404, "NOT_FOUND");
+        : rejection(404, "NOT_FOUND");
     }
     if (account === "") return this.#create(sent.accountId);
     // Whether something exists in any project is nobody's business (https://cloud.google.com/iam/docs/reference/rest/v1/projects.serviceAccounts/get).
     if (!this.accounts.has(account))
-      return place.includes("/projects/-/") ? refusal(403, "PERMISSION_DENIED") : refusal(404, "NOT_FOUND");
-    if (this.isHidden && method === "GET") return refusal(403, "PERMISSION_DENIED");
+      return place.includes("/projects/-/")
+        ? rejection(403, "PERMISSION_DENIED")
+        : rejection(404, "NOT_FOUND");
+    if (this.isHidden && method === "GET") return rejection(403, "PERMISSION_DENIED");
     if (folder === "keys") return this.#changeKey(method, account, key);
     if (method === "DELETE") {
       this.accounts.delete(account);
@@ -113,7 +115,7 @@ export class FakeIam implements AsyncDisposable {
     return { json: { email: account, projectId: "web" } };
   }
 
-  async #tokenFor(form: URLSearchParams): Promise<FakeAnswer> {
+  async #tokenFor(form: URLSearchParams): Promise<FakeResponse> {
     const assertion = form.get("assertion") ?? "";
     const { account = "", publicKey } = this.keys.get(decodeProtectedHeader(assertion).kid ?? "") ?? {};
     const expected = { issuer: account, audience: `${this.address}/token` };
@@ -124,7 +126,7 @@ export class FakeIam implements AsyncDisposable {
         () => false,
       ));
     if (isValid && decodeJwt(assertion).scope === "nonsense") {
-      this.refusedStatements++;
+      this.rejectedStatements++;
       return { status: 400, json: { error: "invalid_scope" } };
     }
     return isValid
@@ -132,18 +134,18 @@ export class FakeIam implements AsyncDisposable {
       : { status: 400, json: { error: "invalid_grant" } };
   }
 
-  #create(id: string): FakeAnswer {
+  #create(id: string): FakeResponse {
     const email = `${id}@web.iam.gserviceaccount.com`;
-    if (!/^[a-z][a-z0-9-]{4,28}[a-z0-9]$/.test(id)) return refusal(400, "INVALID_ARGUMENT");
-    if (this.accounts.has(email)) return refusal(409, "ALREADY_EXISTS");
+    if (!/^[a-z][a-z0-9-]{4,28}[a-z0-9]$/.test(id)) return rejection(400, "INVALID_ARGUMENT");
+    if (this.accounts.has(email)) return rejection(409, "ALREADY_EXISTS");
     this.accounts.add(email);
     return { json: { email, projectId: "web" } };
   }
 
-  #changeKey(method: string, account: string, id: string): FakeAnswer {
-    if (this.isLate && method !== "POST") return refusal(404, "NOT_FOUND");
-    if (method === "DELETE") return this.keys.delete(id) ? { json: {} } : refusal(404, "NOT_FOUND");
-    if (method === "GET") return this.keys.has(id) ? { json: {} } : refusal(404, "NOT_FOUND");
+  #changeKey(method: string, account: string, id: string): FakeResponse {
+    if (this.isLate && method !== "POST") return rejection(404, "NOT_FOUND");
+    if (method === "DELETE") return this.keys.delete(id) ? { json: {} } : rejection(404, "NOT_FOUND");
+    if (method === "GET") return this.keys.has(id) ? { json: {} } : rejection(404, "NOT_FOUND");
     const made = this.newKey(account);
     const name = `projects/web/serviceAccounts/${account}/keys/${made.id}`;
     return { json: { name, privateKeyData: Buffer.from(made.file).toString("base64") } };
@@ -153,15 +155,15 @@ export class FakeIam implements AsyncDisposable {
     return this.policies.get(place) ?? { etag: "0", bindings: [] };
   }
 
-  #setPolicy(place: string, { etag, bindings }: Policy): FakeAnswer {
-    if (etag !== this.#policyOf(place).etag) return refusal(409, "ABORTED");
+  #setPolicy(place: string, { etag, bindings }: Policy): FakeResponse {
+    if (etag !== this.#policyOf(place).etag) return rejection(409, "ABORTED");
     const members = bindings.flatMap((one) => one.members);
     const early = members.find(
       (member) => member.startsWith("serviceAccount:coffer-") && !this.#heardOf.has(member),
     );
     if (early !== undefined) {
       this.#heardOf.add(early);
-      return refusal(400, "INVALID_ARGUMENT", `Service account ${early} does not exist.`);
+      return rejection(400, "INVALID_ARGUMENT", `Service account ${early} does not exist.`);
     }
     this.policies.set(place, { etag: String(Number(etag) + 1), bindings });
     return { json: {} };
@@ -172,6 +174,6 @@ export class FakeIam implements AsyncDisposable {
   }
 }
 
-function refusal(code: number, status: string, message = status): FakeAnswer {
+function rejection(code: number, status: string, message = status): FakeResponse {
   return { status: code, json: { error: { code, status, message } } };
 }

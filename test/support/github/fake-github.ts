@@ -1,7 +1,7 @@
 // GitHub's REST API as docs.github.com/rest describes it: people with their organisations and teams, in pages that the header Link joins.
 import {
-  type FakeAnswer,
   type FakeRequest,
+  type FakeResponse,
   FakeVault,
   type FakeVaultOptions,
 } from "#test/fakes/fake-vault.ts";
@@ -29,7 +29,7 @@ export class FakeGithub implements AsyncDisposable {
   /** Their ids by name. */
   readonly organizations = new Map<string, number>();
   /** `down`, or an answer to all requests. */
-  fault: "down" | FakeAnswer | undefined;
+  fault: "down" | FakeResponse | undefined;
   #server: FakeVault | undefined;
 
   static async start(users: readonly GithubUser[] = [], options: FakeVaultOptions = {}): Promise<FakeGithub> {
@@ -38,7 +38,7 @@ export class FakeGithub implements AsyncDisposable {
     for (const name of users.flatMap(({ organizations }) => organizations)) {
       if (!github.organizations.has(name)) github.organizations.set(name, 100 + github.organizations.size);
     }
-    github.#server = await FakeVault.start((request) => github.#answer(request), options);
+    github.#server = await FakeVault.start((request) => github.#respond(request), options);
     return github;
   }
 
@@ -54,7 +54,7 @@ export class FakeGithub implements AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]();
   }
 
-  #answer({ url: target, headers }: FakeRequest): FakeAnswer {
+  #respond({ url: target, headers }: FakeRequest): FakeResponse {
     if (this.fault === "down") return { status: 503, json: { message: "Unicorn!" } };
     if (this.fault) return this.fault;
     // Requests without it are refused by the real one.
@@ -83,7 +83,7 @@ export class FakeGithub implements AsyncDisposable {
     return this.#page(url, described);
   }
 
-  #organization(name: string): FakeAnswer {
+  #organization(name: string): FakeResponse {
     const known = [...this.organizations.keys()].find((one) => one.toLowerCase() === name.toLowerCase());
     return known === undefined
       ? { status: 404, json: { message: "Not Found" } }
@@ -94,7 +94,7 @@ export class FakeGithub implements AsyncDisposable {
     return { login: name, id: this.organizations.get(name) };
   }
 
-  #page(url: URL, all: readonly object[]): FakeAnswer {
+  #page(url: URL, all: readonly object[]): FakeResponse {
     const page = Number(url.searchParams.get("page") ?? 1);
     const next = new URL(url);
     next.searchParams.set("page", String(page + 1));

@@ -3,13 +3,13 @@ import { seededRandom } from "#test/seeded-random.ts";
 import { drawWorld } from "./draw-world.ts";
 import { Model } from "./model.ts";
 import { type PlayedServer, playWorld } from "./play-world.ts";
-import { type Question, type Reply, sameReply } from "./question.ts";
+import { type Question, type Response, sameResponse } from "./question.ts";
 
 interface Difference {
   /** The last one is answered differently. */
   readonly world: readonly Question[];
-  readonly expected: Reply;
-  readonly got: Reply;
+  readonly expected: Response;
+  readonly got: Response;
   readonly text: string;
 }
 
@@ -57,7 +57,7 @@ async function differenceIn(
   await playWorld(server, world, (question, got, { text }) => {
     asked++;
     const expected = model.ask(question);
-    if (sameReply(expected, got)) return true;
+    if (sameResponse(expected, got)) return true;
     found = { world: world.slice(0, asked), expected, got, text };
     return false;
   });

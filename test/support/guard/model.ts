@@ -5,7 +5,7 @@ import { oracleVerdict } from "#test/policy-oracle/oracle.ts";
 import type { DrawnPolicy, DrawnValue } from "#test/policy-oracle/policy-case.ts";
 import { DEFAULT_POLICY } from "./default-policy.ts";
 import { Identities } from "./identities.ts";
-import type { Question, Reply } from "./question.ts";
+import type { Question, Response } from "./question.ts";
 import { RateLimits } from "./rate-limits.ts";
 
 interface Token {
@@ -48,13 +48,13 @@ interface Route {
   methods: string;
   isOpen?: boolean;
   needsSudo?: boolean;
-  serve: (call: Call) => Reply;
+  serve: (call: Call) => Response;
 }
 
 const HOME = "127.0.0.1";
 const ALL_HERE = "127.0.0.0/8";
-const GRANTED: Reply = { outcome: "granted" };
-const REFUSED: Reply = { outcome: "refused" };
+const GRANTED: Response = { outcome: "granted" };
+const REJECTED: Response = { outcome: "refused" };
 
 export class Model {
   readonly #namespaces = new Set([""]);
@@ -72,7 +72,7 @@ export class Model {
   readonly #identities = new Identities();
   readonly #limits = new RateLimits();
 
-  ask(asked: Question): Reply {
+  ask(asked: Question): Response {
     const question = this.#ofOwnToken(asked);
     const { namespace, path, method, as = "root", from = HOME } = question;
     const route = this.#routes.find(
@@ -83,12 +83,12 @@ export class Model {
       // The token ended with its namespace, and the request counts where it was made.
       const isThere = this.#namespaces.has(asked.namespace) && !this.#isLocked(asked.namespace);
       const isOver = isThere && this.#limits.isOver(asked.namespace, path, from);
-      return isOver ? { outcome: "limited" } : REFUSED;
+      return isOver ? { outcome: "limited" } : REJECTED;
     }
-    if (this.#isLocked(asked.namespace) || this.#isLocked(namespace)) return REFUSED;
+    if (this.#isLocked(asked.namespace) || this.#isLocked(namespace)) return REJECTED;
     if (this.#limits.isOver(namespace, path, from)) return { outcome: "limited" };
     const caller = route.isOpen ? undefined : this.#tokens.get(as);
-    if (!route.isOpen && !this.#isAllowed(caller, route, question)) return REFUSED;
+    if (!route.isOpen && !this.#isAllowed(caller, route, question)) return REJECTED;
     const name = nameIn(route.pattern, path) ?? "";
     return this.#wrap(question, route.serve({ question, caller, name, body: question.body ?? {} }));
   }
@@ -123,7 +123,7 @@ export class Model {
       methods: "PUT",
       serve: ({ question, name }) => {
         const place = `${question.namespace}${name}/`;
-        if (!this.#namespaces.has(place) || this.#locked.has(place)) return REFUSED;
+        if (!this.#namespaces.has(place) || this.#locked.has(place)) return REJECTED;
         this.#locked.add(place);
         return GRANTED;
       },
@@ -132,7 +132,7 @@ export class Model {
       pattern: "sys/namespaces/api-lock/unlock/*",
       methods: "PUT",
       serve: ({ question, name }) => {
-        return this.#locked.delete(`${question.namespace}${name}/`) ? GRANTED : REFUSED;
+        return this.#locked.delete(`${question.namespace}${name}/`) ? GRANTED : REJECTED;
       },
     },
     { pattern: "sys/namespaces/*", methods: "PUT DELETE", serve: (call) => this.#changeNamespace(call) },
@@ -145,7 +145,7 @@ export class Model {
           return GRANTED;
         }
         const place = String(body.path).replace(/kv.*/, "");
-        if (question.namespace !== "" || !this.#namespaces.has(place)) return REFUSED;
+        if (question.namespace !== "" || !this.#namespaces.has(place)) return REJECTED;
         this.#limits.set(name, body);
         return GRANTED;
       },
@@ -192,20 +192,20 @@ export class Model {
       methods: "PUT",
       serve: (call) => {
         const role = this.#roles.get(call.question.namespace + call.name);
-        return role ? this.#createToken(call, role) : REFUSED;
+        return role ? this.#createToken(call, role) : REJECTED;
       },
     },
     { pattern: "auth/token/lookup-self", methods: "GET", serve: () => GRANTED },
     {
       pattern: "auth/token/lookup",
       methods: "PUT",
-      serve: ({ question, body }) => (this.#named(question, body) ? GRANTED : REFUSED),
+      serve: ({ question, body }) => (this.#named(question, body) ? GRANTED : REJECTED),
     },
     {
       pattern: "auth/token/revoke",
       methods: "PUT",
       serve: ({ question, body }) => {
-        if (this.#tokens.get(String(body.token).slice(1, -1))?.isBatch) return REFUSED;
+        if (this.#tokens.get(String(body.token).slice(1, -1))?.isBatch) return REJECTED;
         const token = this.#named(question, body);
         // Revoking what is not there is no fault.
         if (token) token.isRevoked = true;
@@ -223,7 +223,8 @@ export class Model {
     {
       pattern: "identity/*",
       methods: "PUT",
-      serve: ({ question, name, body }) => (this.#identities.write(question, name, body) ? GRANTED : REFUSED),
+      serve: ({ question, name, body }) =>
+        this.#identities.write(question, name, body) ? GRANTED : REJECTED,
     },
   ];
 
@@ -282,24 +283,24 @@ export class Model {
     return named && this.#isAliveAsParent(named) && named.namespace.startsWith(namespace) ? named : undefined;
   }
 
-  #useSecret({ question }: Call): Reply {
+  #useSecret({ question }: Call): Response {
     const place = question.namespace + question.path;
     if (question.method === "PUT") this.#secrets.add(place);
     if (question.method === "DELETE") this.#secrets.delete(place);
     return GRANTED;
   }
 
-  #changeNamespace({ question, name }: Call): Reply {
+  #changeNamespace({ question, name }: Call): Response {
     const namespace = `${question.namespace}${name}/`;
     if (question.method === "PUT") this.#namespaces.add(namespace);
     else if ([...this.#namespaces].some((other) => other !== namespace && other.startsWith(namespace)))
-      return REFUSED;
+      return REJECTED;
     else this.#namespaces.delete(namespace);
     return GRANTED;
   }
 
-  #createToken({ question, caller, body }: Call, role?: TokenRole): Reply {
-    if (!caller || caller.isBatch) return REFUSED;
+  #createToken({ question, caller, body }: Call, role?: TokenRole): Response {
+    if (!caller || caller.isBatch) return REJECTED;
     const named = (body.policies ?? []) as readonly string[];
     // In a namespace below, the caller's policies would be others of the same names.
     const own = caller.namespace === question.namespace ? caller.policies : [];
@@ -308,14 +309,14 @@ export class Model {
     const hasSudo = caller.policies.includes("root") || this.#hasSudo(caller, question);
     const isOrphan =
       question.path.endsWith("create-orphan") || role?.isOrphan === true || body.no_parent === true;
-    if (body.no_parent === true && !role && !hasSudo) return REFUSED;
+    if (body.no_parent === true && !role && !hasSudo) return REJECTED;
     // Only a root token makes another one, which lives too long for a batch token.
-    if (asked.includes("root") && (isBatch || !caller.policies.includes("root"))) return REFUSED;
-    if (asked.some((name) => role?.disallowed.includes(name))) return REFUSED;
+    if (asked.includes("root") && (isBatch || !caller.policies.includes("root"))) return REJECTED;
+    if (asked.some((name) => role?.disallowed.includes(name))) return REJECTED;
     const isSubset = (of: readonly string[]) => asked.every((name) => of.includes(name));
-    if (role?.allowed.length && !isSubset([...role.allowed, "default"])) return REFUSED;
+    if (role?.allowed.length && !isSubset([...role.allowed, "default"])) return REJECTED;
     const hasLists = role !== undefined && role.allowed.length + role.disallowed.length > 0;
-    if (!hasLists && !hasSudo && !isSubset(caller.policies)) return REFUSED;
+    if (!hasLists && !hasSudo && !isSubset(caller.policies)) return REJECTED;
     const takesDefault = role !== undefined || hasSudo || caller.policies.includes("default");
     const policies = takesDefault && !asked.includes("root") ? [...asked, "default"] : asked;
     const namespace = question.namespace;
@@ -346,11 +347,11 @@ export class Model {
     return capabilities.includes("sudo");
   }
 
-  #logIn({ question, body }: Call): Reply {
+  #logIn({ question, body }: Call): Response {
     const user = this.#users.get(`${question.namespace}${body.role_id}`);
-    if (!user || !isFrom(user, question)) return REFUSED;
+    if (!user || !isFrom(user, question)) return REJECTED;
     const entity = this.#identities.ofLogin(question.namespace, String(body.role_id));
-    if (this.#identities.isDisabled(entity)) return REFUSED;
+    if (this.#identities.isDisabled(entity)) return REJECTED;
     if (this.#identities.needsFactor(question.namespace, entity)) return { outcome: "factor" };
     return this.#give(question, {
       namespace: question.namespace,
@@ -362,24 +363,24 @@ export class Model {
     });
   }
 
-  #give({ keep = {}, wrapSeconds }: Question, token: Token): Reply {
+  #give({ keep = {}, wrapSeconds }: Question, token: Token): Response {
     const name = Object.keys(keep)[0];
     if (name && !wrapSeconds) this.#tokens.set(name, token);
     return { outcome: "granted", policies: this.#policiesOf(token) };
   }
 
-  #wrap({ wrapSeconds, keep = {}, method, namespace, path }: Question, reply: Reply): Reply {
-    const hasContent = reply.policies || (method === "GET" && this.#secrets.has(namespace + path));
-    if (!wrapSeconds || reply.outcome !== "granted" || !hasContent) return reply;
+  #wrap({ wrapSeconds, keep = {}, method, namespace, path }: Question, response: Response): Response {
+    const hasContent = response.policies || (method === "GET" && this.#secrets.has(namespace + path));
+    if (!wrapSeconds || response.outcome !== "granted" || !hasContent) return response;
     const name = Object.keys(keep)[0];
     if (name) this.#wrapped.set(name, namespace);
     return GRANTED;
   }
 
   /** Once, by whoever has it. */
-  #unwrap({ question: { as = "" } }: Call): Reply {
+  #unwrap({ question: { as = "" } }: Call): Response {
     const isThere = this.#namespaces.has(this.#wrapped.get(as) ?? "none");
-    return this.#wrapped.delete(as) && isThere ? GRANTED : REFUSED;
+    return this.#wrapped.delete(as) && isThere ? GRANTED : REJECTED;
   }
 }
 

@@ -1,6 +1,6 @@
 // Puts the questions of a world to a real server, one after the other.
-import { ComparedServer, type SeenAnswer } from "#test/compare/compared-server.ts";
-import type { Question, Reply } from "./question.ts";
+import { ComparedServer, type SeenResponse } from "#test/compare/compared-server.ts";
+import type { Question, Response } from "./question.ts";
 
 export interface PlayedServer {
   readonly address: string;
@@ -11,7 +11,7 @@ export interface PlayedServer {
 export async function playWorld(
   { address, rootToken }: PlayedServer,
   world: readonly Question[],
-  goesOn: (question: Question, reply: Reply, seen: SeenAnswer) => boolean,
+  goesOn: (question: Question, response: Response, seen: SeenResponse) => boolean,
 ): Promise<void> {
   const server = new ComparedServer(address);
   server.kept.set("root", rootToken);
@@ -31,12 +31,12 @@ export async function playWorld(
     });
     // A login that waits for a second factor has an empty one.
     for (const name of Object.keys(keep)) if (!server.kept.get(name)) server.kept.set(name, "none");
-    if (!goesOn(question, replyOf(seen), seen)) return;
+    if (!goesOn(question, responseOf(seen), seen)) return;
   }
 }
 
 /** @throws Error for an answer that no request of ours should get */
-function replyOf({ status, text }: SeenAnswer): Reply {
+function responseOf({ status, text }: SeenResponse): Response {
   // 202: a revocation goes on in the background.
   if (status === 204 || status === 202) return { outcome: "granted" };
   if (status === 429) return { outcome: "limited" };

@@ -19,12 +19,12 @@ export interface Question {
   rules?: DrawnPolicy;
 }
 
-export interface Reply {
+export interface Response {
   /** `factor`: a login that waits for a second factor. `limited`: by a quota. */
   outcome: "granted" | "refused" | "factor" | "limited";
   /** Of a new token: its own and those of its identity. */
   policies?: readonly string[];
 }
 
-export const sameReply = (a: Reply, b: Reply): boolean =>
+export const sameResponse = (a: Response, b: Response): boolean =>
   a.outcome === b.outcome && String(a.policies ?? "") === String(b.policies ?? "");

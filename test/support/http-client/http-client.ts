@@ -2,7 +2,7 @@
 // so that what is seen is what was sent.
 import { Agent as HttpAgent, type IncomingMessage, request as requestHttp } from "node:http";
 import { Agent as HttpsAgent, request as requestHttps } from "node:https";
-import { HttpAnswer } from "./http-answer.ts";
+import { HttpResponse } from "./http-response.ts";
 
 export interface HttpClientOptions {
   /** `http://host:port` or `https://host:port`. */
@@ -48,7 +48,7 @@ export class HttpClient implements Disposable {
   }
 
   /** @throws Error when no whole answer came: then nobody knows what the server did */
-  send({ method, path, body, headers }: HttpCall): Promise<HttpAnswer> {
+  send({ method, path, body, headers }: HttpCall): Promise<HttpResponse> {
     const { address, token, namespace, timeoutMs = TIMEOUT_MS } = this.#options;
     const bytes = bodyBytes(body);
     const signal = AbortSignal.timeout(timeoutMs);
@@ -63,9 +63,9 @@ export class HttpClient implements Disposable {
         ...headers,
       },
     };
-    const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
+    const { promise, resolve, reject } = Promise.withResolvers<HttpResponse>();
     const take = (incoming: IncomingMessage): void => {
-      HttpAnswer.read(incoming).then(resolve, reject);
+      HttpResponse.read(incoming).then(resolve, reject);
     };
     const { hostname, port } = new URL(address);
     const target = { ...options, hostname, port, path };
@@ -75,19 +75,19 @@ export class HttpClient implements Disposable {
     return promise;
   }
 
-  get(path: string): Promise<HttpAnswer> {
+  get(path: string): Promise<HttpResponse> {
     return this.send({ method: "GET", path });
   }
 
-  list(path: string): Promise<HttpAnswer> {
+  list(path: string): Promise<HttpResponse> {
     return this.send({ method: "GET", path: `${path}?list=true` });
   }
 
-  put(path: string, body: unknown = {}): Promise<HttpAnswer> {
+  put(path: string, body: unknown = {}): Promise<HttpResponse> {
     return this.send({ method: "PUT", path, body });
   }
 
-  delete(path: string): Promise<HttpAnswer> {
+  delete(path: string): Promise<HttpResponse> {
     return this.send({ method: "DELETE", path });
   }
 

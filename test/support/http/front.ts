@@ -1,6 +1,6 @@
 // A real listener on a free port with our whole front, and behind it a core of a few lines.
 
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { buildVaultApp, VaultApi, type VaultApiOptions } from "#http-api/vault-api.ts";
 import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#lib/base/json/json-limits.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -15,7 +15,7 @@ import type { Request } from "#sdk/logical/request.ts";
 
 export interface FrontOptions {
   tls?: boolean | Partial<TlsOptions>;
-  handle?: (request: Request) => MaybePromise<Answer>;
+  handle?: (request: Request) => MaybePromise<CoreResponse>;
   app?: Partial<AppOptions & VaultApiOptions> & { startPage?: string };
   maxBodyBytes?: number;
   maxDurationSeconds?: number;
@@ -53,7 +53,7 @@ export async function aFront(options: FrontOptions = {}): Promise<Front> {
     },
     bodyTimeoutMs: options.listener?.readTimeoutMs ?? 30_000,
     paths: {
-      answersHead: ({ path }) => path === "sys/health",
+      supportsHead: ({ path }) => path === "sys/health",
       endsWithBase64: () => false,
       rawBodyOf: ({ path }) => (path.startsWith("sys/storage/raft/snapshot") ? {} : undefined),
     },
@@ -99,19 +99,23 @@ async function tlsOf(tls: FrontOptions["tls"]): Promise<TlsOptions | undefined> 
 }
 
 /** Answers with what was asked. */
-export function echo(request: Request): Answer {
+export function echo(request: Request): CoreResponse {
   const parameters = [...request.parameters].map(([name, value]) => [name, value] as const);
   const { operation, path } = request;
-  return anAnswer(request, { operation, path, parameters: Object.fromEntries(parameters) });
+  return anResponse(request, { operation, path, parameters: Object.fromEntries(parameters) });
 }
 
-export function anAnswer(request: Request, data: JsonObject | undefined, more: Partial<Answer> = {}): Answer {
+export function anResponse(
+  request: Request,
+  data: JsonObject | undefined,
+  more: Partial<CoreResponse> = {},
+): CoreResponse {
   return {
     requestId: request.id,
     operation: request.operation,
     mountType: "kv",
     warnings: [],
-    reply: data && { data },
+    response: data && { data },
     ...more,
   };
 }

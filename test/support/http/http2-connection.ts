@@ -1,5 +1,5 @@
 import { type ClientHttp2Session, connect, type OutgoingHttpHeaders } from "node:http2";
-import type { RawAnswer } from "./raw-connection.ts";
+import type { RawResponse } from "./raw-connection.ts";
 
 /** One HTTP/2 session; answers look as HTTP/1's do. */
 export class Http2Connection implements AsyncDisposable {
@@ -20,18 +20,18 @@ export class Http2Connection implements AsyncDisposable {
   }
 
   /** @param body undefined: no body at all. @throws with the stream's code when there is no answer */
-  ask(headers: OutgoingHttpHeaders, body?: string | Uint8Array): Promise<RawAnswer> {
+  ask(headers: OutgoingHttpHeaders, body?: string | Uint8Array): Promise<RawResponse> {
     return new Promise((resolve, reject) => {
       const stream = this.session.request(headers, { endStream: body === undefined });
       const chunks: Buffer[] = [];
-      let answer: Omit<RawAnswer, "body"> | undefined;
+      let response: Omit<RawResponse, "body"> | undefined;
       stream.on("response", ({ ":status": status = 0, ...others }) => {
         const named = Object.entries(others).map(([name, value]) => [name, String(value)]);
-        answer = { status, headers: Object.fromEntries(named) };
+        response = { status, headers: Object.fromEntries(named) };
       });
       stream.on("data", (chunk: Buffer) => chunks.push(chunk));
       stream.on("end", () => {
-        if (answer) resolve({ ...answer, body: Buffer.concat(chunks).toString() });
+        if (response) resolve({ ...response, body: Buffer.concat(chunks).toString() });
       });
       stream.on("error", reject);
       stream.on("close", () => reject(new Error(`stream closed with code ${stream.rstCode}`)));

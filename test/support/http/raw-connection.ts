@@ -2,7 +2,7 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
-export interface RawAnswer {
+export interface RawResponse {
   status: number;
   /** Names in lower case. */
   headers: Readonly<Record<string, string>>;
@@ -67,10 +67,10 @@ export class RawConnection implements AsyncDisposable {
   }
 
   /** The next whole answer. @throws when the server closes before it is there */
-  async answer(method = "GET"): Promise<RawAnswer> {
-    let taken: [RawAnswer, number] | undefined;
+  async respond(method = "GET"): Promise<RawResponse> {
+    let taken: [RawResponse, number] | undefined;
     await this.#until(() => {
-      taken = parseAnswer(this.#bytes, method, this.#isClosed);
+      taken = parseResponse(this.#bytes, method, this.#isClosed);
       return taken !== undefined || this.#isClosed;
     }, "an answer");
     if (!taken)
@@ -114,7 +114,7 @@ export class RawConnection implements AsyncDisposable {
 }
 
 /** An answer and how many bytes it took; `undefined` while it is not whole. */
-function parseAnswer(bytes: Buffer, method: string, isClosed: boolean): [RawAnswer, number] | undefined {
+function parseResponse(bytes: Buffer, method: string, isClosed: boolean): [RawResponse, number] | undefined {
   const text = bytes.toString("latin1");
   const headEnd = text.indexOf("\r\n\r\n");
   if (headEnd < 0) return undefined;
@@ -142,8 +142,8 @@ function parseAnswer(bytes: Buffer, method: string, isClosed: boolean): [RawAnsw
 function chunked(
   bytes: Buffer,
   start: number,
-  head: Omit<RawAnswer, "body">,
-): [RawAnswer, number] | undefined {
+  head: Omit<RawResponse, "body">,
+): [RawResponse, number] | undefined {
   const parts: Buffer[] = [];
   for (let at = start; ; ) {
     const lineEnd = bytes.indexOf("\r\n", at);

@@ -8,7 +8,7 @@ import { InjectionMetrics } from "#lib/metrics/injection-metrics.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { type LoggedLine, recordingLogger } from "#test/recording-logger.ts";
 
-export interface TextAnswer {
+export interface TextResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -47,12 +47,12 @@ export class RunningInjector implements AsyncDisposable {
   async review(
     body: string | Uint8Array | object,
     headers: Readonly<Record<string, string>> = { "Content-Type": "application/json" },
-  ): Promise<TextAnswer> {
-    const answer = await this.#client.send({ method: "POST", path: "/mutate?timeout=30s", body, headers });
-    return { status: answer.status, text: answer.text };
+  ): Promise<TextResponse> {
+    const response = await this.#client.send({ method: "POST", path: "/mutate?timeout=30s", body, headers });
+    return { status: response.status, text: response.text };
   }
 
-  async get(path: string): Promise<TextAnswer> {
+  async get(path: string): Promise<TextResponse> {
     const { status, text } = await this.#client.send({ method: "GET", path });
     return { status, text };
   }

@@ -27,8 +27,8 @@ export class KmipConnection implements Disposable {
 
   async next(): Promise<Uint8Array> {
     for (;;) {
-      const answer = this.#reader.next();
-      if (answer) return answer;
+      const response = this.#reader.next();
+      if (response) return response;
       if (this.socket.destroyed || this.socket.readableEnded) throw new Error("the server has left");
       await Promise.race([once(this.socket, "data"), once(this.socket, "close")]);
     }

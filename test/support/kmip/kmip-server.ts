@@ -1,7 +1,7 @@
 // The engine `kmip` of a core in this process, behind a real port.
 import assert from "node:assert/strict";
-import { answerMessage } from "#apps/server/request/kmip/answer-message.ts";
 import { tlsOf } from "#apps/server/request/kmip/kmip-listeners.ts";
+import { respondToMessage } from "#apps/server/request/kmip/respond-to-message.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import type { RequestOfNode } from "#apps/server/request/requests-of-node.ts";
 import { wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
@@ -29,7 +29,7 @@ export async function aKmipServer(): Promise<KmipServer> {
   const { store, clock } = core;
   const { barrier, cache } = core.thread;
   const thread = { store, barrier, cache, logTimeMs: () => clock.logTimeMs() };
-  const [wanted] = await wantedListeners(localMountData(thread, entry).settings);
+  const [wanted] = await wantedListeners(localMountData(thread, entry).cachedStorage);
   const { certificate = "", private_key: key = "" } = await done(core.post(`${ROLE}/credential/generate`));
   const { ca_pem: ca = "" } = await done(core.get("kmip/ca"));
   const options = {
@@ -41,9 +41,9 @@ export async function aKmipServer(): Promise<KmipServer> {
     host: "127.0.0.1",
     port: 0,
     tls: tlsOf(wanted ?? assert.fail("no listener is wanted")),
-    answer: async (message, client) =>
-      server.isSilent ? undefined : answerMessage(options, message, client),
-    refused: () => {},
+    respond: async (message, client) =>
+      server.isSilent ? undefined : respondToMessage(options, message, client),
+    rejected: () => {},
   });
   const port = await listener.listen();
   const server: KmipServer = {
@@ -65,12 +65,12 @@ async function askCore(core: TestCore, asked: RequestOfNode): Promise<JsonObject
     isFromNode: true,
     certificates: [connection?.clientCertificate ?? assert.fail("no certificate")],
   } as const;
-  const answer = await core.request(
+  const response = await core.request(
     operation === "read"
       ? { ...common, method: "GET", query: given }
       : { ...common, method: "POST", body: given },
   );
-  if (answer.status >= 300)
-    throw new VaultError("upstream_failed", answer.errors.join(), { data: answer.data });
-  return answer.data;
+  if (response.status >= 300)
+    throw new VaultError("upstream_failed", response.errors.join(), { data: response.data });
+  return response.data;
 }

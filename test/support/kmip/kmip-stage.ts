@@ -41,9 +41,9 @@ export async function aKmipCore(): Promise<TestCore> {
 
 /** @returns the data of an answer without errors */
 export async function done(
-  answering: Promise<{ status: number; errors: readonly string[]; data: unknown }>,
+  responding: Promise<{ status: number; errors: readonly string[]; data: unknown }>,
 ): Promise<Record<string, string>> {
-  const { status, errors, data } = await answering;
+  const { status, errors, data } = await responding;
   assert.ok(status < 300, `${status} ${errors}`);
   return (data ?? {}) as Record<string, string>;
 }
@@ -64,16 +64,16 @@ export async function send({ core, certificate }: Client, message: Uint8Array): 
   const parameters = { message: encodeBase64(message) };
   const isRead = onlyReads(readRequest(message).operations);
   const common = { path, certificates: [certificate], token: null, isFromNode: true } as const;
-  const answer = await core.request(
+  const result = await core.request(
     isRead
       ? { ...common, method: "GET", query: parameters }
       : { ...common, method: "POST", body: parameters },
   );
-  const response: string = answer.data?.message ?? assert.fail(`${answer.status} ${answer.errors}`);
+  const response: string = result.data?.message ?? assert.fail(`${result.status} ${result.errors}`);
   return decodeBase64(response) ?? assert.fail("no base64");
 }
 
-/** @returns the payload of the answer. @throws KmipRefusal */
+/** @returns the payload of the answer. @throws KmipRejection */
 export async function ask(
   client: Client,
   operation: OperationName,

@@ -79,8 +79,8 @@ export class KubernetesStage implements AsyncDisposable {
   }
 
   async write(path: string, body: object): Promise<void> {
-    const answer = await this.server.root.put(`/v1/${path}`, body);
-    assert.ok(answer.status < 300, `${path}: ${answer.text}`);
+    const response = await this.server.root.put(`/v1/${path}`, body);
+    assert.ok(response.status < 300, `${path}: ${response.text}`);
   }
 
   /** A program of ours. */

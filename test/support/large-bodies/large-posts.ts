@@ -17,7 +17,7 @@ export interface Posts {
   readonly count: number;
 }
 
-export interface PostAnswer {
+export interface PostResponse {
   readonly status: number;
   readonly retryAfter: string | undefined;
   readonly text: string;
@@ -27,7 +27,7 @@ export interface Watched {
   /** Anonymous memory of the server's process: what a container's limit counts. */
   readonly peakMiB: number;
   readonly readMs: readonly number[];
-  readonly answers: readonly PostAnswer[];
+  readonly responses: readonly PostResponse[];
   readonly tookMs: number;
 }
 
@@ -56,26 +56,26 @@ export async function postWatched(
   const memory = peakOf(pid, running.signal);
   const reads = readOn({ ...posts, ...reader }, running.signal);
   const startedMs = performance.now();
-  const answers = await Promise.all(Array.from({ length: posts.count }, () => post(posts)));
+  const responses = await Promise.all(Array.from({ length: posts.count }, () => post(posts)));
   const tookMs = performance.now() - startedMs;
   running.abort();
-  return { peakMiB: await memory, readMs: await reads, answers, tookMs };
+  return { peakMiB: await memory, readMs: await reads, responses, tookMs };
 }
 
 /** A client that gets an answer before it has sent everything stops sending, as Go's does. */
-export function post({ address, token, path, body }: Omit<Posts, "count">): Promise<PostAnswer> {
+export function post({ address, token, path, body }: Omit<Posts, "count">): Promise<PostResponse> {
   return new Promise((resolve, reject) => {
     const headers = { "X-Vault-Token": token, "Content-Length": String(body.length) };
-    const sent = request(`${address}/v1/${path}`, { method: "POST", headers, agent: false }, (answer) => {
+    const sent = request(`${address}/v1/${path}`, { method: "POST", headers, agent: false }, (response) => {
       const chunks: Buffer[] = [];
       let length = 0;
-      answer.on("data", (chunk: Buffer) => {
+      response.on("data", (chunk: Buffer) => {
         if (length < 4096) chunks.push(chunk);
         length += chunk.length;
       });
-      answer.once("close", () => {
+      response.once("close", () => {
         const text = Buffer.concat(chunks).toString();
-        resolve({ status: answer.statusCode ?? 0, retryAfter: answer.headers["retry-after"], text });
+        resolve({ status: response.statusCode ?? 0, retryAfter: response.headers["retry-after"], text });
         sent.destroy();
       });
     });
@@ -101,9 +101,9 @@ async function readOn(
   const times: number[] = [];
   while (!signal.aborted) {
     const startedMs = performance.now();
-    const answer = await fetch(`${address}/v1/${path}`, { headers: { "X-Vault-Token": token } });
-    if (answer.status !== 200) throw new Error(`a read is answered with ${answer.status}`);
-    await answer.arrayBuffer();
+    const response = await fetch(`${address}/v1/${path}`, { headers: { "X-Vault-Token": token } });
+    if (response.status !== 200) throw new Error(`a read is answered with ${response.status}`);
+    await response.arrayBuffer();
     times.push(performance.now() - startedMs);
     await delay(READ_EVERY_MS);
   }

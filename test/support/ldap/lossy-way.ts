@@ -7,7 +7,7 @@ const CHANGES = [0x66, 0x68, 0x4a, 0x77];
 
 export class LossyWay implements AsyncDisposable {
   readonly url: string;
-  losesAnswer = false;
+  losesResponse = false;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
@@ -45,12 +45,12 @@ export class LossyWay implements AsyncDisposable {
       socket.on("error", () => {}).on("close", () => other.destroy());
     }
     client.on("data", (bytes: Buffer) => {
-      isLost = this.losesAnswer && CHANGES.includes(operationOf(bytes));
+      isLost = this.losesResponse && CHANGES.includes(operationOf(bytes));
       directory.write(bytes);
     });
     directory.on("data", (bytes) => {
       if (!isLost) return void client.write(bytes);
-      this.losesAnswer = false;
+      this.losesResponse = false;
       client.destroy();
     });
   }

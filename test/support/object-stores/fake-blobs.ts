@@ -1,6 +1,6 @@
 // Azure Blob Storage with one account, as its API is described (https://learn.microsoft.com/rest/api/storageservices/blob-service-rest-api).
 import { createHmac } from "node:crypto";
-import { type ObjectAnswer, type ObjectRequest, ObjectServer } from "./object-server.ts";
+import { type ObjectRequest, type ObjectResponse, ObjectServer } from "./object-server.ts";
 
 export const ACCOUNT = "coffer";
 const MAX_PAGE = 3;
@@ -19,7 +19,7 @@ export class FakeBlobs implements AsyncDisposable {
 
   static async start(): Promise<FakeBlobs> {
     const blobs = new FakeBlobs();
-    blobs.#server = await ObjectServer.start((request) => blobs.#answer(request));
+    blobs.#server = await ObjectServer.start((request) => blobs.#respond(request));
     return blobs;
   }
 
@@ -32,58 +32,58 @@ export class FakeBlobs implements AsyncDisposable {
     return this.#server;
   }
 
-  #answer(request: ObjectRequest): ObjectAnswer {
+  #respond(request: ObjectRequest): ObjectResponse {
     const { method, url, headers } = request;
     if (!headers["x-ms-version"] || Number.isNaN(Date.parse(String(headers["x-ms-date"]))))
-      return refused(400, "MissingRequiredHeader", "A version and a date are required.");
+      return rejected(400, "MissingRequiredHeader", "A version and a date are required.");
     if (
       headers.authorization !== `Bearer ${this.token}` &&
       headers.authorization !== this.#signatureOf(request)
     )
-      return refused(403, "AuthenticationFailed", "Server failed to authenticate the request.");
+      return rejected(403, "AuthenticationFailed", "Server failed to authenticate the request.");
     if (this.busy-- > 0)
-      return refused(503, "ServerBusy", "The server is currently unable to receive requests.");
+      return rejected(503, "ServerBusy", "The server is currently unable to receive requests.");
     const [, container = "", ...rest] = decodeURIComponent(url.pathname).split("/");
     const name = rest.join("/");
     if (url.searchParams.get("restype") === "container" && method === "PUT") return this.#create(container);
     if (!this.containers.has(container))
-      return refused(404, "ContainerNotFound", "The specified container does not exist.");
+      return rejected(404, "ContainerNotFound", "The specified container does not exist.");
     if (url.searchParams.get("comp") === "list") return this.#list(container, url.searchParams);
     const found = this.#kept.objects.get(`${container}/${name}`);
     if (method === "PUT") return this.#put(`${container}/${name}`, request);
-    if (!found) return refused(404, "BlobNotFound", "The specified blob does not exist.");
+    if (!found) return rejected(404, "BlobNotFound", "The specified blob does not exist.");
     if (method === "DELETE") this.#kept.objects.delete(`${container}/${name}`);
     return method === "DELETE"
       ? { status: 202 }
       : { status: 200, headers: { ETag: `"0x${found.version}"` }, body: found.value };
   }
 
-  #create(container: string): ObjectAnswer {
+  #create(container: string): ObjectResponse {
     if (this.containers.has(container))
-      return refused(409, "ContainerAlreadyExists", "The specified container already exists.");
+      return rejected(409, "ContainerAlreadyExists", "The specified container already exists.");
     this.containers.add(container);
     return { status: 201 };
   }
 
-  #put(path: string, { headers, body }: ObjectRequest): ObjectAnswer {
+  #put(path: string, { headers, body }: ObjectRequest): ObjectResponse {
     if (headers["x-ms-blob-type"] !== "BlockBlob")
-      return refused(400, "MissingRequiredHeader", "The type of the blob is required.");
+      return rejected(400, "MissingRequiredHeader", "The type of the blob is required.");
     if (this.isImmutable)
-      return refused(
+      return rejected(
         409,
         "BlobImmutableDueToPolicy",
         "This operation is not permitted as the blob is immutable.",
       );
     const found = this.#kept.objects.get(path);
     if (headers["if-none-match"] === "*" && found)
-      return refused(409, "BlobAlreadyExists", "The specified blob already exists.");
+      return rejected(409, "BlobAlreadyExists", "The specified blob already exists.");
     const wanted = headers["if-match"];
     if (wanted !== undefined && wanted !== (found && `"0x${found.version}"`))
-      return refused(412, "ConditionNotMet", "The condition specified is not met.");
+      return rejected(412, "ConditionNotMet", "The condition specified is not met.");
     return { status: 201, headers: { ETag: `"0x${this.#kept.keep(path, body)}"` } };
   }
 
-  #list(container: string, query: URLSearchParams): ObjectAnswer {
+  #list(container: string, query: URLSearchParams): ObjectResponse {
     this.pages++;
     const first = query.get("marker") ?? "";
     const names = this.#kept.namesFrom(`${container}/${query.get("prefix")}`, first);
@@ -114,7 +114,7 @@ export class FakeBlobs implements AsyncDisposable {
   }
 }
 
-function refused(status: number, code: string, message: string): ObjectAnswer {
+function rejected(status: number, code: string, message: string): ObjectResponse {
   const body = `\uFEFF<?xml version="1.0" encoding="utf-8"?><Error><Code>${code}</Code><Message>${message}\nRequestId:1\nTime:now</Message></Error>`;
   return { status, headers: { "x-ms-error-code": code }, body };
 }

@@ -62,8 +62,8 @@ export async function askMinio(
     KEYS,
     Date.now(),
   );
-  const answer = await fetch(url, { method, headers: signed.headers ?? {}, ...(body && { body }) });
-  const text = await answer.text();
-  if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`);
+  const response = await fetch(url, { method, headers: signed.headers ?? {}, ...(body && { body }) });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
   return text;
 }

@@ -10,7 +10,7 @@ export interface ObjectRequest {
   readonly body: Buffer;
 }
 
-export interface ObjectAnswer {
+export interface ObjectResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | string;
@@ -30,7 +30,7 @@ export class ObjectServer implements AsyncDisposable {
     this.#server = server;
   }
 
-  static async start(answer: (request: ObjectRequest) => ObjectAnswer): Promise<ObjectServer> {
+  static async start(respond: (request: ObjectRequest) => ObjectResponse): Promise<ObjectServer> {
     const server = createServer(async (incoming, response) => {
       const { method = "", headers } = incoming;
       const url = new URL(incoming.url ?? "", `http://${headers.host}`);
@@ -38,7 +38,7 @@ export class ObjectServer implements AsyncDisposable {
         status,
         headers: sent,
         body,
-      } = answer({ method, url, headers, body: Buffer.concat(await incoming.toArray()) });
+      } = respond({ method, url, headers, body: Buffer.concat(await incoming.toArray()) });
       response.writeHead(status, sent).end(body);
     });
     server.listen(0, "127.0.0.1");

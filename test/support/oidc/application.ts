@@ -19,7 +19,7 @@ interface LoginUnderWay {
 
 export class ApplicationWithLogin implements AsyncDisposable {
   readonly #server = createServer((request, response) => {
-    this.#answer(new URL(request.url ?? "/", this.address)).then(
+    this.#respond(new URL(request.url ?? "/", this.address)).then(
       ({ location, text }) => {
         if (location) response.writeHead(302, { location }).end();
         else response.writeHead(200, { "content-type": "text/plain" }).end(text);
@@ -48,15 +48,15 @@ export class ApplicationWithLogin implements AsyncDisposable {
     this.#registration = registration;
   }
 
-  async #answer(asked: URL): Promise<{ location?: string; text?: string }> {
+  async #respond(asked: URL): Promise<{ location?: string; text?: string }> {
     if (!this.#registration) throw new Error("the application is not registered");
     const { issuer, clientId, clientSecret, asks } = this.#registration;
     const provider = await relyingParty.discovery(new URL(issuer), clientId, clientSecret, undefined, {
       execute: [relyingParty.allowInsecureRequests],
     });
     if (asked.pathname === "/callback") {
-      const refusal = asked.searchParams.get("error_description");
-      return { text: refusal ? `Refused: ${refusal}` : await this.#greet(provider, asked) };
+      const rejection = asked.searchParams.get("error_description");
+      return { text: rejection ? `Refused: ${rejection}` : await this.#greet(provider, asked) };
     }
     const login = {
       pkceCodeVerifier: relyingParty.randomPKCECodeVerifier(),

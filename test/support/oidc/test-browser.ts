@@ -25,20 +25,20 @@ export async function logInByBrowser(start: string, user: string): Promise<Arriv
   let at = new URL(start);
   let form: URLSearchParams | undefined;
   for (let pages = 0; pages < MAX_PAGES; pages++) {
-    const answer: Response = await fetch(at, {
+    const response: Response = await fetch(at, {
       method: form ? "POST" : "GET",
       redirect: "manual",
       headers: { cookie: [...cookies].map((pair) => pair.join("=")).join("; ") },
       ...(form && { body: form }),
     });
-    for (const cookie of answer.headers.getSetCookie()) {
+    for (const cookie of response.headers.getSetCookie()) {
       const [name = "", value = ""] = (cookie.split(";")[0] ?? "").split(/=(.*)/s);
       cookies.set(name, value);
     }
-    const page = await answer.text();
-    if (answer.status >= 400)
-      throw new Error(`the provider answers ${answer.status}: ${page.replace(/<style>.*?<\/style>/s, "")}`);
-    const location = answer.headers.get("location");
+    const page = await response.text();
+    if (response.status >= 400)
+      throw new Error(`the provider answers ${response.status}: ${page.replace(/<style>.*?<\/style>/s, "")}`);
+    const location = response.headers.get("location");
     form = undefined;
     if (location !== null) at = new URL(location, at);
     else {

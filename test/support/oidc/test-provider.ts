@@ -58,11 +58,11 @@ export class TestProvider implements AsyncDisposable {
       }),
       ...configuration,
     });
-    const answer = provider.callback();
+    const respond = provider.callback();
     server.on("request", (incoming, outgoing) => {
       started.asked.push((incoming.url ?? "").split("?")[0] ?? "");
       if (started.isAway) outgoing.writeHead(200, { "content-type": "text/html" }).end("<h1>Sorry");
-      else void answer(incoming, outgoing);
+      else void respond(incoming, outgoing);
     });
     return started;
   }

@@ -12,7 +12,7 @@ const SECOND = 1_000_000_000n;
 const TTL = { TTL: 600n * SECOND, MaxTTL: 3600n * SECOND, renewable: true };
 
 type Asked = pb.Request & { readonly values: Record<string, string> };
-type Answer =
+type FakeResponse =
   | {
       response?: MessageInitShape<typeof pb.ResponseSchema>;
       err?: MessageInitShape<typeof pb.ProtoErrorSchema>;
@@ -21,8 +21,8 @@ type Answer =
 
 const json = (value: unknown) =>
   utf8(JSON.stringify(value, (_, one) => (typeof one === "bigint" ? Number(one) : one)));
-const data = (value: unknown): Answer => ({ response: { data: json(value) } });
-const refused = (errType: number, errMsg: string): Answer => ({ err: { errType, errMsg } });
+const data = (value: unknown): FakeResponse => ({ response: { data: json(value) } });
+const rejected = (errType: number, errMsg: string): FakeResponse => ({ err: { errType, errMsg } });
 
 function account(name: string): string {
   mkdirSync(LEDGER, { recursive: true });
@@ -30,7 +30,7 @@ function account(name: string): string {
 }
 
 /** Notes first what it is about to make, as plugins do with accounts. */
-async function makeAccount(storage: HostStorage, role: string): Promise<Answer> {
+async function makeAccount(storage: HostStorage, role: string): Promise<FakeResponse> {
   const name = `${role}-${Date.now().toString(36)}-${Math.random().toString(36).slice(2, 8)}`;
   await storage.put(`wal/${name}`, utf8(name));
   writeFileSync(account(name), role);
@@ -55,7 +55,7 @@ async function changesOf(storage: HostStorage): Promise<number> {
 async function rollBack(
   storage: HostStorage,
   { immediate }: { readonly immediate?: unknown },
-): Promise<Answer> {
+): Promise<FakeResponse> {
   if (process.env.LEDGER_WAITS === "1" && immediate !== true) return undefined;
   for (const name of await storage.list("wal/")) {
     rmSync(account(name), { force: true });
@@ -80,7 +80,7 @@ function renewed(auth: pb.Auth): pb.Auth {
   return Object.assign(auth, { leaseOptions, internalData: JSON.stringify({ renewals }) });
 }
 
-const OPERATIONS: Record<string, (asked: Asked, mount: Mount) => Promise<Answer> | Answer> = {
+const OPERATIONS: Record<string, (asked: Asked, mount: Mount) => Promise<FakeResponse> | FakeResponse> = {
   async notes({ operation, path = "", values, data: body }, { storage }) {
     if (operation === "list") return data({ keys: await storage.list(path) });
     if (operation === "read") {
@@ -94,7 +94,7 @@ const OPERATIONS: Record<string, (asked: Asked, mount: Mount) => Promise<Answer>
   },
   creds: ({ path = "" }, { storage }) => makeAccount(storage, path.slice("creds/".length)),
   login: ({ values }) =>
-    values.password === "right" ? { response: { auth: LOGIN } } : refused(8, "permission denied"),
+    values.password === "right" ? { response: { auth: LOGIN } } : rejected(8, "permission denied"),
   caller: ({ displayName, operation, values, headers, mountPoint }, { uuid }) =>
     data({ displayName, operation, values, headers: Object.keys(headers ?? {}), mountPoint, uuid }),
   admin: () => data({ isSecret: true }),
@@ -135,7 +135,7 @@ const OPERATIONS: Record<string, (asked: Asked, mount: Mount) => Promise<Answer>
     const job = { path, rotationPeriod: Number(values.period) };
     return ask("RegisterRotationJobWithResponse", messages, { job }).then(
       ({ info }) => data(info),
-      (error) => refused(7, error.message),
+      (error) => rejected(7, error.message),
     );
   },
   hang: () => new Promise(() => {}),
@@ -167,12 +167,12 @@ const handle: PluginHandler = async (request, mount) => {
   }
   if (operation === "revoke") {
     const { name } = JSON.parse(request.secret?.internalData ?? "{}");
-    if (!readdirSync(LEDGER).includes(name)) return refused(0, `no account ${name}`);
+    if (!readdirSync(LEDGER).includes(name)) return rejected(0, `no account ${name}`);
     rmSync(account(name));
     return undefined;
   }
   const run = OPERATIONS[path.split("/", 1)[0] ?? ""];
-  return run ? run({ ...request, values }, mount) : refused(6, "unsupported path");
+  return run ? run({ ...request, values }, mount) : rejected(6, "unsupported path");
 };
 
 servePlugin({

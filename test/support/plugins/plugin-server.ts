@@ -54,20 +54,20 @@ export class PluginServer {
     return join(env.PLUGIN_UNIX_SOCKET_DIR ?? "", "plugin");
   }
 
-  serve(path: string, [asks, answers]: Messages, run: (message: Message, call: Call) => unknown): void {
-    const handler = async (call: Call, reply: sendUnaryData<unknown>) => {
+  serve(path: string, [asks, responses]: Messages, run: (message: Message, call: Call) => unknown): void {
+    const handler = async (call: Call, respond: sendUnaryData<unknown>) => {
       try {
-        reply(null, (await run(call.request, call)) ?? {});
+        respond(null, (await run(call.request, call)) ?? {});
       } catch (error) {
-        reply(error as Error);
+        respond(error as Error);
       }
     };
-    this.add(path, [asks, answers], { isStream: false, handler });
+    this.add(path, [asks, responses], { isStream: false, handler });
   }
 
   add(
     path: string,
-    [asks, answers]: Messages,
+    [asks, responses]: Messages,
     { isStream, handler }: { isStream: boolean; handler: UntypedHandleCall },
   ): void {
     const [, , name = ""] = path.split("/");
@@ -77,8 +77,8 @@ export class PluginServer {
       responseStream: isStream,
       requestDeserialize: decoder(asks),
       requestSerialize: encoder(asks),
-      responseSerialize: encoder(answers),
-      responseDeserialize: decoder(answers),
+      responseSerialize: encoder(responses),
+      responseDeserialize: decoder(responses),
     };
     this.#server.addService({ [name]: method } as ServiceDefinition, { [name]: handler });
   }

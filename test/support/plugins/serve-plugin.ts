@@ -97,19 +97,19 @@ export async function servePlugin(options: PluginOptions): Promise<void> {
 function call(
   client: Client,
   method: string,
-  [asks, answers]: Messages,
+  [asks, responses]: Messages,
   message: Record<string, unknown>,
 ): Promise<Message> {
   return new Promise((resolve, reject) => {
     client.makeUnaryRequest(
       `/${method}`,
       encoder(asks),
-      decoder(answers),
+      decoder(responses),
       message,
-      (error, answer: Message) => {
+      (error, response: Message) => {
         if (error) reject(error);
-        else if (answer.err) reject(new Error(answer.err));
-        else resolve(answer);
+        else if (response.err) reject(new Error(response.err));
+        else resolve(response);
       },
     );
   });

@@ -18,8 +18,8 @@ import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { LogFields, Logger } from "#lib/base/logger.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { DeclaredOperation } from "#sdk/logical/operation.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { CHANGE_RING_BYTES, ChangeRingReader, ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { may } from "./acl-of.ts";
@@ -28,8 +28,8 @@ import { PlainStore, plainBarrier } from "./plain-store.ts";
 /** 2026-01-02T03:04:05Z */
 const START_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 
-export interface Answered {
-  reply: Reply | undefined;
+export interface Received {
+  response: Response | undefined;
   warnings: readonly string[];
 }
 
@@ -90,7 +90,7 @@ export class PolicyHarness {
   }
 
   /** @param path below `sys/`. @throws VaultError */
-  async ask(operation: DeclaredOperation, path: string, asked: Asked = {}): Promise<Answered> {
+  async ask(operation: DeclaredOperation, path: string, asked: Asked = {}): Promise<Received> {
     this.cache.refresh();
     const asListed = operation === "list" && !path.endsWith("/") ? `${path}/` : path;
     const match = this.#matcher.match(asListed);
@@ -117,12 +117,12 @@ export class PolicyHarness {
       acl,
       requests: { check: (target: Target) => may(acl, target.operation, target.path) },
       nowMs: this.nowMs,
-      announce: () => {},
+      emitEvent: () => {},
     } as unknown as SystemWriteCall;
-    assert(!declared.isOutside, "no path of policies reaches another server");
-    const reply = await (declared.writes ? declared.run(undefined, call) : declared.run(undefined, call));
+    assert(!declared.isExternal, "no path of policies reaches another server");
+    const response = await (declared.writes ? declared.run(undefined, call) : declared.run(undefined, call));
     if (transaction.hasWrites && this.commit(transaction) !== undefined) throw new Error("conflict");
-    return { reply, warnings: [...warnings, ...(reply?.warnings ?? [])] };
+    return { response, warnings: [...warnings, ...(response?.warnings ?? [])] };
   }
 
   #lookup(): TokenLookup {

@@ -1,30 +1,30 @@
 // Requests to the policy paths as a client writes them, and the refusals they may meet.
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
-import type { Answered, PolicyHarness } from "./policy-harness.ts";
+import type { PolicyHarness, Received } from "./policy-harness.ts";
 
 export const POLICY_TEXT = 'path "x" { capabilities = ["read"] }';
 
 type Body = Record<string, unknown>;
 
-export function write(harness: PolicyHarness, name: string, body: Body = {}): Promise<Answered> {
+export function write(harness: PolicyHarness, name: string, body: Body = {}): Promise<Received> {
   return harness.ask("update", `policies/acl/${name}`, { body: { policy: POLICY_TEXT, ...body } });
 }
 
-export function patch(harness: PolicyHarness, name: string, body: Body): Promise<Answered> {
+export function patch(harness: PolicyHarness, name: string, body: Body): Promise<Received> {
   return harness.ask("patch", `policies/acl/${name}`, { body });
 }
 
 /** The answer's data; undefined: nothing there. */
 export async function read(harness: PolicyHarness, path: string): Promise<Body | undefined> {
-  return (await harness.ask("read", path)).reply?.data;
+  return (await harness.ask("read", path)).response?.data;
 }
 
 export async function list(harness: PolicyHarness, path: string): Promise<Body | undefined> {
-  return (await harness.ask("list", path)).reply?.data;
+  return (await harness.ask("list", path)).response?.data;
 }
 
 /** For `assert.rejects`. */
-export function refusal(code: ErrorCode, message: RegExp | string): (error: unknown) => boolean {
+export function rejection(code: ErrorCode, message: RegExp | string): (error: unknown) => boolean {
   return (error) =>
     error instanceof VaultError &&
     error.code === code &&
@@ -32,5 +32,5 @@ export function refusal(code: ErrorCode, message: RegExp | string): (error: unkn
 }
 
 export function invalid(message: RegExp | string): (error: unknown) => boolean {
-  return refusal("invalid_request", message);
+  return rejection("invalid_request", message);
 }

@@ -68,12 +68,12 @@ export class RabbitMq implements AsyncDisposable {
 
   static async start(): Promise<RabbitMq> {
     const server = new RabbitMq(mkdtempSync(join(tmpdir(), "coffer-rabbitmq-")), await freePort());
-    const answers = async () => {
+    const responses = async () => {
       if (server.#process.hasEnded) throw new Error(server.#process.output);
       return (await server.get("whoami")) !== undefined || undefined;
     };
     try {
-      await until("RabbitMQ answers", answers, START_MS);
+      await until("RabbitMQ answers", responses, START_MS);
       return server;
     } catch (error) {
       await server[Symbol.asyncDispose]();
@@ -84,8 +84,8 @@ export class RabbitMq implements AsyncDisposable {
   /** Asks the management API, as the administrator unless `login` says otherwise. @returns `undefined` for a refusal */
   async get(path: string, login = { username: "guest", password: "guest" }): Promise<unknown> {
     const authorization = `Basic ${btoa(`${login.username}:${login.password}`)}`;
-    const answer = await fetch(`${this.url}/api/${path}`, { headers: { authorization } });
-    return answer.ok ? await answer.json() : undefined;
+    const response = await fetch(`${this.url}/api/${path}`, { headers: { authorization } });
+    return response.ok ? await response.json() : undefined;
   }
 
   async users(): Promise<string[]> {

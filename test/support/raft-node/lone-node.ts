@@ -121,15 +121,15 @@ export class LoneNode {
       this.raft.tick();
       this.turn();
       for (const message of this.sent.filter(isHeartbeat).slice(-2)) {
-        if (!alive.includes(message.to) || message.round <= (this.#answered.get(message.to) ?? 0)) continue;
-        this.#answered.set(message.to, message.round);
+        if (!alive.includes(message.to) || message.round <= (this.#received.get(message.to) ?? 0)) continue;
+        this.#received.set(message.to, message.round);
         const { term, round, to } = message;
         this.hear({ kind: "heartbeat-response", from: to, to: 1, term, round });
       }
     }
   }
 
-  readonly #answered = new Map<number, number>();
+  readonly #received = new Map<number, number>();
 
   kinds(): string[] {
     return this.sent.map(({ kind }) => kind);

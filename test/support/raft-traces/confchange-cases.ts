@@ -17,7 +17,7 @@ export class ConfchangeCases {
     if (typeof steps === "string") return steps;
     const outcome = this.#change(trace, steps);
     if (outcome === undefined) return "unknown command";
-    if (!outcome.ok) return outcome.refusal;
+    if (!outcome.ok) return outcome.rejection;
     this.#tracker.adopt(outcome, lastIndex);
     return [describeMembership(this.#tracker.membership), ...this.#members()].join("\n");
   }
@@ -32,7 +32,7 @@ export class ConfchangeCases {
         return enterJoint(membership, autoLeave, steps);
       }
       case "leave-joint":
-        if (steps.length > 0) return { ok: false, refusal: "this command takes no input" };
+        if (steps.length > 0) return { ok: false, rejection: "this command takes no input" };
         return leaveJoint(membership);
       default:
         return undefined;

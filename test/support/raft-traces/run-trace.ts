@@ -76,7 +76,7 @@ class TracePlayer {
         this.#each(given, "processing apply thread", (node) => this.#cluster.processApplyThread(node)),
       "process-ready": (given) =>
         this.#each(given, "handling Ready", (node) => this.#cluster.processReady(node)),
-      propose: (given) => refuseDropped(this.#first(given).raft.propose([utf8(given.args[1]?.key ?? "")])),
+      propose: (given) => rejectDropped(this.#first(given).raft.propose([utf8(given.args[1]?.key ?? "")])),
       "propose-conf-change": (given) => this.#proposeChange(given),
       "raft-log": (given) => this.#showLog(this.#first(given)),
       "raft-state": () => this.#showStates(),
@@ -155,7 +155,7 @@ class TracePlayer {
     const transition: ConfChange["transition"] | undefined = transitions[name as keyof typeof transitions];
     if (transition === undefined) throw new TraceError(`unknown transition ${name}`);
     const change = { transition, steps, context: v1 ? V1_CONTEXT : EMPTY_BYTES };
-    refuseDropped(this.#first(trace).raft.proposeConfChange(change));
+    rejectDropped(this.#first(trace).raft.proposeConfChange(change));
   }
 
   #reportUnreachable(trace: TraceCase): void {
@@ -249,7 +249,7 @@ function ticks(node: TraceNode, count: number): void {
 }
 
 /** A change refused by validation leaves an empty entry and counts as proposed. */
-function refuseDropped(outcome: ProposalOutcome): void {
+function rejectDropped(outcome: ProposalOutcome): void {
   if (outcome.kind === "dropped" && outcome.reason !== "change-refused") {
     throw new TraceError("raft proposal dropped");
   }

@@ -1,5 +1,5 @@
 // A trace's nodes and the messages between them. Nothing moves unless a command moves it.
-import type { StepRefusal } from "#raft/core/inputs/step.ts";
+import type { StepRejection } from "#raft/core/inputs/step.ts";
 import type { Message } from "#raft/core/message.ts";
 import {
   describeMessage,
@@ -19,7 +19,7 @@ interface Envelope {
   readonly to: number;
   readonly local: boolean;
   readonly shown: TraceMessage;
-  readonly deliver: (node: TraceNode) => StepRefusal | undefined;
+  readonly deliver: (node: TraceNode) => StepRejection | undefined;
 }
 
 export interface Recipient {
@@ -60,8 +60,8 @@ export class TraceCluster {
       for (const { shown, deliver } of chosen) {
         this.output.write(`${recipient.drop ? "dropped: " : ""}${describeMessage(shown)}`);
         if (recipient.drop) continue;
-        const refusal = deliver(this.node(recipient.id));
-        if (refusal !== undefined) this.output.write(describeRefusal(refusal));
+        const rejection = deliver(this.node(recipient.id));
+        if (rejection !== undefined) this.output.write(describeRejection(rejection));
       }
     }
     return count;
@@ -174,15 +174,15 @@ export class TraceCluster {
   }
 }
 
-function describeRefusal(refusal: StepRefusal): string {
-  switch (refusal.kind) {
+function describeRejection(rejection: StepRejection): string {
+  switch (rejection.kind) {
     case "unknown-peer":
       return "raft: cannot step as peer not found";
     case "dropped":
       return "raft proposal dropped";
     case "malformed":
-      return `malformed: ${refusal.detail}`;
+      return `malformed: ${rejection.detail}`;
     case "term-jump":
-      return `term jump from ${refusal.ownTerm} to ${refusal.term}`;
+      return `term jump from ${rejection.ownTerm} to ${rejection.term}`;
   }
 }

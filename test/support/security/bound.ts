@@ -1,11 +1,11 @@
 // A setting that bounds what others may do, with somebody outside the bound: a row of test/security/bounds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 /** Whether somebody could do it. */
-type Attempt = (core: TestCore, record: string) => Promise<boolean | TestAnswer>;
+type Attempt = (core: TestCore, record: string) => Promise<boolean | TestResponse>;
 
 export interface Bound {
   readonly field: string;

@@ -72,8 +72,8 @@ function rowOf(node: ts.Node): string | undefined {
       : [];
   const [id = "", what, ...more] = parts.map(textOf);
   if (what === undefined || more.length === 0 || !isOnlyIds(id) || isOnlyIds(what)) return undefined;
-  const answer = more.at(-1);
-  return `${id}: ${asCode(what)}${answer === undefined ? "" : ` → ${asCode(answer)}`}`;
+  const response = more.at(-1);
+  return `${id}: ${asCode(what)}${response === undefined ? "" : ` → ${asCode(response)}`}`;
 }
 
 function isOnlyIds(text: string): boolean {
@@ -90,8 +90,8 @@ function caseOf(node: ts.Node): string | undefined {
   const id = member("id") ?? "";
   const says = member("says");
   if (says === undefined) return isOnlyIds(id) ? undefined : id;
-  const answer = [member("status"), member("message")].filter((part) => part !== undefined).join(" ");
-  return `${id}: ${says}${answer === "" ? "" : ` → ${answer}`}`;
+  const response = [member("status"), member("message")].filter((part) => part !== undefined).join(" ");
+  return `${id}: ${says}${response === "" ? "" : ` → ${response}`}`;
 }
 
 function nameOf(node: ts.Node): string {

@@ -1,7 +1,7 @@
 // A server process with an initialised, unsealed cluster of one node, and a client that may do everything.
 import { readFileSync } from "node:fs";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 import { type ServerOptions, ServerProcess } from "./server-process.ts";
 
@@ -47,8 +47,8 @@ export class UnsealedServer implements AsyncDisposable {
   }
 
   async unseal(): Promise<void> {
-    const answer = await this.anybody.put("/v1/sys/unseal", { key: this.unsealKey });
-    if (answer.expect(200).json.sealed) throw new Error("one key did not unseal");
+    const response = await this.anybody.put("/v1/sys/unseal", { key: this.unsealKey });
+    if (response.expect(200).json.sealed) throw new Error("one key did not unseal");
     await this.active();
   }
 
@@ -81,9 +81,9 @@ export function clientOf({ address, caFile }: ServerProcess): HttpClient {
 }
 
 /** Asks again while nothing was executed, as every client does: a busy machine may be without a leader for a moment. */
-function initialise(anybody: HttpClient): Promise<HttpAnswer> {
+function initialise(anybody: HttpClient): Promise<HttpResponse> {
   return until("a new cluster", async () => {
-    const answer = await anybody.put("/v1/sys/init", { secret_shares: 1, secret_threshold: 1 });
-    return answer.status === 503 ? undefined : answer;
+    const response = await anybody.put("/v1/sys/init", { secret_shares: 1, secret_threshold: 1 });
+    return response.status === 503 ? undefined : response;
   });
 }

@@ -285,7 +285,7 @@ export class SimulatedNode {
       id,
     };
     batch.add(1, proposal, 64 * 1024);
-    const answers = {
+    const responses = {
       committed: (_call: number, version: number) => {
         told.outcome = { kind: "committed", version };
       },
@@ -294,7 +294,7 @@ export class SimulatedNode {
       },
       gate: () => {},
     };
-    this.node.submit(answers, batch.take(), undefined);
+    this.node.submit(responses, batch.take(), undefined);
     return told;
   }
 

@@ -24,7 +24,7 @@ export class SimulatedStore implements SharedStore {
   isTransactional = true;
   /** Added to every answer. */
   slowMs = 0;
-  readonly counts = { lost: 0, late: 0, refused: 0 };
+  readonly counts = { lost: 0, late: 0, rejected: 0 };
 
   constructor(world: StoreWorld) {
     this.#world = world;
@@ -82,7 +82,7 @@ export class SimulatedStore implements SharedStore {
     return new Promise((resolve, reject) => {
       const fail = (): void => reject(new Error("the connection was lost"));
       if (this.isCutOff) {
-        this.counts.refused++;
+        this.counts.rejected++;
         later(random.between(1, 30), fail);
       } else if (random.chance(this.faults)) {
         const isLate = random.chance(0.5);

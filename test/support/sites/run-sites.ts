@@ -9,7 +9,7 @@ import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { until } from "#test/until.ts";
 import type { Weather } from "./addresses.ts";
 import { INCIDENTS, type Incident } from "./incidents.ts";
-import { SideOfTakeOver } from "./side-of-take-over.ts";
+import { SideOfFailover } from "./side-of-failover.ts";
 import { unlisted, writeSteadily } from "./steady-writes.ts";
 import { TwoPlaces } from "./two-places.ts";
 
@@ -84,7 +84,7 @@ class SitesRun {
     await this.#pass();
     await Promise.all(this.#of(lost).map((node) => node.end("SIGKILL")));
     this.problems.push(...(await before.end()));
-    await this.#takeOver(left);
+    await this.#failover(left);
     const after = await this.#work("after the kill", this.#of(left));
     await this.#pass();
     await Promise.all(this.#of(lost).map((node) => node.start()));
@@ -100,7 +100,7 @@ class SitesRun {
     await this.#places.cut();
     const writing = writeSteadily(this.#cluster.root(await this.#leaderAt(lost)), "cut-off");
     this.problems.push(...(await near.end()));
-    await this.#takeOver(left);
+    await this.#failover(left);
     const after = await this.#work("after the take-over", this.#of(left));
     await this.#pass();
     const ended = before.end();
@@ -134,7 +134,7 @@ class SitesRun {
     for (const incident of incidents) await INCIDENTS[incident](partition);
     const path = "kv/after-incidents";
     await writeUntilTaken(primary, `/v1/${path}`, { site: lost });
-    await this.#takeOver(left);
+    await this.#failover(left);
     await this.#places.heal();
     try {
       await this.#follows(lost, left);
@@ -153,14 +153,14 @@ class SitesRun {
     await this.#settled(left);
   }
 
-  async #takeOver(site: Site): Promise<void> {
+  async #failover(site: Site): Promise<void> {
     const [asked] = this.#of(site);
     const client = this.#cluster.root(asked as ClusterNode);
     const fromMs = performance.now();
     const sinceMs = (): number => Math.round(performance.now() - fromMs);
     await until(`${site} takes over`, async () => {
-      const answer = await client.put("/v1/sys/site/take-over", {});
-      if (answer.status !== 200) throw new Error(answer.text);
+      const response = await client.put("/v1/sys/site/take-over", {});
+      if (response.status !== 200) throw new Error(response.text);
       return true;
     });
     const takenMs = sinceMs();
@@ -168,17 +168,17 @@ class SitesRun {
     this.#options.say(`${site} took over after ${takenMs} ms, and wrote after ${sinceMs()} ms`);
   }
 
-  #work(name: string, nodes: readonly ClusterNode[]): Promise<SideOfTakeOver> {
+  #work(name: string, nodes: readonly ClusterNode[]): Promise<SideOfFailover> {
     const { seed, say } = this.#options;
-    return SideOfTakeOver.start({ name, nodes, rootToken: this.#cluster.rootToken, seed, say });
+    return SideOfFailover.start({ name, nodes, rootToken: this.#cluster.rootToken, seed, say });
   }
 
   /** The nodes of `site` have what `leader` wrote after its take-over. */
   async #follows(site: Site, leader: Site): Promise<void> {
     for (const node of this.#of(site)) {
       await until(`${node.name} follows ${leader}`, async () => {
-        const answer = await this.#cluster.root(node).get("/v1/kv/after");
-        return answer.status === 200 && answer.data.site === leader;
+        const response = await this.#cluster.root(node).get("/v1/kv/after");
+        return response.status === 200 && response.data.site === leader;
       });
     }
   }

@@ -18,8 +18,8 @@ export function writeSteadily(client: HttpClient, name: string): SteadyWrites {
   const writing = (async () => {
     for (let at = 0; !isOver; at++) {
       const path = `kv/${name}/${at}`;
-      const answer = await client.put(`/v1/${path}`, { at }).catch(() => undefined);
-      if (answer?.status === 204) taken.push(path);
+      const response = await client.put(`/v1/${path}`, { at }).catch(() => undefined);
+      if (response?.status === 204) taken.push(path);
       else await delay(PAUSE_MS);
     }
   })();
@@ -46,7 +46,7 @@ export async function unlisted(
   replaced: readonly HttpClient[],
 ): Promise<{ readonly lost: number; readonly unlisted: readonly string[] }> {
   const listed = new Set((await Promise.all(replaced.map(missingWrites))).flat());
-  const answers = await Promise.all(taken.map((path) => client.get(`/v1/${path}`)));
-  const lost = taken.filter((_, at) => answers[at]?.status === 404);
+  const responses = await Promise.all(taken.map((path) => client.get(`/v1/${path}`)));
+  const lost = taken.filter((_, at) => responses[at]?.status === 404);
   return { lost: lost.length, unlisted: lost.filter((path) => !listed.has(path)) };
 }

@@ -2,7 +2,7 @@
 import { LocalFiles } from "#lib/templates/local-files.ts";
 import type { TemplatePorts } from "#lib/templates/ports.ts";
 import { Template, type TemplateOptions } from "#lib/templates/template.ts";
-import { nameOfDependency, type VaultAnswer } from "#lib/templates/vault/dependency.ts";
+import { nameOfDependency, type VaultResponse } from "#lib/templates/vault/dependency.ts";
 import { VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { Vault } from "./fill-vault.ts";
 
@@ -17,7 +17,7 @@ export interface World {
 /** Without Vault. */
 export function portsOf(world: World = {}): TemplatePorts {
   return {
-    vaultAnswer: () => undefined,
+    vaultResponse: () => undefined,
     environmentVariable: (name) => (Object.hasOwn(world.env ?? {}, name) ? world.env?.[name] : undefined),
     files: new LocalFiles(world.folder ?? "/nowhere"),
     nowMs: () => NOW_MS,
@@ -43,16 +43,16 @@ export async function renderWithVault(
     });
     return { status: response.status, body: new Uint8Array(await response.arrayBuffer()) };
   }, Date.now);
-  const answers = new Map<string, VaultAnswer>();
+  const responses = new Map<string, VaultResponse>();
   const template = new Template(text, options);
   const ports = {
     ...portsOf(options.world),
-    vaultAnswer: (need) => answers.get(nameOfDependency(need)),
+    vaultResponse: (need) => responses.get(nameOfDependency(need)),
   } satisfies TemplatePorts;
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const { output, missing } = template.render(ports);
     if (missing.length === 0) return Buffer.from(output);
-    for (const need of missing) answers.set(nameOfDependency(need), await fetcher.fetch(need));
+    for (const need of missing) responses.set(nameOfDependency(need), await fetcher.fetch(need));
   }
   throw new Error(`the template still asks for more after ${MAX_ROUNDS} rounds`);
 }

@@ -13,7 +13,7 @@ export interface Heard {
 
 export interface Note {
   asked: string;
-  answered: string;
+  received: string;
 }
 
 export class Asker {
@@ -55,14 +55,14 @@ export class Asker {
   async #ask(method: string, path: string, body: unknown): Promise<Heard> {
     const asked = `${method} ${path} ${JSON.stringify(shapeOf(body)) ?? ""}`;
     try {
-      const answer = await this.#fetch(method, path, body);
-      const text = await answer.text();
+      const response = await this.#fetch(method, path, body);
+      const text = await response.text();
       const { data, errors, warnings } = text === "" ? ({} as Data) : JSON.parse(text);
-      this.notes.push({ asked, answered: noteOf(answer.status, { data, errors, warnings }) });
-      return { status: answer.status, data, errors: errors ?? [] };
+      this.notes.push({ asked, received: noteOf(response.status, { data, errors, warnings }) });
+      return { status: response.status, data, errors: errors ?? [] };
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
-      this.notes.push({ asked, answered: "(hung up)" });
+      this.notes.push({ asked, received: "(hung up)" });
       return { status: 0, data: undefined, errors: [] };
     }
   }
@@ -76,8 +76,8 @@ export class Asker {
 
 /** A caller's mistake gives 400 here, and often 500 in the reference server; the error texts differ. */
 function noteOf(status: number, { data, errors, warnings }: Data): string {
-  const isRefusal = data === undefined && errors !== undefined && (status === 400 || status === 500);
-  if (isRefusal && !process.env.TEXTS) return "(refused)";
+  const isRejection = data === undefined && errors !== undefined && (status === 400 || status === 500);
+  if (isRejection && !process.env.TEXTS) return "(refused)";
   return JSON.stringify({ status, ...shapeOf({ data, errors, warnings }) });
 }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { restoreMount } from "#backup/loaded/restore-mount.ts";
 import type { Identity } from "#core/identity/identity.ts";
-import { eventOfRequest } from "#core/state/event-note.ts";
+import { eventOfRequest } from "#core/state/event-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import { type AccountsCore, accountsCore } from "#test/effects/accounts-core.ts";

@@ -9,7 +9,7 @@ import { nodeFiles } from "#config/files/file-access.ts";
 import { type LoadedConfig, loadConfig } from "#config/load-config.ts";
 import { processorMs } from "#test/check-time.ts";
 import { lines, MINIMAL } from "./decide.ts";
-import { load, NOW_MS, pem, refusal } from "./files/load.ts";
+import { load, NOW_MS, pem, rejection } from "./files/load.ts";
 
 describe("which files count", () => {
   test("a directory stands for its *.hcl and *.json in order", () => {
@@ -29,12 +29,12 @@ describe("which files count", () => {
   test("VAULT_CONFIG_PATH stands in for -config", () => {
     const inputs = { paths: [], environment: { VAULT_CONFIG_PATH: "/etc/b.hcl" } };
     assert.ok(load({ "/etc/b.hcl": { content: MINIMAL } }, inputs).config);
-    assert.equal(refusal({}, { paths: [] }), "-config: is required: a file or a directory");
+    assert.equal(rejection({}, { paths: [] }), "-config: is required: a file or a directory");
   });
 
   test("a directory without any is an error", () => {
     assert.equal(
-      refusal({ "/d": { kind: "directory" } }, { paths: ["/d"] }),
+      rejection({ "/d": { kind: "directory" } }, { paths: ["/d"] }),
       "/d: contains no *.hcl or *.json file",
     );
   });
@@ -44,28 +44,34 @@ describe("which files count", () => {
       "/etc/a.hcl": { content: MINIMAL },
       "/etc/link.hcl": { content: MINIMAL, realPath: "/etc/a.hcl" },
     };
-    assert.equal(refusal(files, { paths: ["/etc/a.hcl", "/etc/link.hcl"] }), "/etc/link.hcl: is given twice");
+    assert.equal(
+      rejection(files, { paths: ["/etc/a.hcl", "/etc/link.hcl"] }),
+      "/etc/link.hcl: is given twice",
+    );
   });
 
   test("what cannot be read, is too large or is no text is an error in one line", () => {
-    assert.equal(refusal({}), "/etc/a.hcl: does not exist");
-    assert.equal(refusal({ "/etc/a.hcl": {} }), "/etc/a.hcl: cannot be read");
-    assert.equal(refusal({ "/etc/a.hcl": { content: "#".repeat(2 ** 20 + 1) } }), "/etc/a.hcl: is too large");
+    assert.equal(rejection({}), "/etc/a.hcl: does not exist");
+    assert.equal(rejection({ "/etc/a.hcl": {} }), "/etc/a.hcl: cannot be read");
     assert.equal(
-      refusal({ "/etc/a.hcl": { content: Uint8Array.of(0x61, 0xff) } }),
+      rejection({ "/etc/a.hcl": { content: "#".repeat(2 ** 20 + 1) } }),
+      "/etc/a.hcl: is too large",
+    );
+    assert.equal(
+      rejection({ "/etc/a.hcl": { content: Uint8Array.of(0x61, 0xff) } }),
       "/etc/a.hcl: is not UTF-8 text (line 1)",
     );
   });
 
   test("a name with control characters stays one line", () => {
-    assert.equal(refusal({}, { paths: ["/x\n\u001b[2J.hcl"] }), "/x [2J.hcl: does not exist");
+    assert.equal(rejection({}, { paths: ["/x\n\u001b[2J.hcl"] }), "/x [2J.hcl: does not exist");
   });
 });
 
 describe("C10: odd texts", () => {
   test("NUL is refused with its place", () => {
     assert.equal(
-      refusal({ "/etc/a.hcl": { content: `${MINIMAL}ui = "\0"` } }),
+      rejection({ "/etc/a.hcl": { content: `${MINIMAL}ui = "\0"` } }),
       "/etc/a.hcl:3: NUL character",
     );
   });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accept, decide, lines, MINIMAL } from "./decide.ts";
-import { load, refusal } from "./files/load.ts";
+import { load, rejection } from "./files/load.ts";
 
 const WITH_PLUGINS = `${MINIMAL}plugin_directory = "/plugins"\n`;
 const pluginsOf = (text: string, environment = {}) => accept(WITH_PLUGINS + text, { environment }).plugins;
@@ -44,7 +44,7 @@ test("a user whom the system does not know is refused, before a plugin needs him
   const list = { content: "root:x:0:0::/root:/bin/sh\nada:x:1001:1001::/home/ada:/bin/sh\n" };
   assert.ok(load({ "/etc/a.hcl": { content }, "/etc/passwd": list }).config);
   assert.match(
-    refusal({ "/etc/a.hcl": { content }, "/etc/passwd": { content: "" } }),
+    rejection({ "/etc/a.hcl": { content }, "/etc/passwd": { content: "" } }),
     /plugin_user: names a user/,
   );
 });

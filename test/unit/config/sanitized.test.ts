@@ -31,13 +31,13 @@ test("shows no secret, wherever it stands (GHSA-3237)", () => {
     audit "http" "a" { options { headers = "${canary}" } }
     stray_secret = "${canary}"
   `;
-  const answer = sanitized(text, { VAULT_TOKEN: canary });
-  assert.ok(!JSON.stringify(answer).includes(canary));
-  assert.deepEqual(answer.audits, [{ type: "http", path: "a/", description: "" }]);
+  const response = sanitized(text, { VAULT_TOKEN: canary });
+  assert.ok(!JSON.stringify(response).includes(canary));
+  assert.deepEqual(response.audits, [{ type: "http", path: "a/", description: "" }]);
 });
 
 test("the environment's values count as given", () => {
   const text = 'storage "inmem" {}\nlistener "tcp" { tls_disable = true }';
-  const answer = sanitized(text, { VAULT_UI: "true", VAULT_API_ADDR: "http://x:1" });
-  assert.deepEqual([answer.enable_ui, answer.api_addr], [true, "http://x:1"]);
+  const response = sanitized(text, { VAULT_UI: "true", VAULT_API_ADDR: "http://x:1" });
+  assert.deepEqual([response.enable_ui, response.api_addr], [true, "http://x:1"]);
 });

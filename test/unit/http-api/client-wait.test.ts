@@ -1,7 +1,7 @@
 // The core can tell whether anybody still waits for an answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aFront } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
@@ -9,7 +9,7 @@ import { RawConnection } from "#test/http/raw-connection.ts";
 import { until } from "#test/until.ts";
 
 const GET = "GET /v1/kv/a HTTP/1.1\r\nHost: a\r\n\r\n";
-const never = (): Promise<Answer> => new Promise(() => {});
+const never = (): Promise<CoreResponse> => new Promise(() => {});
 const remainingOf = ({ remainingMs }: Request): number => remainingMs?.() ?? Number.NaN;
 
 for (const tls of [false, true]) {
@@ -39,6 +39,6 @@ test("who was told that a request took too long does not wait for it", async () 
   await using front = await aFront({ handle: never, maxDurationSeconds: 0.05 });
   await using client = await RawConnection.open(front);
   await client.send(GET);
-  assert.equal((await client.answer()).status, 408);
+  assert.equal((await client.respond()).status, 408);
   assert.equal(remainingOf(front.requests[0] as Request), 0);
 });

@@ -4,7 +4,7 @@ import type { LargeBodyRules } from "#http-api/request-body.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
 import { SMALL_BODY_BYTES } from "#lib/http/read-body.ts";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
 import { aFront, type Front } from "#test/http/front.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
 
@@ -14,7 +14,7 @@ const headOf = (token: string, more: string) =>
 async function post(front: Front, token: string, body: string) {
   await using connection = await RawConnection.open(front);
   await connection.send(headOf(token, `Content-Length: ${body.length}`) + body);
-  return await connection.answer();
+  return await connection.respond();
 }
 
 const MOST = 200_000;
@@ -36,11 +36,11 @@ const tooLarge = `request body too large: at most ${MOST} bytes, since more has 
 test("a large body is read only for whom it is admitted; for small ones nothing is asked", async () => {
   await using front = await aFront({ app: { largeBodies: rules() } });
   const malformed = "failed to parse JSON input: unexpected text after the document";
-  assertRefusal(await post(front, "guessed", `${large}x`), 403, "permission denied");
-  assertRefusal(await post(front, "known", `${large}x`), 400, malformed);
-  assertRefusal(await post(front, "guessed", '{"a":1}x'), 400, malformed);
+  assertRejection(await post(front, "guessed", `${large}x`), 403, "permission denied");
+  assertRejection(await post(front, "known", `${large}x`), 400, malformed);
+  assertRejection(await post(front, "guessed", '{"a":1}x'), 400, malformed);
   assert.equal((await post(front, "known", large)).status, 200);
-  assertRefusal(await post(front, "known", large.padEnd(MOST + 1)), 413, tooLarge);
+  assertRejection(await post(front, "known", large.padEnd(MOST + 1)), 413, tooLarge);
   assert.deepEqual(front.faults, []);
 });
 
@@ -49,7 +49,7 @@ test("the refusal comes before the body is sent, and before a client is told to 
   for (const more of ["", "\r\nExpect: 100-continue"]) {
     await using connection = await RawConnection.open(front);
     await connection.send(headOf("guessed", `Content-Length: 30000000${more}`));
-    assertRefusal(await connection.answer(), 403, "permission denied");
+    assertRejection(await connection.respond(), 403, "permission denied");
   }
 });
 
@@ -60,10 +60,10 @@ test("a body that does not declare its length is judged once it proves to be lar
     await using connection = await RawConnection.open(front);
     await connection.send(headOf(token, "Transfer-Encoding: chunked"));
     await connection.send(`7\r\n{"a":1}\r\n${chunk.repeat(chunks)}${end}`);
-    return await connection.answer();
+    return await connection.respond();
   };
-  assertRefusal(await send("guessed", 4), 403, "permission denied");
-  assertRefusal(await send("known", 10), 413, tooLarge);
+  assertRejection(await send("guessed", 4), 403, "permission denied");
+  assertRejection(await send("known", 10), 413, tooLarge);
   assert.equal((await send("known", 5, "0\r\n\r\n")).status, 200);
   assert.equal((await send("guessed", 1, "0\r\n\r\n")).status, 200);
 });
@@ -73,11 +73,11 @@ test("large bodies wait for one another, and each holds its place until its requ
   await using front = await aFront({ app: { largeBodies: rules(budget) } });
   const release = budget.takeNow(1_000_000);
   const waiting = post(front, "known", large);
-  const isAnswered = await Promise.race([
+  const hasResponse = await Promise.race([
     waiting.then(() => true),
     post(front, "known", "{}").then(() => false),
   ]);
-  assert.equal(isAnswered, false, "a small one is served meanwhile");
+  assert.equal(hasResponse, false, "a small one is served meanwhile");
   release?.();
   assert.equal((await waiting).status, 200);
   // The place is given back with the end of the connection's answer.

@@ -23,7 +23,7 @@ function storeIn(server: Moto, more: Partial<DynamodbStoreOptions> = {}): Promis
 }
 
 /** Asks what the store itself never does. */
-async function ask<Answer>(server: Moto, action: string, input: object): Promise<Answer> {
+async function ask<FakeResponse>(server: Moto, action: string, input: object): Promise<FakeResponse> {
   const service = { name: "DynamoDB", service: "dynamodb", address: server.origin };
   const access = awsAccess({ ...accountOf(server.admin), ...service });
   const { body } = await access.send({
@@ -36,7 +36,7 @@ async function ask<Answer>(server: Moto, action: string, input: object): Promise
     body: utf8(JSON.stringify(input)),
   });
   access.close();
-  return JSON.parse(Buffer.from(body).toString()) as Answer;
+  return JSON.parse(Buffer.from(body).toString()) as FakeResponse;
 }
 
 interface Described {
@@ -137,7 +137,7 @@ runStoreContract({
       await fetch(`${server().origin}/moto-api/reset-auth`, { method: "POST", body: "1000000" });
       await using busy = await BusyDynamodb.start(server().origin);
       const store = await storeIn(server(), { address: busy.origin, table: "busy" });
-      busy.refusals = 3;
+      busy.rejections = 3;
       assert.equal(await store.create("log/01", utf8("one")), true);
       assert.equal(await store.create("log/01", utf8("other")), false);
       for (const key of ["log/02", "log/03", "log/04", "log/05"]) await store.put(key, utf8(key));
@@ -145,7 +145,7 @@ runStoreContract({
       await store.remove({ after: "log/", before: "log/~" });
       assert.deepEqual(busy.asked, ["Query", ...Array(3).fill("BatchWriteItem")]);
       assert.deepEqual(await store.list({ after: "log/", before: "log/~" }, 10), []);
-      busy.refusals = Number.POSITIVE_INFINITY;
+      busy.rejections = Number.POSITIVE_INFINITY;
       const failure = await store.create("log/06", utf8("six")).catch((error: Error) => error);
       assert.ok(failure instanceof Error);
       assert.match(failure.message, /ProvisionedThroughputExceeded.*throughput for the table was exceeded/);

@@ -38,9 +38,9 @@ runStoreContract({
 async function administer({ address }: KeyValueServer, call: string, body: object, token = "") {
   const headers = token === "" ? {} : { Authorization: token };
   const options = { method: "POST", headers, body: JSON.stringify(body) };
-  const answer = await fetch(`${address}/v3/auth/${call}`, options);
-  assert.equal(answer.status, 200, await answer.clone().text());
-  return (await answer.json()) as { readonly token?: string };
+  const response = await fetch(`${address}/v3/auth/${call}`, options);
+  assert.equal(response.status, 200, await response.clone().text());
+  return (await response.json()) as { readonly token?: string };
 }
 
 test("etcd: a node goes on when somebody changes users or rights", { skip: etcdMissing() }, async (t) => {

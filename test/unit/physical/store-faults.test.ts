@@ -60,7 +60,7 @@ for (const name of STORE_NAMES) {
 
 test("the text of a full disk counts for each store", () => {
   const error = new Error("Consul: write /data/raft/raft.db: no space left on device");
-  assert.equal(classifyBy({ refusing: /denied/ })(error), "full");
+  assert.equal(classifyBy({ rejecting: /denied/ })(error), "full");
 });
 
 test("a step of a start is repeated after a lost connection, and not after a refusal", async () => {
@@ -80,11 +80,11 @@ test("a step of a start is repeated after a lost connection, and not after a ref
     assert.equal(await whileStarting("mysql", step, (reason) => reasons.push(reason)), "started");
     assert.deepEqual(reasons, [message]);
   }
-  const refusal = Object.assign(new Error("no rights"), { code: "42501" });
+  const rejection = Object.assign(new Error("no rights"), { code: "42501" });
   await assert.rejects(
     whileStarting(
       "mysql",
-      () => Promise.reject(refusal),
+      () => Promise.reject(rejection),
       () => assert.fail("it is not repeated"),
     ),
     /storage mysql: no rights/,
@@ -95,10 +95,10 @@ test("a start waits for a database that takes connections and does not answer ye
   const reasons: string[] = [];
   // An ErrorResponse (https://www.postgresql.org/docs/current/protocol-message-formats.html).
   const fields = Buffer.from("SFATAL\0C28P01\0Mwrong password\0\0");
-  const refusal = Buffer.concat([Buffer.from([0x45, 0, 0, 0, fields.length + 4]), fields]);
+  const rejection = Buffer.concat([Buffer.from([0x45, 0, 0, 0, fields.length + 4]), fields]);
   const server = createServer((socket) => {
     socket.on("error", () => {});
-    socket.on("data", () => reasons.length > 0 && socket.end(refusal));
+    socket.on("data", () => reasons.length > 0 && socket.end(rejection));
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");

@@ -10,7 +10,7 @@ const NEITHER = "'key' must be a valid hex or base64 string";
 const SHORT = "invalid key: key is shorter than minimum 16 bytes";
 const LONG = "invalid key: key is longer than maximum 33 bytes";
 
-const refused: [string, string | undefined, string][] = [
+const rejected: [string, string | undefined, string][] = [
   ["no key", undefined, ABSENT],
   ["an empty key", "", ABSENT],
   ["a word", "not a key!", NEITHER],
@@ -40,7 +40,7 @@ const refused: [string, string | undefined, string][] = [
   ["a million letters", "A".repeat(1_000_000), LONG],
 ];
 
-for (const [what, text, message] of refused) {
+for (const [what, text, message] of rejected) {
   test(`${what} is refused: ${message}`, () => {
     assert.throws(
       () => decodeKeyText(text),

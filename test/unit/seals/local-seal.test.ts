@@ -50,7 +50,7 @@ test("closing wipes every key, the older ones too", async () => {
 });
 
 test("keys of the wrong length, wiped keys and two keys of one name are bugs", () => {
-  const refused: [string, Uint8Array][][] = [
+  const rejected: [string, Uint8Array][][] = [
     [["1", randomBytes(16)]],
     [["1", randomBytes(33)]],
     [["1", new Uint8Array(32)]],
@@ -63,7 +63,7 @@ test("keys of the wrong length, wiped keys and two keys of one name are bugs", (
       ["1", new Uint8Array(32)],
     ],
   ];
-  for (const keys of refused) {
+  for (const keys of rejected) {
     const [first, ...rest] = keys.map(([id, bytes]) => keyNamed(id, bytes));
     assert.ok(first);
     assert.throws(() => new LocalSeal(kind, [first, ...rest]), InvariantError);

@@ -47,7 +47,7 @@ test("raw bytes win over what they may look like, and a last byte 0x0a is one of
   assert.deepEqual(read(withFile(raw.slice())).reveal(), raw);
 });
 
-const refused: [string, () => string, string][] = [
+const rejected: [string, () => string, string][] = [
   ["a short key", () => HEX.slice(2), "is not 32 bytes in hexadecimal or base64"],
   ["a long key", () => `${HEX}00`, "is not 32 bytes in hexadecimal or base64"],
   ["base64 of 31 bytes", () => KEY.subarray(1).toBase64(), "is not 32 bytes in hexadecimal or base64"],
@@ -77,7 +77,7 @@ const refused: [string, () => string, string][] = [
   ],
 ];
 
-for (const [what, make, reason] of refused) {
+for (const [what, make, reason] of rejected) {
   test(`${what} is refused: ${reason}`, () => {
     assert.throws(
       () => read(make()),

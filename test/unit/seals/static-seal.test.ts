@@ -36,7 +36,7 @@ runSealContract({
 });
 
 const current = { currentKeyId: "1", currentKey: KEY.toHex() };
-const refused: [string, StaticSealSettings, string][] = [
+const rejected: [string, StaticSealSettings, string][] = [
   ["nothing set", {}, "current_key: is missing"],
   [
     "a key without a name",
@@ -78,7 +78,7 @@ const refused: [string, StaticSealSettings, string][] = [
   ],
 ];
 
-for (const [what, settings, message] of refused) {
+for (const [what, settings, message] of rejected) {
   test(`${what} is refused: ${message}`, () => {
     assert.throws(
       () => open(settings),

@@ -3,7 +3,7 @@
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonObjectOf } from "./bodies.ts";
-import type { CachedAnswers } from "./cached-answers.ts";
+import type { CachedResponses } from "./cached-responses.ts";
 
 /** Names for `value` in error messages, by `type`. */
 const VALUES: Readonly<Record<string, string>> = {
@@ -13,9 +13,9 @@ const VALUES: Readonly<Record<string, string>> = {
   token_accessor: "token accessor",
 };
 
-export function handleClearRequest(cached: CachedAnswers, body: Uint8Array | undefined): void {
+export function handleClearRequest(cached: CachedResponses, body: Uint8Array | undefined): void {
   const asked = jsonObjectOf(body);
-  if (asked === undefined) throw refused("the body must be a JSON object with type and value");
+  if (asked === undefined) throw rejected("the body must be a JSON object with type and value");
   const { type, value = "", namespace = "" } = asked;
   if (type === "all") {
     cached.forgetWhere(() => true);
@@ -23,8 +23,8 @@ export function handleClearRequest(cached: CachedAnswers, body: Uint8Array | und
   }
   const name = typeof type === "string" && Object.hasOwn(VALUES, type) ? VALUES[type] : undefined;
   if (name === undefined)
-    throw refused(`invalid type provided: it must be one of ${[...Object.keys(VALUES), "all"].join(", ")}`);
-  if (typeof value !== "string" || value === "") throw refused(`${name} not provided: value is missing`);
+    throw rejected(`invalid type provided: it must be one of ${[...Object.keys(VALUES), "all"].join(", ")}`);
+  if (typeof value !== "string" || value === "") throw rejected(`${name} not provided: value is missing`);
   if (type === "lease" || type === "token") cached.revoke({ kind: type, value });
   else if (type === "token_accessor") cached.revoke({ kind: "accessor", value });
   else {
@@ -34,5 +34,5 @@ export function handleClearRequest(cached: CachedAnswers, body: Uint8Array | und
   }
 }
 
-const refused = (reason: string): VaultError =>
+const rejected = (reason: string): VaultError =>
   new VaultError("invalid_request", `failed to clear cache: ${reason}`);

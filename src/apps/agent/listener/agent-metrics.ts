@@ -1,6 +1,6 @@
 // The agent's metrics with the names of Vault's agent, in both of its formats.
 import { utf8 } from "#lib/base/bytes.ts";
-import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import { Counter } from "#lib/metrics/counter.ts";
 import { textFormatOf } from "#lib/metrics/rendering/requested-format.ts";
 import { counterMembers, INTERVAL_SECONDS, timestamp } from "#lib/metrics/rendering/vault-json.ts";
@@ -52,7 +52,7 @@ export class AgentMetrics implements Disposable {
   }
 
   /** In the format that the request asks for. */
-  answer({ incoming }: Pick<Exchange, "incoming">): HttpAnswer {
+  respond({ incoming }: Pick<Exchange, "incoming">): HttpResponse {
     if (incoming.method !== "GET" && incoming.method !== "HEAD")
       return { status: 405, contentType: "application/json", body: utf8('{"errors":[]}\n') };
     const { searchParams } = new URL(incoming.url ?? "", "http://agent");

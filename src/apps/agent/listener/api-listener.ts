@@ -11,7 +11,7 @@ import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import { buildApp } from "#lib/http/app.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
 import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
-import type { Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import { checkFraming } from "#lib/http/framing.ts";
 import { readInTurn } from "#lib/http/large-body.ts";
 import { Listener } from "#lib/http/listener.ts";
@@ -22,12 +22,12 @@ import { readTlsFiles } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
-import type { AnswerCache } from "../cache/answer-cache.ts";
 import { pathOf } from "../cache/cached-request.ts";
+import type { ResponseCache } from "../cache/response-cache.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
 import type { AgentMetrics } from "./agent-metrics.ts";
 import { type ForwardingAccess, forwardedHeaders } from "./forwarded-headers.ts";
-import { usesToken, withoutToken, withReadableAnswer } from "./own-token.ts";
+import { usesToken, withoutToken, withReadableResponse } from "./own-token.ts";
 import { relayWithRetries } from "./relay-with-retries.ts";
 
 export interface ApiListenerOptions extends ForwardingAccess {
@@ -35,7 +35,7 @@ export interface ApiListenerOptions extends ForwardingAccess {
   /** Without a token. A new login may replace it. */
   readonly client: () => VaultClient;
   readonly metrics: AgentMetrics;
-  readonly cache: AnswerCache | undefined;
+  readonly cache: ResponseCache | undefined;
   /** Number of retries. */
   readonly retries: number;
   readonly logger: Logger;
@@ -67,8 +67,8 @@ export class ApiListener {
     this.#options = options;
     const { place, tls } = options.settings;
     const app = buildApp({
-      answer: (exchange) => this.#answer(exchange),
-      refusal,
+      respond: (exchange) => this.#respond(exchange),
+      rejection,
       headers: { rules: () => NO_HEADER_RULES, node: {} },
       logger: options.logger,
     });
@@ -110,14 +110,14 @@ export class ApiListener {
     await this.#listener.close(1000);
   }
 
-  #answer(exchange: Exchange): HttpAnswer | Promise<HttpAnswer> {
+  #respond(exchange: Exchange): HttpResponse | Promise<HttpResponse> {
     const { incoming } = exchange;
     const { settings, metrics, cache } = this.#options;
     const path = rawPathOf(incoming.url ?? "/").replace(/^\/proxy\/v1\//, "/agent/v1/");
     // Prometheus cannot send the header that may be required for other requests.
     if (path === "/agent/v1/metrics") {
       checkForm(incoming);
-      return metrics.answer(exchange);
+      return metrics.respond(exchange);
     }
     this.#admit(incoming);
     if (path === "/agent/v1/quit" && settings.enablesQuit) return this.#quit(incoming.method);
@@ -135,7 +135,7 @@ export class ApiListener {
       throw new VaultError("missing_state", "missing 'X-Vault-Request' header");
   }
 
-  #quit(method: string | undefined): HttpAnswer {
+  #quit(method: string | undefined): HttpResponse {
     checkIsPost(method);
     this.#options.logger.info("received a request to stop the agent");
     // Sends the response first.
@@ -143,7 +143,7 @@ export class ApiListener {
     return { status: 204, contentType: undefined, body: undefined };
   }
 
-  async #forward(exchange: Exchange): Promise<HttpAnswer> {
+  async #forward(exchange: Exchange): Promise<HttpResponse> {
     const { incoming } = exchange;
     const body = hasBody(incoming)
       ? await readInTurn(exchange, { bytes: MAX_BODY_BYTES }, this.#bodies)
@@ -151,21 +151,21 @@ export class ApiListener {
     const request = { ...this.#relayed(incoming), body };
     const { ownToken, token } = this.#options;
     if (ownToken === "never" || !usesToken(request, token() ?? "")) return this.#relay(request, incoming);
-    return withoutToken(await this.#relay(withReadableAnswer(request), incoming));
+    return withoutToken(await this.#relay(withReadableResponse(request), incoming));
   }
 
-  async #relay(request: RelayedRequest, incoming: IncomingMessage): Promise<HttpAnswer> {
+  async #relay(request: RelayedRequest, incoming: IncomingMessage): Promise<HttpResponse> {
     const { cache, metrics } = this.#options;
-    const send = async (relayed: RelayedRequest): Promise<HttpAnswer> =>
-      answerOf(await this.#send(relayed, incoming));
+    const send = async (relayed: RelayedRequest): Promise<HttpResponse> =>
+      responseOf(await this.#send(relayed, incoming));
     if (cache === undefined) return await send(request);
-    const answer = await cache.answer(request, send);
-    metrics.cacheAsked(answer.headers?.["x-cache"] === "HIT");
-    return answer;
+    const response = await cache.respond(request, send);
+    metrics.cacheAsked(response.headers?.["x-cache"] === "HIT");
+    return response;
   }
 
   /** A request for a WebSocket. */
-  async #upgrade(incoming: IncomingMessage): Promise<HttpAnswer | TakeChannel> {
+  async #upgrade(incoming: IncomingMessage): Promise<HttpResponse | TakeChannel> {
     try {
       this.#admit(incoming);
       const { headers, ...rest } = this.#relayed(incoming);
@@ -174,7 +174,7 @@ export class ApiListener {
       if (incoming.socket.destroyed) response.channel.destroy();
       return tunnel(response.channel, response);
     } catch (error) {
-      return refusal(error);
+      return rejection(error);
     }
   }
 
@@ -210,7 +210,7 @@ function checkForm(incoming: IncomingMessage): void {
   checkFraming(incoming, { host, transferEncoding });
 }
 
-function answerOf(response: WireResponse): HttpAnswer {
+function responseOf(response: WireResponse): HttpResponse {
   const { status, body } = response;
   const hasContent = status !== 204 && status !== 304;
   if (!hasContent) body.resume();
@@ -218,7 +218,7 @@ function answerOf(response: WireResponse): HttpAnswer {
   return { ...headOf(response), body: content };
 }
 
-function headOf({ status, headers }: WireResponse): Omit<HttpAnswer, "body"> {
+function headOf({ status, headers }: WireResponse): Omit<HttpResponse, "body"> {
   const given = endToEndHeaders(headers);
   const { "content-type": contentType, "set-cookie": firstCookie, ...rest } = Object.fromEntries(given);
   const cookies = given.filter(([name]) => name === "set-cookie").map(([, value]) => value);
@@ -231,20 +231,23 @@ function checkIsPost(method: string | undefined): void {
 }
 
 /** Without a cache there is nothing to clear. As in Vault, that is not an error. */
-async function clearCache(cache: AnswerCache | undefined, incoming: IncomingMessage): Promise<HttpAnswer> {
+async function clearCache(
+  cache: ResponseCache | undefined,
+  incoming: IncomingMessage,
+): Promise<HttpResponse> {
   checkIsPost(incoming.method);
   const asked = await readBody(incoming, { limit: { bytes: MAX_CLEAR_BYTES }, parse: (bytes) => bytes });
   cache?.clear(asked);
   return { status: 200, contentType: undefined, body: undefined };
 }
 
-function refusal(error: unknown): HttpAnswer {
-  const isRefusal = error instanceof VaultError;
-  const message = isRefusal ? error.message : "internal error";
+function rejection(error: unknown): HttpResponse {
+  const isRejection = error instanceof VaultError;
+  const message = isRejection ? error.message : "internal error";
   return {
-    status: (isRefusal && STATUSES[error.code]) || 500,
+    status: (isRejection && STATUSES[error.code]) || 500,
     contentType: "application/json",
     body: utf8(`${JSON.stringify({ errors: [message] })}\n`),
-    ...(isRefusal && error.headers && { headers: error.headers }),
+    ...(isRejection && error.headers && { headers: error.headers }),
   };
 }

@@ -2,8 +2,8 @@
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import type { AnswerCache } from "../cache/answer-cache.ts";
-import type { CachedAnswer } from "../cache/cached-answer.ts";
+import type { CachedResponse } from "../cache/cached-response.ts";
+import type { ResponseCache } from "../cache/response-cache.ts";
 import type { LoginCount } from "../login/token-renewer.ts";
 import type { AgentState } from "../persist/agent-state.ts";
 import type { AgentSettings } from "../settings/agent-settings.ts";
@@ -26,7 +26,7 @@ export interface ListenersOptions {
 
 type Settings = Pick<
   AgentSettings,
-  "listeners" | "broker" | "ownToken" | "prependsNamespace" | "keepsAnswers"
+  "listeners" | "broker" | "ownToken" | "prependsNamespace" | "keepsResponses"
 > & {
   readonly vault: Pick<AgentSettings["vault"], "retries">;
 };
@@ -36,7 +36,7 @@ const BROKER_RETRIES = 5;
 export class Listeners {
   readonly #options: ListenersOptions;
   #running: readonly (ApiListener | BrokerListener)[] = [];
-  #cache: AnswerCache | undefined;
+  #cache: ResponseCache | undefined;
   #metrics: AgentMetrics | undefined;
   /** Identifies the current settings of the listeners. */
   #name = "[]";
@@ -58,7 +58,7 @@ export class Listeners {
       return;
     }
     const before = this.#settings;
-    const state = earlier ?? { token: this.#options.token(), secrets: [], answers: this.answers() };
+    const state = earlier ?? { token: this.#options.token(), secrets: [], responses: this.responses() };
     await this.close();
     try {
       await this.#open(settings, state);
@@ -71,12 +71,14 @@ export class Listeners {
 
   async #open(settings: Settings, earlier: AgentState): Promise<void> {
     const { client, token, namespace, logins, logger, onQuit, onCached } = this.#options;
-    const [{ ApiListener }, { AgentMetrics }, { AnswerCache }] = await Promise.all([
+    const [{ ApiListener }, { AgentMetrics }, { ResponseCache }] = await Promise.all([
       import("./api-listener.ts"),
       import("./agent-metrics.ts"),
-      import("../cache/answer-cache.ts"),
+      import("../cache/response-cache.ts"),
     ]);
-    const cache = settings.keepsAnswers ? new AnswerCache({ client, token, logger, onCached }) : undefined;
+    const cache = settings.keepsResponses
+      ? new ResponseCache({ client, token, logger, onCached })
+      : undefined;
     this.#cache = cache;
     cache?.takeOver(earlier);
     const metrics = new AgentMetrics(() => token() !== undefined, logins);
@@ -125,8 +127,8 @@ export class Listeners {
   }
 
   /** For the next agent of the pod; most recently used first. */
-  answers(): CachedAnswer[] {
-    return this.#cache?.answers() ?? [];
+  responses(): CachedResponse[] {
+    return this.#cache?.responses() ?? [];
   }
 
   async close(): Promise<void> {
@@ -142,7 +144,7 @@ export class Listeners {
 }
 
 /** @returns the same text for settings with the same listeners */
-function nameOf({ listeners, broker, ownToken, prependsNamespace, keepsAnswers, vault }: Settings): string {
-  if (listeners.length === 0 && !broker && !keepsAnswers) return "[]";
-  return JSON.stringify([listeners, broker, ownToken, prependsNamespace, keepsAnswers, vault.retries]);
+function nameOf({ listeners, broker, ownToken, prependsNamespace, keepsResponses, vault }: Settings): string {
+  if (listeners.length === 0 && !broker && !keepsResponses) return "[]";
+  return JSON.stringify([listeners, broker, ownToken, prependsNamespace, keepsResponses, vault.retries]);
 }

@@ -4,7 +4,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
 import type { RelayedRequest } from "#lib/client/vault-client.ts";
-import type { HttpAnswer } from "#lib/http/exchange.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
 import { jsonObjectOf } from "../cache/bodies.ts";
 import { cachedRequest, pathOf } from "../cache/cached-request.ts";
 
@@ -24,25 +24,25 @@ export function usesToken(request: RelayedRequest, own: string): boolean {
  * The request with which the server's answer can be read. @throws VaultError invalid_request if the answer
  * would be wrapped: whoever unwraps it at the server sees the token
  */
-export function withReadableAnswer(request: RelayedRequest): RelayedRequest {
+export function withReadableResponse(request: RelayedRequest): RelayedRequest {
   if (request.headers.some(([name, value]) => name === "x-vault-wrap-ttl" && value !== "" && value !== "0"))
     throw new VaultError("invalid_request", "the agent does not wrap responses about its own token");
   return { ...request, headers: request.headers.filter(([name]) => name !== "accept-encoding") };
 }
 
-/** @param answer to a request `withReadableAnswer` */
-export async function withoutToken(answer: HttpAnswer): Promise<HttpAnswer> {
-  const { body } = answer;
+/** @param answer to a request `withReadableResponse` */
+export async function withoutToken(response: HttpResponse): Promise<HttpResponse> {
+  const { body } = response;
   const whole = body instanceof ReadableStream ? await new Response(body).bytes() : body;
-  const answered = jsonObjectOf(whole);
-  if (answered === undefined) return { ...answer, body: whole };
-  const { data, auth } = answered;
+  const received = jsonObjectOf(whole);
+  if (received === undefined) return { ...response, body: whole };
+  const { data, auth } = received;
   const shown = {
-    ...answered,
+    ...received,
     ...(isJsonObject(data) && { data: withoutMembers(data, ["id", "accessor"]) }),
     ...(isJsonObject(auth) && { auth: { ...auth, client_token: "", accessor: "" } }),
   };
-  return { ...answer, body: utf8(`${stringifyJson(shown)}\n`) };
+  return { ...response, body: utf8(`${stringifyJson(shown)}\n`) };
 }
 
 function withoutMembers<T extends object>(object: T, names: readonly string[]): T {

@@ -3,14 +3,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { instanceIdentity } from "#integrations/clouds/aws/instance-identity.ts";
 import { type CloudCredentials, proveByCloud } from "#integrations/clouds/login-proof.ts";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 
 /** Used by EC2 logins without a configured nonce, until the agent ends. */
 const OWN_NONCE = randomUuid();
 
-/** @returns the body of the login. @throws CredentialError, ServiceRefusal, OutsideError */
+/** @returns the body of the login. @throws CredentialError, ServiceRejection, EgressError */
 export async function logInByCloud(
   credentials: CloudCredentials,
   config: ReadonlyMap<string, string>,
@@ -18,7 +18,7 @@ export async function logInByCloud(
   const role = config.get("role") ?? "";
   if (credentials.cloud === "aws" && config.get("type") === "ec2") {
     const address = credentials.metadataAddress;
-    const proof = await withCloud(({ outside }) => instanceIdentity(address, outside));
+    const proof = await withCloud(({ egress }) => instanceIdentity(address, egress));
     return { role, nonce: config.get("nonce") ?? OWN_NONCE, ...proof };
   }
   const options = { region: config.get("region") ?? "", serverId: config.get("header_value") ?? "" };
@@ -28,10 +28,10 @@ export async function logInByCloud(
 
 /** Runs a task that sends requests to the cloud. */
 export async function withCloud<T>(task: (context: CloudContext) => Promise<T>): Promise<T> {
-  const outside = new MountOutside({ proxy: proxyOfEnvironment(process.env) });
+  const egress = new MountEgress({ proxy: proxyOfEnvironment(process.env) });
   try {
-    return await task({ outside, pause: async (ms) => delay(ms), wallMs: () => Date.now() });
+    return await task({ egress, pause: async (ms) => delay(ms), wallMs: () => Date.now() });
   } finally {
-    outside.close();
+    egress.close();
   }
 }

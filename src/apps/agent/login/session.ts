@@ -4,9 +4,9 @@ import { Secret } from "#lib/base/secret.ts";
 import { proxyToVault } from "#lib/client/proxy-settings.ts";
 import { withPresentIdentity } from "#lib/client/tls-settings.ts";
 import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
-import type { AgentState, LeasedAnswer } from "../persist/agent-state.ts";
+import type { AgentState, LeasedResponse } from "../persist/agent-state.ts";
 import { ChangeWatch } from "../secrets/change-watch.ts";
-import { VaultAnswers } from "../secrets/vault-answers.ts";
+import { VaultResponses } from "../secrets/vault-responses.ts";
 import type { AgentSettings } from "../settings/agent-settings.ts";
 import type { LoginSettings } from "../settings/auto-auth.ts";
 import { type LoginCount, TokenRenewer } from "./token-renewer.ts";
@@ -25,7 +25,7 @@ export interface SessionOptions {
 }
 
 export class Session implements Disposable {
-  readonly answers: VaultAnswers;
+  readonly responses: VaultResponses;
   readonly #options: SessionOptions;
   readonly #client: VaultClient;
   readonly #sinks: TokenSinks;
@@ -72,10 +72,10 @@ export class Session implements Disposable {
     const onDenied = (): void => this.#renewer?.recheck();
     this.#watch = new ChangeWatch({
       logger,
-      onChanged: (isAffected) => this.answers.refresh(isAffected),
+      onChanged: (isAffected) => this.responses.refresh(isAffected),
       onDenied,
     });
-    this.answers = new VaultAnswers({
+    this.responses = new VaultResponses({
       client: this.#client,
       rules: templateConfig,
       retries: vault.retries,
@@ -104,9 +104,9 @@ export class Session implements Disposable {
   }
 
   /** Leases for the next agent of the pod, including those that no template has requested yet. */
-  leases(): LeasedAnswer[] {
+  leases(): LeasedResponse[] {
     const earlier = this.#earlier?.token === this.#token ? this.#earlier?.secrets : undefined;
-    return [...this.answers.leases(), ...(earlier ?? [])];
+    return [...this.responses.leases(), ...(earlier ?? [])];
   }
 
   /** @param earlier state of the previous agent: used while its token is valid */
@@ -121,14 +121,14 @@ export class Session implements Disposable {
   /** Applies settings that need no new login: sinks, and settings for all templates. */
   use(settings: AgentSettings): void {
     this.#settings = settings;
-    this.answers.useRules(settings.templateConfig);
+    this.responses.useRules(settings.templateConfig);
     if (this.#token !== undefined) void this.#writeSinks(this.#token);
   }
 
   [Symbol.dispose](): void {
     this.#stop.abort();
     this.#sinks.stop();
-    this.answers[Symbol.dispose]();
+    this.responses[Symbol.dispose]();
     this.#watch[Symbol.dispose]();
     this.#client.close();
   }
@@ -147,7 +147,7 @@ export class Session implements Disposable {
     if (!exitAfterAuth && templates.length + envTemplates.length > 0)
       await this.#watch.use(this.#client.with({ token: Secret.ofText(token), retries: 0 }));
     if (this.#stop.signal.aborted || this.#token !== token) return;
-    this.answers.useToken(token, this.#earlier?.token === token ? this.#earlier.secrets : []);
+    this.responses.useToken(token, this.#earlier?.token === token ? this.#earlier.secrets : []);
     this.#earlier = undefined;
   }
 

@@ -2,10 +2,10 @@
 import { formatDurationShort } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { numberOf } from "#lib/client/json-text.ts";
 import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { Backoff, pause } from "../process/backoff.ts";
@@ -120,14 +120,14 @@ export class TokenRenewer {
       const left = await this.#takeFromSink(error as Error);
       if (left !== undefined) return left;
       if (settings.exitsOnError) throw error;
-      const isAnswered = error instanceof ApiError;
-      const waitMs = Math.min(this.#backoff.next(), isAnswered ? FOREVER_MS : MAX_UNREACHED_MS);
+      const hasResponse = error instanceof ApiError;
+      const waitMs = Math.min(this.#backoff.next(), hasResponse ? FOREVER_MS : MAX_UNREACHED_MS);
       logger.error(`login failed: ${(error as Error).message}`, {
         next_try_in: formatDurationShort(Math.round(waitMs)),
       });
       this.#recheckTrigger = new AbortController();
       // If the server refuses the old token, it is available again.
-      await pause(waitMs, isAnswered ? signal : AbortSignal.any([signal, this.#recheckTrigger.signal]));
+      await pause(waitMs, hasResponse ? signal : AbortSignal.any([signal, this.#recheckTrigger.signal]));
       return undefined;
     }
   }
@@ -141,7 +141,7 @@ export class TokenRenewer {
       this.#earlierToken = undefined;
       return active;
     } catch (error) {
-      if (!isRefusal(error)) throw error;
+      if (!isRejection(error)) throw error;
       this.#earlierToken = undefined;
       this.#options.logger.info("the previous agent's token is no longer valid: logging in");
       return undefined;
@@ -176,12 +176,12 @@ export class TokenRenewer {
     const { wrapMs } = this.#options.settings;
     const request = { method: "PUT", path: credentials.path, json: credentials.body };
     const headers = wrapMs === undefined ? [] : wrappingHeaders(wrapMs);
-    const answer = await this.#client.envelope({ ...request, headers });
+    const response = await this.#client.envelope({ ...request, headers });
     // The agent never sees this token. The program that unwraps it must renew it.
-    if (wrapMs !== undefined) return { token: wrappingText(answer), ttlMs: 0, isRenewable: false };
-    if (answer?.auth?.mfaRequirement !== undefined)
+    if (wrapMs !== undefined) return { token: wrappingText(response), ttlMs: 0, isRenewable: false };
+    if (response?.auth?.mfaRequirement !== undefined)
       throw new Error("the login requires MFA, which an agent cannot provide");
-    return activeToken(answer, "the server's response contains no token");
+    return activeToken(response, "the server's response contains no token");
   }
 
   async #lookUp(token: string): Promise<ActiveToken> {
@@ -224,7 +224,7 @@ export class TokenRenewer {
     try {
       return (await this.#lookUp(token)).ttlMs;
     } catch (error) {
-      if (!isRefusal(error)) return ttlMs;
+      if (!isRejection(error)) return ttlMs;
       this.#options.logger.warn("the token is no longer valid: logging in again");
       return undefined;
     }
@@ -236,13 +236,13 @@ export class TokenRenewer {
     const backoff = new Backoff(LEAST_WAIT_MS, active.ttlMs / 10 + LEAST_WAIT_MS);
     while (performance.now() < endMs && !signal.aborted) {
       try {
-        const answer = await this.#as(active.token).write("auth/token/renew-self", {});
-        const renewed = activeToken(answer, "the renewal response contains no token");
+        const response = await this.#as(active.token).write("auth/token/renew-self", {});
+        const renewed = activeToken(response, "the renewal response contains no token");
         this.#options.logger.info("renewed the token", { token_ttl: formatDurationShort(renewed.ttlMs) });
         const isRenewable = renewed.isRenewable && !isCapped(renewed.ttlMs, active.ttlMs);
         return { ...renewed, token: active.token, isRenewable };
       } catch (error) {
-        if (isRefusal(error)) return undefined;
+        if (isRejection(error)) return undefined;
         this.#options.logger.warn(`could not renew the token: ${(error as Error).message}`);
         await pause(backoff.next(), signal);
       }
@@ -257,11 +257,11 @@ function renewalTime(ttlMs: number): number {
   return performance.now() + Math.max(ttlMs * RENEWAL_FRACTION, LEAST_WAIT_MS);
 }
 
-function activeToken(answer: Envelope | undefined, failure: string): ActiveToken {
-  const auth = answer?.auth;
+function activeToken(response: Envelope | undefined, failure: string): ActiveToken {
+  const auth = response?.auth;
   if (auth === undefined || auth.clientToken === "") throw new Error(failure);
   return { token: auth.clientToken, ttlMs: auth.leaseDurationSeconds * 1000, isRenewable: auth.renewable };
 }
 
-const isRefusal = (error: unknown): boolean =>
+const isRejection = (error: unknown): boolean =>
   error instanceof ApiError && (error.status === 403 || error.status === 400);

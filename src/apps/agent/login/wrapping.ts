@@ -9,8 +9,8 @@ export function wrappingHeaders(lifeMs: number): [string, string][] {
 export const jsonLine = (value: object): string => `${JSON.stringify(value)}\n`;
 
 /** The wrapping token with details that its reader verifies. @throws Error if the response contains none */
-export function wrappingText(answer: Envelope | undefined): string {
-  const wrapping = answer?.wrapInfo;
+export function wrappingText(response: Envelope | undefined): string {
+  const wrapping = response?.wrapInfo;
   if (wrapping === undefined) throw new Error("the server did not wrap the token");
   return jsonLine({
     token: wrapping.token,

@@ -4,10 +4,10 @@ import { readJson } from "#lib/templates/encodings/json-reader.ts";
 import { writeJson } from "#lib/templates/encodings/json-writer.ts";
 import { Dict } from "#lib/templates/values/value.ts";
 import type { VaultDependency, VaultSecret } from "#lib/templates/vault/dependency.ts";
-import type { CachedAnswer } from "../cache/cached-answer.ts";
+import type { CachedResponse } from "../cache/cached-response.ts";
 
 /** A secret that depends on the agent's token: one with a lease, or a token that a template has created. */
-export interface LeasedAnswer {
+export interface LeasedResponse {
   readonly need: VaultDependency;
   readonly secret: VaultSecret;
   /** When it was created or renewed, by the monotonic clock. */
@@ -17,31 +17,31 @@ export interface LeasedAnswer {
 export interface AgentState {
   /** The agent's own token; undefined without auto_auth. */
   readonly token: string | undefined;
-  readonly secrets: readonly LeasedAnswer[];
+  readonly secrets: readonly LeasedResponse[];
   /** Cached responses, the most recently used first. */
-  readonly answers: readonly CachedAnswer[];
+  readonly responses: readonly CachedResponse[];
 }
 
 interface Written {
   readonly token?: string;
-  readonly secrets: readonly (Omit<LeasedAnswer, "secret"> & {
+  readonly secrets: readonly (Omit<LeasedResponse, "secret"> & {
     readonly secret: Omit<VaultSecret, "data"> & { readonly data?: string };
   })[];
-  readonly answers: readonly (Omit<CachedAnswer, "answer"> & {
-    readonly answer: Omit<CachedAnswer["answer"], "body"> & { readonly body: string };
+  readonly answers: readonly (Omit<CachedResponse, "response"> & {
+    readonly answer: Omit<CachedResponse["response"], "body"> & { readonly body: string };
   })[];
 }
 
 /** Writing needs several times this memory, and the agent's container may have 128 MiB. */
-const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
 /** Beyond 4 MiB the least recently used cached responses are omitted. */
-export function encodeState({ token, secrets, answers }: AgentState): Uint8Array {
+export function encodeState({ token, secrets, responses }: AgentState): Uint8Array {
   const toWallMs = Date.now() - performance.now();
   let bytes = 0;
-  const fitting = answers.filter(({ answer }) => {
-    bytes += answer.body.length;
-    return bytes <= MAX_ANSWER_BYTES;
+  const fitting = responses.filter(({ response }) => {
+    bytes += response.body.length;
+    return bytes <= MAX_RESPONSE_BYTES;
   });
   const written: Written = {
     ...(token !== undefined && { token }),
@@ -50,9 +50,9 @@ export function encodeState({ token, secrets, answers }: AgentState): Uint8Array
       const text = data === undefined ? {} : { data: writeJson(data) };
       return { need, secret: { ...rest, ...text }, freshAtMs: freshAtMs + toWallMs };
     }),
-    answers: fitting.map((cached) => ({
+    answers: fitting.map(({ response, ...cached }) => ({
       ...cached,
-      answer: { ...cached.answer, body: encodeBase64(cached.answer.body) },
+      answer: { ...response, body: encodeBase64(response.body) },
       freshAtMs: cached.freshAtMs + toWallMs,
       dueAtMs: cached.dueAtMs + toWallMs,
     })),
@@ -74,9 +74,9 @@ export function decodeState(bytes: Uint8Array): AgentState {
         freshAtMs: freshAtMs - toWallMs,
       };
     }),
-    answers: written.answers.map((cached) => ({
+    responses: written.answers.map(({ answer, ...cached }) => ({
       ...cached,
-      answer: { ...cached.answer, body: decodeBase64(cached.answer.body) ?? new Uint8Array() },
+      response: { ...answer, body: decodeBase64(answer.body) ?? new Uint8Array() },
       freshAtMs: cached.freshAtMs - toWallMs,
       dueAtMs: cached.dueAtMs - toWallMs,
     })),

@@ -26,7 +26,7 @@ const WAIT_SECONDS = 15;
  * Timeout of each poll. It replaces the configured one, which may be shorter than the wait for events. A node
  * that vanished without closing its connections delays changes by so much.
  */
-const ANSWER_MS = 30_000;
+const RESPONSE_MS = 30_000;
 const GONE = 410;
 /** The node lags, or there are too many requests. */
 const BUSY = [412, 429];
@@ -44,7 +44,7 @@ export class ChangeWatch implements Disposable {
   #cursor = "";
   #stop = new AbortController();
   #followed = ALL;
-  #wasRefused = false;
+  #wasRejected = false;
   /** Uses the current token. */
   #hasFollowed = false;
 
@@ -60,7 +60,7 @@ export class ChangeWatch implements Disposable {
     this.#hasFollowed = false;
     this.#followed = ALL;
     const started = new AbortController();
-    void this.#run(client.with({ timeoutMs: ANSWER_MS }), stop.signal, () => started.abort());
+    void this.#run(client.with({ timeoutMs: RESPONSE_MS }), stop.signal, () => started.abort());
     await pause(MAX_START_MS, AbortSignal.any([started.signal, stop.signal]));
   }
 
@@ -98,7 +98,7 @@ export class ChangeWatch implements Disposable {
       return 0;
     }
     const polled = status === 200 ? polledOf(bytes) : undefined;
-    if (polled === undefined) return this.#refused(status);
+    if (polled === undefined) return this.#rejected(status);
     this.#backoff.reset();
     this.#cursor = polled.cursor;
     this.#hasFollowed = true;
@@ -108,7 +108,7 @@ export class ChangeWatch implements Disposable {
     return 0;
   }
 
-  #refused(status: number): number {
+  #rejected(status: number): number {
     if (status >= 500 || BUSY.includes(status)) return this.#backoff.next();
     if (this.#followed === ALL && !this.#hasFollowed) {
       this.#followed = SECRETS;
@@ -127,8 +127,8 @@ export class ChangeWatch implements Disposable {
       status === 403
         ? `the token is not allowed to read ${SECRETS.path}`
         : `the server does not provide events (status ${status})`;
-    const level = this.#wasRefused ? "debug" : "info";
-    this.#wasRefused = true;
+    const level = this.#wasRejected ? "debug" : "info";
+    this.#wasRejected = true;
     logger[level]("polling for changed secrets instead", { reason });
     return UNAVAILABLE_MS;
   }

@@ -1,19 +1,19 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isCapped } from "#lib/client/renewal.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import type { VaultAnswer, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
 
 /** Whether the response contains a lease or a new token. */
-export function endsWithToken(answer: VaultAnswer): boolean {
-  const secret = answer.kind === "names" ? undefined : answer.secret;
+export function endsWithToken(response: VaultResponse): boolean {
+  const secret = response.kind === "names" ? undefined : response.secret;
   return secret !== undefined && (secret.leaseId !== "" || secret.auth !== undefined);
 }
 
 /** @returns undefined unless the response is a secret that depends on the agent's token */
-export function leasedSecretOf(answer: VaultAnswer | undefined): VaultSecret | undefined {
-  return answer?.kind === "secret" && endsWithToken(answer) ? answer.secret : undefined;
+export function leasedSecretOf(response: VaultResponse | undefined): VaultSecret | undefined {
+  return response?.kind === "secret" && endsWithToken(response) ? response.secret : undefined;
 }
 
 export function leaseLifeMs({ auth, leaseDurationSeconds }: VaultSecret): number {
@@ -23,17 +23,17 @@ export function leaseLifeMs({ auth, leaseDurationSeconds }: VaultSecret): number
 /** Renews the lease. @returns undefined if it must be read again. @throws if the server is not available */
 export async function renewedLease(
   client: VaultClient,
-  answer: VaultAnswer,
+  response: VaultResponse,
   logger: Logger,
-): Promise<VaultAnswer | undefined> {
-  if (answer.kind === "names" || answer.secret === undefined) return undefined;
-  const { leaseId, leaseDurationSeconds: askedSeconds } = answer.secret;
+): Promise<VaultResponse | undefined> {
+  if (response.kind === "names" || response.secret === undefined) return undefined;
+  const { leaseId, leaseDurationSeconds: askedSeconds } = response.secret;
   try {
     const renewed = await client.write("sys/leases/renew", { lease_id: leaseId, increment: askedSeconds });
     if (renewed === undefined) return undefined;
     const { leaseDurationSeconds, renewable } = renewed;
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);
-    return { ...answer, secret: { ...answer.secret, leaseDurationSeconds, isRenewable } };
+    return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };
   } catch (error) {
     // The lease can be renewed until it expires, and new credentials would restart their programs.
     if (!(error instanceof ApiError) || error.status >= 500) throw error;

@@ -10,7 +10,7 @@ import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";
 import type { TemplateText, WaitSettings } from "../settings/template-blocks.ts";
-import type { VaultAnswers } from "./vault-answers.ts";
+import type { VaultResponses } from "./vault-responses.ts";
 
 export interface LiveTemplateOptions {
   readonly text: TemplateText;
@@ -19,7 +19,7 @@ export interface LiveTemplateOptions {
   readonly wait?: WaitSettings | undefined;
   /** The output file: certificates in it are used until they must be replaced. */
   readonly destination?: string;
-  readonly answers: VaultAnswers;
+  readonly responses: VaultResponses;
   /** Called for complete output only, and for one rendering at a time. */
   readonly onRendered: (output: Uint8Array) => Promise<void>;
   readonly onFailed: (error: Error) => void;
@@ -76,7 +76,7 @@ export class LiveTemplate implements Disposable {
   }
 
   /** Called when a dependency has a new value. */
-  answered(name: string): void {
+  responded(name: string): void {
     if (!this.#dependencies.has(name)) return;
     this.#missing.delete(name);
     // Renders only once, when no dependency is missing.
@@ -85,11 +85,11 @@ export class LiveTemplate implements Disposable {
 
   render(): void {
     if (this.#isClosed) return;
-    const { answers, onFailed, heap } = this.#options;
+    const { responses, onFailed, heap } = this.#options;
     let { output, missing } = this.#renderOnce();
     if (this.#adopt(missing)) ({ output, missing } = this.#renderOnce());
     this.#missing = new Set(missing.map(nameOfDependency));
-    answers.want(missing);
+    responses.want(missing);
     if (missing.length === 0) {
       this.#completeDependencies = this.#dependencies;
       this.#hasRendered ||= !(output instanceof Error);
@@ -108,13 +108,13 @@ export class LiveTemplate implements Disposable {
     this.#dependencies = dependencies;
     this.#certificateCalls.clear();
     const ports: TemplatePorts = {
-      vaultAnswer: (dependency) => {
-        const answer = this.#options.answers.get(dependency);
+      vaultResponse: (dependency) => {
+        const response = this.#options.responses.get(dependency);
         const name = nameOfDependency(dependency);
         dependencies.add(name);
         if (dependency.kind === "certificate") this.#certificateCalls.set(name, dependency);
-        if (answer === undefined) missing.push(dependency);
-        return answer;
+        if (response === undefined) missing.push(dependency);
+        return response;
       },
       environmentVariable: (name) => process.env[name],
       files: {
@@ -141,7 +141,7 @@ export class LiveTemplate implements Disposable {
 
   /** @returns whether the files contain a usable certificate for any of the missing dependencies */
   #adopt(missing: readonly VaultDependency[]): boolean {
-    const { destination, answers } = this.#options;
+    const { destination, responses } = this.#options;
     const calls = missing.filter(({ kind }) => kind === "certificate");
     if (calls.length === 0 || destination === undefined || !existsSync(destination)) return false;
     const text = [destination, ...this.#otherOutputs].map(textIfReadable).join("\n");
@@ -152,10 +152,12 @@ export class LiveTemplate implements Disposable {
       const kept = found.get(nameOfDependency(call));
       if (kept === undefined) return false;
       // If it fits several calls, it is unknown which of them issued it.
-      const fits = [...found.values()].filter((one) => one?.answer.certificate === kept.answer.certificate);
+      const fits = [...found.values()].filter(
+        (one) => one?.response.certificate === kept.response.certificate,
+      );
       // The template may write the issuers to another file.
-      const lacksIssuers = this.#usesIssuers && kept.answer.caChain.length === 0;
-      return fits.length === 1 && !lacksIssuers && answers.adopt(call, kept);
+      const lacksIssuers = this.#usesIssuers && kept.response.caChain.length === 0;
+      return fits.length === 1 && !lacksIssuers && responses.adopt(call, kept);
     });
     return adopted.length > 0;
   }

@@ -1,7 +1,7 @@
 // Decides when a secret is renewed or read again.
 import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { Dict } from "#lib/templates/values/value.ts";
-import type { VaultAnswer, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import { numberAt } from "#lib/templates/vault/response.ts";
 
 export interface RefreshPlan {
@@ -21,11 +21,11 @@ const SPREAD = 0.05;
 
 /** @param random from 0 to 1 */
 export function refreshPlan(
-  answer: VaultAnswer,
+  response: VaultResponse,
   rules: RefreshRules,
   { nowMs, random }: { nowMs: number; random: number },
 ): RefreshPlan {
-  const secret = answer.kind === "names" ? undefined : answer.secret;
+  const secret = response.kind === "names" ? undefined : response.secret;
   const plain = { action: "read again", afterMs: rules.staticSecretIntervalMs } as const;
   if (secret === undefined) return plain;
   const lifeMs = secret.leaseDurationSeconds * 1000;

@@ -112,7 +112,7 @@ export function readAgent(kind: AgentKind, object: Location["object"], context: 
   const settings = {
     vault: readVaultServer(root),
     autoAuth: readAutoAuth(root),
-    ...(kind === "agent" ? readSecretTexts(root) : refuseSecretTexts(root)),
+    ...(kind === "agent" ? readSecretTexts(root) : rejectSecretTexts(root)),
     templateConfig: readTemplateConfig(root),
     listeners: readListeners(root),
     broker: readBroker(root),
@@ -138,7 +138,7 @@ function readSecretTexts(root: Stanza<AgentKey>): SecretTexts {
 }
 
 /** A configuration file that is shared with an agent must also work for the proxy. */
-function refuseSecretTexts(root: Stanza<AgentKey>): SecretTexts {
+function rejectSecretTexts(root: Stanza<AgentKey>): SecretTexts {
   const given = { template: root.blocks("template"), env_template: root.blocks("env_template", 1) };
   const all = { ...given, exec: root.blocks("exec") };
   for (const key of ["template", "env_template", "exec"] as const)

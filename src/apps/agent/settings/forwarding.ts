@@ -11,7 +11,7 @@ export interface ForwardingSettings {
   readonly ownToken: OwnToken;
   /** Namespaces of requests are relative to the agent's own. */
   readonly prependsNamespace: boolean;
-  readonly keepsAnswers: boolean;
+  readonly keepsResponses: boolean;
   readonly persist: PersistSettings | undefined;
 }
 
@@ -58,7 +58,7 @@ const NAMED_TOKEN: Readonly<Record<string, OwnToken>> = {
 export function readForwarding(root: Stanza<"api_proxy" | "cache">): ForwardingSettings {
   const ofCache = readOne(root, "cache", CACHE, (stanza) => ({
     ownToken: tokenIn(stanza),
-    keepsAnswers: stanza.flag("disable_caching_dynamic_secrets") !== true,
+    keepsResponses: stanza.flag("disable_caching_dynamic_secrets") !== true,
     persist: readPersist(stanza),
   }));
   const ofProxy = readOne(root, "api_proxy", API_PROXY, (stanza) => ({
@@ -68,7 +68,7 @@ export function readForwarding(root: Stanza<"api_proxy" | "cache">): ForwardingS
   return {
     ownToken: ofProxy?.ownToken ?? ofCache?.ownToken ?? "never",
     prependsNamespace: ofProxy?.prependsNamespace ?? false,
-    keepsAnswers: ofCache?.keepsAnswers ?? false,
+    keepsResponses: ofCache?.keepsResponses ?? false,
     persist: ofCache?.persist,
   };
 }

@@ -5,7 +5,7 @@ import { TLS_ISSUER_KEYS } from "#config/listener/tls-issuer.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
-import { ignored, type KeyTable, refused, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import { ignored, type KeyTable, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import type { TlsFiles } from "#lib/http/tls-options.ts";
 import type { SocketPlace } from "#lib/http/unix-socket.ts";
@@ -39,7 +39,7 @@ export const LISTENER = {
     agent_api: used("A block with `enable_quit`."),
     proxy_api: used("Equivalent for `vault proxy`."),
     ...TLS_KEYS,
-    ...(Object.fromEntries(Object.keys(TLS_ISSUER_KEYS).map((key) => [key, refused(NO_ISSUER)])) as KeyTable<
+    ...(Object.fromEntries(Object.keys(TLS_ISSUER_KEYS).map((key) => [key, rejected(NO_ISSUER)])) as KeyTable<
       keyof typeof TLS_ISSUER_KEYS
     >),
     tls_disable: used("Plain HTTP.", { defaultValue: "false" }),

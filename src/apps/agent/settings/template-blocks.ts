@@ -153,7 +153,7 @@ export function readEnvTemplates(root: Stanza<"env_template">): readonly EnvTemp
   const seen = new Set<string>();
   return root.blocks("env_template", 1).map((block, index) => {
     const [name = ""] = block.labels;
-    const reason = refusalOf(name, seen);
+    const reason = rejectionOf(name, seen);
     if (reason !== undefined) root.context.problems.error(block.position, "env_template", reason);
     seen.add(name);
     const place = { block, name: `env_template[${index}]`, field: "env_template" };
@@ -161,7 +161,7 @@ export function readEnvTemplates(root: Stanza<"env_template">): readonly EnvTemp
   });
 }
 
-function refusalOf(name: string, seen: ReadonlySet<string>): string | undefined {
+function rejectionOf(name: string, seen: ReadonlySet<string>): string | undefined {
   if (name === "" || /[=\0]/.test(name)) return "must be labeled with a valid environment variable name";
   return seen.has(name) ? "has the same name as an earlier one" : undefined;
 }

@@ -4,7 +4,7 @@
 import type { SecureContext } from "node:tls";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import type { RequestRules } from "#lib/base/request-pattern.ts";
-import type { BrokerRefusal } from "../broker-refusal.ts";
+import type { BrokerRejection } from "../broker-rejection.ts";
 
 /** Who sends a request: known by a token, which may be bound to addresses. */
 export interface Program {
@@ -52,8 +52,8 @@ export interface Use {
   readonly hasOverride?: boolean;
 }
 
-/** All throw BrokerRefusal with a text for the program. */
-export type OnWait = (reason: BrokerRefusal) => void;
+/** All throw BrokerRejection with a text for the program. */
+export type OnWait = (reason: BrokerRejection) => void;
 
 export interface BrokerCluster {
   session(program: Program): Promise<Session>;

@@ -1,5 +1,5 @@
 // Falls back on the cluster's last response while it is unavailable or slow.
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 
 const MAX_ENTRIES = 4096;
 /** Bounds how long an outage hides that a token has expired or was revoked. */
@@ -8,7 +8,8 @@ const MAX_AGE_MS = 60 * 60_000;
 const PATIENCE_MS = 2000;
 const UNAVAILABLE = 503;
 
-const isOutage = (error: unknown): boolean => error instanceof BrokerRefusal && error.status === UNAVAILABLE;
+const isOutage = (error: unknown): boolean =>
+  error instanceof BrokerRejection && error.status === UNAVAILABLE;
 
 export class LastKnown<T> {
   readonly #kept = new Map<string, { readonly value: T; readonly atMs: number }>();

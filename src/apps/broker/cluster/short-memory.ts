@@ -1,12 +1,12 @@
 // Answers that are good for some seconds. Equal questions at the same time are one.
 
-export interface Answer<T> {
+export interface TimedValue<T> {
   readonly value: T;
   readonly ttlMs: number;
 }
 
 interface Kept<T> {
-  readonly answer: Promise<Answer<T>>;
+  readonly response: Promise<TimedValue<T>>;
   /** Infinite until the answer is there. */
   endsAtMs: number;
 }
@@ -22,17 +22,17 @@ export class ShortMemory<T> {
   }
 
   /** @returns whether the answer was remembered too. A failure is not kept */
-  async get(key: string, ask: () => Promise<Answer<T>>): Promise<{ value: T; isRemembered: boolean }> {
+  async get(key: string, ask: () => Promise<TimedValue<T>>): Promise<{ value: T; isRemembered: boolean }> {
     const known = this.#kept.get(key);
     if (known !== undefined && known.endsAtMs > this.#nowMs())
-      return { value: (await known.answer).value, isRemembered: true };
-    const entry: Kept<T> = { answer: ask(), endsAtMs: Number.POSITIVE_INFINITY };
+      return { value: (await known.response).value, isRemembered: true };
+    const entry: Kept<T> = { response: ask(), endsAtMs: Number.POSITIVE_INFINITY };
     this.#kept.delete(key);
     this.#kept.set(key, entry);
     const [oldest] = this.#kept.keys();
     if (this.#kept.size > MAX_ENTRIES && oldest !== undefined) this.#kept.delete(oldest);
     try {
-      const { value, ttlMs } = await entry.answer;
+      const { value, ttlMs } = await entry.response;
       entry.endsAtMs = this.#nowMs() + ttlMs;
       return { value, isRemembered: false };
     } catch (error) {

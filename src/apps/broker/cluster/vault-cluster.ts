@@ -2,15 +2,15 @@
 // must authorize and audit every request before the proxy sends it.
 import { setTimeout as delay } from "node:timers/promises";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
 import { isJsonObject, type JsonObject, numberOf, textOf } from "#lib/client/json-text.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 import type { BrokerCluster, Credential, OnWait, Program, Session, Use } from "./broker-cluster.ts";
 import { LastKnown } from "./last-known.ts";
 import { readService } from "./read-service.ts";
-import { type Answer, ShortMemory } from "./short-memory.ts";
+import { ShortMemory, type TimedValue } from "./short-memory.ts";
 
 export interface VaultClusterOptions {
   /** With the proxy's own token. */
@@ -61,7 +61,7 @@ export class VaultCluster implements BrokerCluster {
       try {
         return await this.#fetch(use);
       } catch (error) {
-        const isWaiting = error instanceof BrokerRefusal && WAITS_FOR_APPROVAL.test(error.message);
+        const isWaiting = error instanceof BrokerRejection && WAITS_FOR_APPROVAL.test(error.message);
         if (!isWaiting || performance.now() > deadlineMs) throw error;
         onWait?.(error);
         await delay(approvalPollMs, undefined, { signal }).catch(() => undefined);
@@ -96,7 +96,7 @@ export class VaultCluster implements BrokerCluster {
 
   /**
    * Nothing of this does harm when it is asked twice: also not when a leader was lost before it could say
-   * whether it had noted a use. @throws BrokerRefusal
+   * whether it had noted a use. @throws BrokerRejection
    */
   async #ask(path: string, json: JsonObject, isRepeated = false): Promise<JsonObject> {
     const { client, mount } = this.#options;
@@ -107,16 +107,16 @@ export class VaultCluster implements BrokerCluster {
       if (error instanceof ApiError && error.status === OUTCOME_UNKNOWN && !isRepeated)
         return await this.#ask(path, json, true);
       if (error instanceof ApiError && error.status < 500)
-        throw new BrokerRefusal(403, refusalText(error, mount));
+        throw new BrokerRejection(403, rejectionText(error, mount));
       if (error instanceof ApiError || error instanceof TransportError)
-        throw new BrokerRefusal(503, `the cluster is unavailable: ${error.message}`);
+        throw new BrokerRejection(503, `the cluster is unavailable: ${error.message}`);
       throw error;
     }
   }
 }
 
 /** What speaks of a program says so: other refusals are about the proxy's own token. */
-function refusalText(error: ApiError, mount: string): string {
+function rejectionText(error: ApiError, mount: string): string {
   const reason = reasonInOneLine(error.errors.join("; ")) || `status ${error.status}`;
   const isOwn = /^(permission denied|invalid token|missing client token)$/.test(reason);
   return isOwn
@@ -124,6 +124,6 @@ function refusalText(error: ApiError, mount: string): string {
     : reason;
 }
 
-function kept<T>(data: JsonObject, value: T): Answer<T> {
+function kept<T>(data: JsonObject, value: T): TimedValue<T> {
   return { value, ttlMs: (numberOf(data.ttl) ?? 0) * 1000 };
 }

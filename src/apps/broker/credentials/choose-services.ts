@@ -1,6 +1,6 @@
 // Decides whether a request may have a credential, and of which services.
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
 import { headerWithOtherCredential, holdsPlaceholder, type RequestHead } from "./place-credential.ts";
 
@@ -32,14 +32,14 @@ export function overrideIn({ target, headers }: RequestHead): string | undefined
 
 /**
  * @param services of the request's host. @returns those whose placeholders it holds; most APIs have one key,
- * some take two. @throws BrokerRefusal
+ * some take two. @throws BrokerRejection
  */
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
   if (chosen.length === 0) throw missingPlaceholder(services, head);
   const other = headerWithOtherCredential(head, chosen);
   if (other !== undefined)
-    throw new BrokerRefusal(
+    throw new BrokerRejection(
       403,
       `other credentials are not allowed for this host: the header ${other} has one`,
     );
@@ -50,23 +50,23 @@ export function chooseServices(services: readonly Service[], head: RequestHead):
     const { name, methods, paths, approve } = service;
     const isRestricted = methods.length + paths.length + approve.length > 0;
     if (isRestricted && override !== undefined)
-      throw new BrokerRefusal(
+      throw new BrokerRejection(
         403,
         `the service ${name} restricts methods or paths, which ${override} could override`,
       );
     const checked = pathToCheck(service, path);
     const problem = pathProblem(checked);
-    if (problem !== undefined) throw new BrokerRefusal(400, `the path ${problem}`);
+    if (problem !== undefined) throw new BrokerRejection(400, `the path ${problem}`);
     if (!allowsRequest(service, { method, path: checked }))
-      throw new BrokerRefusal(403, `the service ${name} does not allow ${method} ${path}`);
+      throw new BrokerRejection(403, `the service ${name} does not allow ${method} ${path}`);
   }
   return chosen;
 }
 
-function missingPlaceholder(services: readonly Service[], { headers }: RequestHead): BrokerRefusal {
+function missingPlaceholder(services: readonly Service[], { headers }: RequestHead): BrokerRejection {
   const [service] = services;
   if (service === undefined)
-    return new BrokerRefusal(403, "this host no longer matches a service that the application may use");
+    return new BrokerRejection(403, "this host no longer matches a service that the application may use");
   const { name, place, placeName, placeFormat, placeholder } = service;
   const places: Readonly<Record<Service["place"], string>> = {
     header: `in the header ${placeName || "Authorization"}`,
@@ -78,6 +78,6 @@ function missingPlaceholder(services: readonly Service[], { headers }: RequestHe
   const sent = `for ${name} send ${placeholder} ${places[place]}: the proxy replaces it with the real credential`;
   // A program that has sent nothing may have something to send, as git.
   return headers.authorization === undefined
-    ? new BrokerRefusal(401, sent)
-    : new BrokerRefusal(403, `other credentials are not allowed for this host: ${sent}`);
+    ? new BrokerRejection(401, sent)
+    : new BrokerRejection(403, `other credentials are not allowed for this host: ${sent}`);
 }

@@ -23,7 +23,7 @@ const MAX_SIGNED_BYTES = 32 * 1024 * 1024;
 
 /**
  * @param source its body. @param origin `https://host:port`
- * @throws BrokerRefusal for a signature that cannot be made, VaultError for a body that is too large for one
+ * @throws BrokerRejection for a signature that cannot be made, VaultError for a body that is too large for one
  */
 export async function fillIn(
   head: RequestHead,

@@ -1,7 +1,7 @@
 // Redacts WebSocket, gRPC and AWS event streams message by message. Delivery depends only on lengths: a delay
 // after a partial match would stall the protocol, and reveal the credential one character at a time.
 import { Transform } from "node:stream";
-import type { AnswerCleaner } from "./answer-cleaner.ts";
+import type { ResponseCleaner } from "./response-cleaner.ts";
 
 /** The withheld end of an incomplete message. It exceeds any escaped credential of realistic size. */
 const OVERLAP_BYTES = 256 * 1024;
@@ -19,11 +19,11 @@ type ReadHeader = (bytes: Buffer) => Frame | undefined;
 
 /** The unsent part of one message. */
 class PendingMessage {
-  readonly #cleaner: AnswerCleaner;
+  readonly #cleaner: ResponseCleaner;
   #buffer = EMPTY;
   #length = 0;
 
-  constructor(cleaner: AnswerCleaner) {
+  constructor(cleaner: ResponseCleaner) {
     this.#cleaner = cleaner;
   }
 
@@ -48,7 +48,7 @@ class PendingMessage {
  * @param acrossFrames also searches each chunk as a whole, in case the client chose the content type and
  * lengths
  */
-function framedStream(readHeader: ReadHeader, acrossFrames?: AnswerCleaner): Transform {
+function framedStream(readHeader: ReadHeader, acrossFrames?: ResponseCleaner): Transform {
   let rest = EMPTY;
   let frame: Frame | undefined;
   let missing = 0;
@@ -89,7 +89,7 @@ export function hasGrpcFraming(contentType: string): boolean {
   return /^application\/(grpc|grpc-web|connect(?=\+))\s*($|[+;])/i.test(contentType);
 }
 
-export function grpcCleaner(cleaner: AnswerCleaner): Transform {
+export function grpcCleaner(cleaner: ResponseCleaner): Transform {
   const message = new PendingMessage(cleaner);
   return framedStream((bytes) => {
     if (bytes.length < GRPC_HEADER_BYTES) return undefined;
@@ -110,7 +110,7 @@ export function isAwsEventStream(contentType: string): boolean {
 /** An event starts with its total length. AWS limits the payload to 24 MiB. */
 const AWS_EVENT = { lengthBytes: 4, minBytes: 16, maxBytes: 32 * 2 ** 20 };
 
-export function awsEventCleaner(cleaner: AnswerCleaner): Transform {
+export function awsEventCleaner(cleaner: ResponseCleaner): Transform {
   const message = new PendingMessage(cleaner);
   return framedStream((bytes) => {
     if (bytes.length < AWS_EVENT.lengthBytes) return undefined;
@@ -126,7 +126,7 @@ const [FIN, RESERVED, OPCODE, CONTROL, MASKED, CONTINUATION] = [0x80, 0x70, 0x0f
 const [LENGTH_16, LENGTH_64] = [126, 127];
 
 /** Joins and splits fragments, as RFC 6455 §5.4 allows, so that a credential cannot hide across them. */
-export function webSocketCleaner(cleaner: AnswerCleaner): Transform {
+export function webSocketCleaner(cleaner: ResponseCleaner): Transform {
   const [data, control] = [new PendingMessage(cleaner), new PendingMessage(cleaner)];
   let isInMessage = false;
   let nextOpcode = CONTINUATION;

@@ -1,7 +1,7 @@
 // Signs a request to AWS anew. There the key never travels: it signs the whole request, so a placeholder
 // cannot simply be replaced.
 import { type AwsCredentials, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 import type { RequestHead } from "./place-credential.ts";
 
 const SIGNATURE =
@@ -13,7 +13,7 @@ export function signsWholeBody({ headers }: RequestHead): boolean {
 }
 
 /**
- * @param body only if `signsWholeBody`. @returns the headers. @throws BrokerRefusal for a signature of
+ * @param body only if `signsWholeBody`. @returns the headers. @throws BrokerRejection for a signature of
  * another kind
  */
 export async function signedAnew(
@@ -23,12 +23,12 @@ export async function signedAnew(
 ): Promise<Readonly<Record<string, string>>> {
   const [, region = "", service = "", names = ""] = SIGNATURE.exec(headers.authorization ?? "") ?? [];
   if (names === "")
-    throw new BrokerRefusal(
+    throw new BrokerRejection(
       400,
       "the request must have an AWS4-HMAC-SHA256 signature in the Authorization header",
     );
   if (headers["x-amz-content-sha256"]?.startsWith("STREAMING-AWS4-"))
-    throw new BrokerRefusal(
+    throw new BrokerRejection(
       400,
       "signed chunks are not supported: disable payload signing (chunked encoding) in the client",
     );

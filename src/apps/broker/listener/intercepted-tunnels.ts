@@ -53,13 +53,13 @@ export class InterceptedTunnels {
     const secured = new TunnelSocket(socket, connection, context);
     this.#open.add(secured);
     secured.once("close", () => this.#open.delete(secured));
-    const refuse = (reason: string): void => {
+    const reject = (reason: string): void => {
       this.#logger.info("tunnel closed before its first request", { host, reason });
       secured.destroy();
     };
-    const isLate = setTimeout(() => refuse("TLS handshake timed out"), HANDSHAKE_MS);
+    const isLate = setTimeout(() => reject("TLS handshake timed out"), HANDSHAKE_MS);
     const fail = ({ message }: Error): void =>
-      refuse(`TLS handshake failed: check that the application trusts the broker's CA (${message})`);
+      reject(`TLS handshake failed: check that the application trusts the broker's CA (${message})`);
     secured.once("close", () => clearTimeout(isLate));
     secured.once("error", fail);
     secured.once("secure", () => {
@@ -74,7 +74,7 @@ export class InterceptedTunnels {
       // HTTP/2 would keep the streams of a client that has disconnected waiting for their responses.
       if (alpnProtocol === "h2") secured.once("end", () => secured.destroy());
       if (servername && servername.toLowerCase() !== host)
-        refuse(`the TLS server name ${servername} does not match the tunnel's host`);
+        reject(`the TLS server name ${servername} does not match the tunnel's host`);
       else (alpnProtocol === "h2" ? this.#http2 : this.#http1).emit("connection", secured);
     });
   }

@@ -1,14 +1,14 @@
 // Hosts that no service names. They are reached without a credential, and nobody reads what a program says to
 // them.
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 
 /** `public`: not those of private networks. */
 export const OTHER_HOSTS = ["public", "all", "none"] as const;
 export type OtherHosts = (typeof OTHER_HOSTS)[number];
 
-/** @returns the private networks that may be reached. @throws BrokerRefusal */
+/** @returns the private networks that may be reached. @throws BrokerRejection */
 export function networksOf(otherHosts: OtherHosts, host: string): readonly string[] {
   if (otherHosts === "none")
-    throw new BrokerRefusal(403, `${host} matches no service that this application may use`);
+    throw new BrokerRejection(403, `${host} matches no service that this application may use`);
   return otherHosts === "all" ? ["0.0.0.0/0", "::/0"] : [];
 }

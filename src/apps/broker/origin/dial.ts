@@ -4,7 +4,7 @@ import { connect, isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { formatHostPort, withoutBrackets } from "#lib/base/host-port.ts";
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 
 export interface Target {
   /** In lower case; IPv6 without brackets. */
@@ -14,14 +14,14 @@ export interface Target {
 
 const TIMEOUT_MS = 30_000;
 
-/** @throws BrokerRefusal, also that of `lookup` */
+/** @throws BrokerRejection, also that of `lookup` */
 export function dial(target: Target, lookup: LookupFunction): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const socket = connect({ ...target, lookup, noDelay: true, keepAlive: true });
     const fail = (error: Error): void => {
       socket.destroy();
       const reason = `cannot reach ${formatHostPort(target)}: ${error.message}`;
-      reject(error instanceof BrokerRefusal ? error : new BrokerRefusal(502, reason));
+      reject(error instanceof BrokerRejection ? error : new BrokerRejection(502, reason));
     };
     socket.setTimeout(TIMEOUT_MS, () => fail(new Error("connection timed out")));
     socket.once("error", fail);
@@ -40,7 +40,7 @@ export interface ProxyPlace {
   readonly ca?: string | undefined;
 }
 
-/** Asks a proxy for a tunnel. @throws BrokerRefusal with what the proxy says */
+/** Asks a proxy for a tunnel. @throws BrokerRejection with what the proxy says */
 export function dialThrough({ url, ca }: ProxyPlace, target: Target): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = new URL(url);
   const place = {
@@ -62,7 +62,7 @@ export function dialThrough({ url, ca }: ProxyPlace, target: Target): Promise<Du
     });
     const fail = (reason: string): void => {
       asking.destroy();
-      reject(new BrokerRefusal(502, `the proxy ${place.host}:${place.port} ${reason}`));
+      reject(new BrokerRejection(502, `the proxy ${place.host}:${place.port} ${reason}`));
     };
     asking.once("timeout", () => fail("did not respond"));
     asking.once("error", (error) => fail(`is unreachable: ${error.message}`));

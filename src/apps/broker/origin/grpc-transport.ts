@@ -54,7 +54,7 @@ export class GrpcTransport implements Transport {
         { endStream: body === undefined, signal },
       );
       if (body !== undefined) (body as Readable).pipe(stream);
-      return await answerOf(stream);
+      return await responseOf(stream);
     } catch (error) {
       const reason = `no HTTP/2 response: ${(error as Error).message}`;
       throw new TransportError({
@@ -120,7 +120,7 @@ const INTERRUPTED = {
   "grpc-message": encodeURIComponent("Coffer broker: the host closed the call without a status"),
 };
 
-function answerOf(stream: ClientHttp2Stream): Promise<WireResponse> {
+function responseOf(stream: ClientHttp2Stream): Promise<WireResponse> {
   return new Promise((resolve, reject) => {
     stream.once("error", reject);
     // Node emits no error for a lost connection, or a reset with CANCEL or NO_ERROR.

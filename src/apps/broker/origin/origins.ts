@@ -2,7 +2,7 @@
 // no other.
 import { isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
-import { checkedLookup, isPrivateAddress } from "#integrations/egress/named-by-answers.ts";
+import { checkedLookup, isPrivateAddress } from "#integrations/egress/named-by-responses.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { NodeTransport } from "#lib/client/node-transport.ts";
 import { proxyFor } from "#lib/client/proxy.ts";
@@ -11,7 +11,7 @@ import type { ServerAddress } from "#lib/client/server-address.ts";
 import { systemAuthorities, type TlsSettings } from "#lib/client/tls-settings.ts";
 import { TransportError, type WireRequest, type WireResponse } from "#lib/client/transport.ts";
 import { addressList, includesAddress } from "#lib/http/address-list.ts";
-import { BrokerRefusal } from "../broker-refusal.ts";
+import { BrokerRejection } from "../broker-rejection.ts";
 import { dial, dialThrough, type Target } from "./dial.ts";
 import { GrpcTransport } from "./grpc-transport.ts";
 
@@ -49,7 +49,7 @@ export class Origins {
     this.#tls = furtherCa === "" ? {} : { caBytes: utf8([...systemAuthorities(), furtherCa].join("\n")) };
   }
 
-  /** @throws TransportError, BrokerRefusal for an address that may not be reached */
+  /** @throws TransportError, BrokerRejection for an address that may not be reached */
   async send(request: WireRequest, owner: Owner, isGrpc: boolean): Promise<WireResponse> {
     const { address } = request;
     accessTo(owner.networks).require(address.host);
@@ -65,7 +65,7 @@ export class Origins {
     });
   }
 
-  /** A connection on which nothing is read. @throws BrokerRefusal */
+  /** A connection on which nothing is read. @throws BrokerRejection */
   async dial(target: Target, networks: readonly string[]): Promise<Duplex> {
     const access = accessTo(networks);
     access.require(target.host);
@@ -112,7 +112,7 @@ export class Origins {
  */
 interface NetworkAccess {
   readonly lookup: LookupFunction;
-  /** Names are checked when they are resolved, addresses here. @throws BrokerRefusal */
+  /** Names are checked when they are resolved, addresses here. @throws BrokerRejection */
   require(host: string): void;
 }
 
@@ -121,15 +121,15 @@ function accessTo(networks: readonly string[]): NetworkAccess {
   const named = addressList(networks);
   const mayReach = (address: string): boolean =>
     !isPrivateAddress(address) || includesAddress(named, address);
-  const refusal = (host: string) =>
-    new BrokerRefusal(
+  const rejection = (host: string) =>
+    new BrokerRejection(
       403,
       `${host} resolves to a private, loopback or link-local address: add its network to the service's allowed_addresses`,
     );
   return {
-    lookup: checkedLookup(mayReach, refusal),
+    lookup: checkedLookup(mayReach, rejection),
     require(host) {
-      if (isIP(host) !== 0 && !mayReach(host)) throw refusal(host);
+      if (isIP(host) !== 0 && !mayReach(host)) throw rejection(host);
     },
   };
 }

@@ -11,7 +11,7 @@ export interface RelayOptions {
   /** With the program's token. */
   readonly proxy: ProxyPlace;
   readonly admits: (socket: Socket) => Promise<boolean>;
-  readonly onRefused: (reason: string) => void;
+  readonly onRejected: (reason: string) => void;
 }
 
 export class Relay implements AsyncDisposable {
@@ -25,7 +25,7 @@ export class Relay implements AsyncDisposable {
     this.port = (server.address() as AddressInfo).port;
   }
 
-  static async start({ proxy, admits, onRefused }: RelayOptions): Promise<Relay> {
+  static async start({ proxy, admits, onRejected }: RelayOptions): Promise<Relay> {
     const open = new Set<Socket>();
     const server = createServer({ noDelay: true, allowHalfOpen: true }, async (socket) => {
       open.add(socket);
@@ -38,7 +38,7 @@ export class Relay implements AsyncDisposable {
         pipeline(socket, tunnel, () => {});
         pipeline(tunnel, socket, () => {});
       } catch (error) {
-        onRefused((error as Error).message);
+        onRejected((error as Error).message);
         fail();
       }
     });

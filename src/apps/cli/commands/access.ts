@@ -57,8 +57,8 @@ const list = defineCommand({
   async run(call) {
     const { own, all } = call.flags;
     const query = own || all ? [] : [["open", "true"] as const];
-    const answer = await call.list("Error listing requests", own ? OWN : ALL, query);
-    const { keys, key_info: info } = answer?.data ?? {};
+    const response = await call.list("Error listing requests", own ? OWN : ALL, query);
+    const { keys, key_info: info } = response?.data ?? {};
     const requests = (Array.isArray(keys) ? keys : []).map((id: Json): JsonObject => {
       const one = isJsonObject(info) ? info[plainText(id)] : undefined;
       return { id, ...(isJsonObject(one) && one) };
@@ -125,8 +125,8 @@ async function send(call: Call<FlagSet>, path: string, failure: string, body: Se
   const given = Object.fromEntries(
     Object.entries(body).filter(([, value]) => value !== undefined),
   ) as JsonObject;
-  const answer = await call.post(failure, path, given);
-  return await printData(call, answer?.data ?? {});
+  const response = await call.post(failure, path, given);
+  return await printData(call, response?.data ?? {});
 }
 
 function textOf(value: Json | undefined): string {

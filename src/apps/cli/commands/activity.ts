@@ -53,8 +53,8 @@ export const activity = defineCommand({
     for (let next = before; events.length < limit; next = plainText(last.next)) {
       const rest = { limit: `${limit - events.length}`, ...(next !== "" && { before: next }) };
       const left: Query = [...query, ...Object.entries(rest)];
-      const answer = await call.read("Error searching the audit logs", "sys/internal/ui/activity", left);
-      last = answer?.data ?? {};
+      const response = await call.read("Error searching the audit logs", "sys/internal/ui/activity", left);
+      last = response?.data ?? {};
       events.push(...objectsIn(last.events));
       for (const { node, file, advice } of objectsIn(last.gaps))
         gaps.add(`${[node, file].filter(Boolean).map(plainText).join(" ")}: ${plainText(advice)}`);

@@ -70,8 +70,8 @@ const enable = defineCommand({
     const path = cleanPath(call.flags.path ?? type);
     const options = await readDataArguments(call.terminal, call.args.slice(1));
     const body = { type, description: call.flags.description ?? "", options, local: call.flags.local };
-    const answer = await call.write("Error enabling audit device", `sys/audit/${path}`, body);
-    printSuccess(call, answer, `Success! Enabled the ${type} audit device at: ${path}/`);
+    const response = await call.write("Error enabling audit device", `sys/audit/${path}`, body);
+    printSuccess(call, response, `Success! Enabled the ${type} audit device at: ${path}/`);
   },
 });
 
@@ -85,8 +85,8 @@ const disable = defineCommand({
   predict: ["audit device"],
   async run(call) {
     const path = cleanPath(call.argument(0));
-    const answer = await call.delete("Error disabling audit device", `sys/audit/${path}`);
-    printSuccess(call, answer, `Success! Disabled audit device (if it was enabled) at: ${path}/`);
+    const response = await call.delete("Error disabling audit device", `sys/audit/${path}`);
+    printSuccess(call, response, `Success! Disabled audit device (if it was enabled) at: ${path}/`);
   },
 });
 

@@ -23,9 +23,9 @@ export const list = defineCommand({
   flags: { detailed: switchFlag("Show TTLs, token types, versions and more.") },
   output: "format",
   async run(call) {
-    const answer = await call.readExisting("Error listing enabled authentications", "sys/auth");
-    if (answer?.data === undefined) throw new CliError("the server returned no auth methods", 2);
-    return await printMounts(call, answer.data, { detailed: call.flags.detailed, kind: "auth" });
+    const response = await call.readExisting("Error listing enabled authentications", "sys/auth");
+    if (response?.data === undefined) throw new CliError("the server returned no auth methods", 2);
+    return await printMounts(call, response.data, { detailed: call.flags.detailed, kind: "auth" });
   },
 });
 
@@ -42,8 +42,12 @@ const enable = defineCommand({
   predict: [CATALOG.flatMap(({ kind, type }) => (kind === "auth" ? [type] : []))],
   async run(call) {
     const mount = newMount(call.argument(0).trim(), call.flags);
-    const answer = await call.post(`Error enabling ${mount.type} auth`, `sys/auth/${mount.path}`, mount.body);
-    printSuccess(call, answer, `Success! Enabled ${mount.type} auth method at: ${mount.path}/`);
+    const response = await call.post(
+      `Error enabling ${mount.type} auth`,
+      `sys/auth/${mount.path}`,
+      mount.body,
+    );
+    printSuccess(call, response, `Success! Enabled ${mount.type} auth method at: ${mount.path}/`);
   },
 });
 
@@ -79,8 +83,12 @@ const tune = defineCommand({
       ...tuneBody(flags),
       ...(Object.keys(lockout).length === 0 ? {} : { user_lockout_config: lockout }),
     };
-    const answer = await call.post(`Error tuning auth method ${path}/`, `sys/mounts/auth/${path}/tune`, body);
-    printSuccess(call, answer, `Success! Tuned the auth method at: ${path}/`);
+    const response = await call.post(
+      `Error tuning auth method ${path}/`,
+      `sys/mounts/auth/${path}/tune`,
+      body,
+    );
+    printSuccess(call, response, `Success! Tuned the auth method at: ${path}/`);
   },
 });
 

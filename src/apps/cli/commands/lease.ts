@@ -16,7 +16,7 @@ const lookup = defineCommand({
   async run(call) {
     const id = call.argument(0).trim();
     const what = `error looking up lease id ${id}`;
-    const envelope = await call.requestAnswer(what, (client) =>
+    const envelope = await call.requestResponse(what, (client) =>
       client.write("sys/leases/lookup", { lease_id: id }),
     );
     return await printEnvelope(call, envelope);
@@ -33,7 +33,7 @@ const renew = defineCommand({
   async run(call) {
     const id = call.argument(0).trim();
     const increment = Number(parseDurationSeconds(call.flags.increment ?? ""));
-    const envelope = await call.requestAnswer(`Error renewing ${id}`, (client) =>
+    const envelope = await call.requestResponse(`Error renewing ${id}`, (client) =>
       client.write("sys/leases/renew", { lease_id: id, increment }),
     );
     return await printEnvelope(call, envelope);
@@ -68,31 +68,31 @@ const revoke = defineCommand({
       call.warn(
         "Warning! Force-removing leases can cause the server to become out of sync with secret engines!",
       );
-      const answer = await call.write(
+      const response = await call.write(
         `Error force revoking leases with prefix ${id}`,
         `sys/leases/revoke-force/${id}`,
       );
-      printOutcome(call, answer, `Success! Force revoked any leases with prefix: ${id}`);
+      printOutcome(call, response, `Success! Force revoked any leases with prefix: ${id}`);
     } else if (prefix) {
-      const answer = await call.write(
+      const response = await call.write(
         `Error revoking leases with prefix ${id}`,
         `sys/leases/revoke-prefix/${id}`,
         { sync },
       );
-      printOutcome(call, answer, sync ? `Success! Revoked any leases with prefix: ${id}` : QUEUED);
+      printOutcome(call, response, sync ? `Success! Revoked any leases with prefix: ${id}` : QUEUED);
     } else {
-      const answer = await call.write(`Error revoking lease ${id}`, "sys/leases/revoke", {
+      const response = await call.write(`Error revoking lease ${id}`, "sys/leases/revoke", {
         lease_id: id,
         sync,
       });
-      printOutcome(call, answer, sync ? `Success! Revoked lease: ${id}` : QUEUED);
+      printOutcome(call, response, sync ? `Success! Revoked lease: ${id}` : QUEUED);
     }
   },
 });
 
 /** The server may respond before it is finished. It then says so in a warning. */
-function printOutcome(call: Call<FlagSet>, answer: Envelope | undefined, done: string): void {
-  if (answer?.warnings?.length) printWarnings(call, answer.warnings);
+function printOutcome(call: Call<FlagSet>, response: Envelope | undefined, done: string): void {
+  if (response?.warnings?.length) printWarnings(call, response.warnings);
   else call.say(done);
 }
 

@@ -41,8 +41,8 @@ export function disableCommand({ name, listPath, prediction }: MountKind, texts:
     predict: [prediction],
     async run(call) {
       const path = cleanPath(call.argument(0));
-      const answer = await call.delete(`Error disabling ${name} at ${path}/`, `${listPath}/${path}`);
-      printSuccess(call, answer, `Success! Disabled the ${name} (if it existed) at: ${path}/`);
+      const response = await call.delete(`Error disabling ${name} at ${path}/`, `${listPath}/${path}`);
+      printSuccess(call, response, `Success! Disabled the ${name} (if it existed) at: ${path}/`);
     },
   });
 }
@@ -85,8 +85,8 @@ async function moveMount(call: Call<FlagSet>, { name, prefix }: MountKind): Prom
 }
 
 async function moveStatus(call: Call<FlagSet>, id: string, failure: string): Promise<JsonObject> {
-  const answer = await call.read(failure, `sys/remount/status/${id}`);
-  const info = answer?.data?.migration_info;
+  const response = await call.read(failure, `sys/remount/status/${id}`);
+  const info = response?.data?.migration_info;
   if (!isJsonObject(info)) throw new CliError(`the server has no record of migration ${id}`, 2);
   return info;
 }

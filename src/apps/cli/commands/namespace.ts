@@ -18,10 +18,10 @@ const create = defineCommand({
   async run(call) {
     const path = cleanPath(call.argument(0));
     const body = { custom_metadata: call.flags["custom-metadata"] };
-    const answer = await call.post("Error creating namespace", `sys/namespaces/${path}`, body);
-    if (answer?.data === undefined)
+    const response = await call.post("Error creating namespace", `sys/namespaces/${path}`, body);
+    if (response?.data === undefined)
       throw new CliError("Error creating namespace: the server's response is empty", 2);
-    return await printData(call, answer.data);
+    return await printData(call, response.data);
   },
 });
 
@@ -51,10 +51,10 @@ const lookup = defineCommand({
   examples: [["Look up a namespace:", "namespace lookup team-a"]],
   async run(call) {
     const path = cleanPath(call.argument(0));
-    const answer = await call.read("Error looking up namespace", `sys/namespaces/${path}`);
-    if (answer?.data === undefined) throw new CliError("Namespace not found", 2);
-    printWarnings(call, answer.warnings);
-    return await printData(call, answer.data);
+    const response = await call.read("Error looking up namespace", `sys/namespaces/${path}`);
+    if (response?.data === undefined) throw new CliError("Namespace not found", 2);
+    printWarnings(call, response.warnings);
+    return await printData(call, response.data);
   },
 });
 
@@ -78,11 +78,11 @@ export const patch = defineCommand({
     const changes = { ...call.flags["custom-metadata"], ...Object.fromEntries(removed) };
     if (Object.keys(changes).length === 0)
       throw new CliError("Must supply -custom-metadata or -remove-custom-metadata");
-    const answer = await call.patch("Error patching namespace", `sys/namespaces/${path}`, {
+    const response = await call.patch("Error patching namespace", `sys/namespaces/${path}`, {
       custom_metadata: changes,
     });
-    if (answer?.data === undefined) throw new CliError("Namespace not found", 2);
-    return await printData(call, answer.data);
+    if (response?.data === undefined) throw new CliError("Namespace not found", 2);
+    return await printData(call, response.data);
   },
 });
 
@@ -99,14 +99,14 @@ const deleteNamespace = defineCommand({
   output: "plain",
   async run(call) {
     const path = cleanPath(call.argument(0));
-    const answer = await call.delete(
+    const response = await call.delete(
       "Error deleting namespace",
       `sys/namespaces/${path}`,
       call.flags.force ? [["force", "true"]] : [],
     );
-    if (answer?.data === undefined) call.say(`Success! Namespace deleted at: ${path}/`);
+    if (response?.data === undefined) call.say(`Success! Namespace deleted at: ${path}/`);
     else call.say(`Success! Namespace deletion scheduled: ${path}/`);
-    printWarnings(call, answer?.warnings);
+    printWarnings(call, response?.warnings);
   },
 });
 
@@ -118,11 +118,11 @@ const lock = defineCommand({
   async run(call) {
     const path = cleanPath(call.args[0] ?? "");
     const target = `sys/namespaces/api-lock/lock${path === "" ? "" : `/${path}`}`;
-    const answer = await call.write("Error locking namespace", target);
-    if (answer?.data === undefined)
+    const response = await call.write("Error locking namespace", target);
+    if (response?.data === undefined)
       throw new CliError("Error locking namespace: the server's response is empty", 2);
-    if (!call.isHumanReadable) return await printData(call, answer.data);
-    call.say(`Unlock Key: ${plainText(answer.data.unlock_key)}
+    if (!call.isHumanReadable) return await printData(call, response.data);
+    call.say(`Unlock Key: ${plainText(response.data.unlock_key)}
 
 Namespace is now locked. Please securely store the unlock key printed above.
 You must supply it to re-enable access to the namespace; without it, only a
@@ -141,12 +141,12 @@ const unlock = defineCommand({
     const path = cleanPath(call.args[0] ?? "");
     const key = call.shared["unlock-key"];
     const target = `sys/namespaces/api-lock/unlock${path === "" ? "" : `/${path}`}`;
-    const answer = await call.write(
+    const response = await call.write(
       "Error unlocking namespace",
       target,
       key === undefined ? {} : { unlock_key: key },
     );
-    printSuccess(call, answer, "Success! Unlocked the namespace");
+    printSuccess(call, response, "Success! Unlocked the namespace");
   },
 });
 

@@ -1,7 +1,7 @@
 // `plugin`: the catalog of secrets engines, auth methods and databases.
 import { type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { definedMembers, isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Query } from "#lib/client/server-address.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
@@ -95,13 +95,13 @@ const info = defineCommand({
   async run(call) {
     const { version } = call.flags;
     const name = call.argument(1).trim();
-    const answer = await call.read(
+    const response = await call.read(
       `Error reading plugin named ${name}`,
       catalogPath(call),
       version === undefined ? [] : [["version", version]],
     );
-    if (answer?.data === undefined) throw new CliError(`No plugin found: ${name}`, 2);
-    return await printData(call, answer.data);
+    if (response?.data === undefined) throw new CliError(`No plugin found: ${name}`, 2);
+    return await printData(call, response.data);
   },
 });
 
@@ -130,8 +130,8 @@ const register = defineCommand({
       env: flags.env.length === 0 ? undefined : flags.env,
       version: flags.version,
     });
-    const answer = await call.write(`Error registering plugin ${name}`, catalogPath(call), body);
-    printSuccess(call, answer, `Success! Registered plugin: ${name}`);
+    const response = await call.write(`Error registering plugin ${name}`, catalogPath(call), body);
+    printSuccess(call, response, `Success! Registered plugin: ${name}`);
   },
 });
 
@@ -155,9 +155,9 @@ const deregister = defineCommand({
     }
     if (found === "built in")
       throw new CliError(`${shown}) is a builtin plugin and cannot be deregistered`, 2);
-    const answer = await call.delete(`Error deregistering plugin named ${name}`, catalogPath(call), query);
+    const response = await call.delete(`Error deregistering plugin named ${name}`, catalogPath(call), query);
     const isCertain = found === "registered" ? "" : " (if it was registered)";
-    printSuccess(call, answer, `Success! Deregistered plugin${isCertain}: ${name}`);
+    printSuccess(call, response, `Success! Deregistered plugin${isCertain}: ${name}`);
   },
 });
 
@@ -198,12 +198,12 @@ const reload = defineCommand({
       throw new CliError("Must specify exactly one of -plugin or -mounts");
     if (type !== undefined && plugin === undefined) throw new CliError("-type requires -plugin");
     const body = definedMembers({ plugin, scope, mounts: mounts.length === 0 ? undefined : mounts });
-    const answer = await call.request("Error reloading plugin/mounts", (client) =>
+    const response = await call.request("Error reloading plugin/mounts", (client) =>
       type === undefined
         ? client.write("sys/plugins/reload/backend", body)
         : client.write(`sys/plugins/reload/${type}/${plugin}`, definedMembers({ scope })),
     );
-    const id = answer?.data?.reload_id;
+    const id = response?.data?.reload_id;
     const what = plugin === undefined ? `mounts: ${mounts.join(", ")}` : `plugin: ${plugin}`;
     if (scope === "global" && id !== undefined)
       call.say(`Success! Reloading ${what}, reload_id: ${String(id)}`);

@@ -1,8 +1,8 @@
 // `recover`: compares a loaded snapshot with the live data, and recovers secrets, folders, policies and
 // mounts.
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";
@@ -160,8 +160,8 @@ interface Difference {
 }
 
 async function differenceAt(call: RecoverCall, id: string, path: string): Promise<Difference> {
-  const answer = await call.read(`Error comparing ${path}`, `${LOADED}/${id}/compare`, [["path", path]]);
-  const { deleted, added, changed, lost_versions: lost, is_complete: isComplete } = answer?.data ?? {};
+  const response = await call.read(`Error comparing ${path}`, `${LOADED}/${id}/compare`, [["path", path]]);
+  const { deleted, added, changed, lost_versions: lost, is_complete: isComplete } = response?.data ?? {};
   const byPath = isJsonObject(changed) ? Object.entries(changed) : [];
   return {
     deleted: textsOf(deleted),

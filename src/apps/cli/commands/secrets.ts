@@ -17,9 +17,9 @@ export const list = defineCommand({
   flags: { detailed: switchFlag("Show TTLs, options, versions and more.") },
   output: "format",
   async run(call) {
-    const answer = await call.readExisting("Error listing secrets engines", "sys/mounts");
-    if (answer?.data === undefined) throw new CliError("the server returned no mounts", 2);
-    return await printMounts(call, answer.data, { detailed: call.flags.detailed, kind: "secrets" });
+    const response = await call.readExisting("Error listing secrets engines", "sys/mounts");
+    if (response?.data === undefined) throw new CliError("the server returned no mounts", 2);
+    return await printMounts(call, response.data, { detailed: call.flags.detailed, kind: "secrets" });
   },
 });
 
@@ -40,8 +40,8 @@ const enable = defineCommand({
   ],
   async run(call) {
     const mount = newMount(call.argument(0).trim(), call.flags);
-    const answer = await call.post("Error enabling", `sys/mounts/${mount.path}`, mount.body);
-    printSuccess(call, answer, `Success! Enabled the ${mount.type} secrets engine at: ${mount.path}/`);
+    const response = await call.post("Error enabling", `sys/mounts/${mount.path}`, mount.body);
+    printSuccess(call, response, `Success! Enabled the ${mount.type} secrets engine at: ${mount.path}/`);
   },
 });
 
@@ -56,12 +56,12 @@ const tune = defineCommand({
   predict: ["secret mount"],
   async run(call) {
     const path = cleanPath(call.argument(0));
-    const answer = await call.post(
+    const response = await call.post(
       `Error tuning secrets engine ${path}/`,
       `sys/mounts/${path}/tune`,
       tuneBody(call.flags),
     );
-    printSuccess(call, answer, `Success! Tuned the secrets engine at: ${path}/`);
+    printSuccess(call, response, `Success! Tuned the secrets engine at: ${path}/`);
   },
 });
 

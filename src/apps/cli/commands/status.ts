@@ -1,7 +1,7 @@
 // `status`: whether a server is sealed, and which node leads. Scripts read this output and the exit code.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, type Json, type JsonObject, numberOf, objectOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";

@@ -73,7 +73,7 @@ const create = defineCommand({
       entity_alias: flags["entity-alias"],
     });
     const path = flags.role === undefined ? "auth/token/create" : `auth/token/create/${flags.role}`;
-    const envelope = await call.requestAnswer("Error creating token", (client) => client.post(path, body));
+    const envelope = await call.requestResponse("Error creating token", (client) => client.post(path, body));
     return await printEnvelope(call, envelope);
   },
 });
@@ -111,7 +111,7 @@ const lookup = defineCommand({
   async run(call) {
     const token = tokenArgument(call.args, call.flags.accessor);
     const [path, body] = tokenRequest("auth/token/lookup", token, call.flags.accessor);
-    const envelope = await call.requestAnswer("Error looking up token", (client) =>
+    const envelope = await call.requestResponse("Error looking up token", (client) =>
       token === undefined ? client.read(path) : client.post(path, body),
     );
     return await printEnvelope(call, envelope);
@@ -136,7 +136,7 @@ const renew = defineCommand({
     const token = tokenArgument(call.args, call.flags.accessor);
     const increment = Number(parseDurationSeconds(call.flags.increment ?? ""));
     const [path, body] = tokenRequest("auth/token/renew", token, call.flags.accessor);
-    const envelope = await call.requestAnswer("Error renewing token", (client) =>
+    const envelope = await call.requestResponse("Error renewing token", (client) =>
       client.write(path, { ...body, increment }),
     );
     const granted = envelope.auth?.leaseDurationSeconds ?? increment;
@@ -179,8 +179,8 @@ const revoke = defineCommand({
     await delay(afterMs);
     const { accessor, mode, self } = call.flags;
     const { path, body } = revocation({ token: call.args[0]?.trim(), accessor, mode, self });
-    const answer = await call.write("Error revoking token", path, body);
-    printSuccess(call, answer, "Success! Revoked token (if it existed)");
+    const response = await call.write("Error revoking token", path, body);
+    printSuccess(call, response, "Success! Revoked token (if it existed)");
   },
 });
 
@@ -218,8 +218,8 @@ const capabilities = defineCommand({
     const path = second ?? first;
     const token = second === undefined ? undefined : first;
     const [target, body] = tokenRequest("sys/capabilities", token, call.flags.accessor);
-    const answer = await call.post("Error listing capabilities", target, { ...body, paths: [path] });
-    const list = answer?.data?.[path] ?? answer?.data?.capabilities;
+    const response = await call.post("Error listing capabilities", target, { ...body, paths: [path] });
+    const list = response?.data?.[path] ?? response?.data?.capabilities;
     if (!Array.isArray(list)) throw new CliError("No capabilities found", 2);
     const capabilities = list.map((capability) => plainText(capability)).sort();
     if (call.format !== "table") return await printValue(call, capabilities);

@@ -44,10 +44,10 @@ function importing(
       if (mount === undefined) throw new CliError(`"${path}" is not a key: use the form transit/keys/NAME`);
       const material = await readMaterial(call.terminal, call.argument(1));
       const options = await readDataArguments(call.terminal, call.args.slice(2));
-      const answer = await call.requestAnswer("Error reading the wrapping key", (client) =>
+      const response = await call.requestResponse("Error reading the wrapping key", (client) =>
         client.read(`${mount}/wrapping_key`),
       );
-      const ciphertext = wrapFor(String(answer.data?.public_key), material);
+      const ciphertext = wrapFor(String(response.data?.public_key), material);
       const importing = call.write(`Error importing ${path}`, `${path}/${operation}`, {
         ...options,
         ciphertext,

@@ -78,6 +78,6 @@ export function requireSomebody(call: Call<FlagSet>, { yes, plan }: Confirmation
 
 /** @param question such as `Import this?` @throws CliError after Ctrl-C */
 export async function isConfirmed(call: Call<FlagSet>, question: string): Promise<boolean> {
-  const answer = await call.terminal.ask({ text: `\n${question} [y/N] `, hidden: false });
-  return /^y(es)?$/i.test(answer.trim());
+  const response = await call.terminal.ask({ text: `\n${question} [y/N] `, hidden: false });
+  return /^y(es)?$/i.test(response.trim());
 }

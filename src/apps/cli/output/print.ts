@@ -101,18 +101,18 @@ export function printWarnings(call: AnyCall, warnings: readonly string[] | undef
 }
 
 /** For commands without -format: the server's warnings, then what was done. */
-export function printSuccess(call: AnyCall, answer: Envelope | undefined, sentence: string): void {
-  printWarnings(call, answer?.warnings);
+export function printSuccess(call: AnyCall, response: Envelope | undefined, sentence: string): void {
+  printWarnings(call, response?.warnings);
   call.say(sentence);
 }
 
 /** For commands with -format: the answer to a write, or what was done without one. */
 export async function printResult(
   call: AnyCall,
-  answer: Envelope | undefined,
+  response: Envelope | undefined,
   sentence: string,
 ): Promise<undefined> {
-  if (answer !== undefined) return await printEnvelope(call, answer);
+  if (response !== undefined) return await printEnvelope(call, response);
   printDone(call, sentence);
 }
 

@@ -5,7 +5,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Server, ServerCredentials, type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
 import type { Logger } from "#lib/base/logger.ts";
 import { COFFER_VERSION } from "#lib/base/version.ts";
-import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
 import {
@@ -52,13 +52,13 @@ export class CsiProvider {
     this.#server.addService(
       { version: method("Version"), mount: method("Mount") },
       {
-        version: this.#answering((bytes) => {
+        version: this.#responding((bytes) => {
           fromBinary(VersionRequestSchema, bytes);
           const runtime = { runtimeName: PROVIDER_NAME, runtimeVersion: COFFER_VERSION };
-          const answer = create(VersionResponseSchema, { version: "v1alpha1", ...runtime });
-          return toBinary(VersionResponseSchema, answer);
+          const response = create(VersionResponseSchema, { version: "v1alpha1", ...runtime });
+          return toBinary(VersionResponseSchema, response);
         }),
-        mount: this.#answering(async (bytes) =>
+        mount: this.#responding(async (bytes) =>
           toBinary(MountResponseSchema, await this.#mount(fromBinary(MountRequestSchema, bytes))),
         ),
       },
@@ -86,9 +86,9 @@ export class CsiProvider {
     clearTimeout(timer);
   }
 
-  #answering(answer: (bytes: Buffer) => Uint8Array | Promise<Uint8Array>) {
+  #responding(handle: (bytes: Buffer) => Uint8Array | Promise<Uint8Array>) {
     return (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void => {
-      void (async () => answer(call.request))().then(
+      void (async () => handle(call.request))().then(
         (bytes) => respond(null, Buffer.from(bytes)),
         (error: unknown) => respond({ code: codeOf(error), details: reasonInOneLine(error) }),
       );

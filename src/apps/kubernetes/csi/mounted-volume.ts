@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { Backoff } from "#apps/agent/process/backoff.ts";
 import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { reasonInOneLine } from "#lib/client/answer.ts";
+import { reasonInOneLine } from "#lib/client/response.ts";
 import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
 import type { MountRequest } from "./mount-request.ts";
 import type { PodLogin, PodLogins } from "./pod-logins.ts";

@@ -3,7 +3,7 @@
 import { lstatSync, readFileSync, renameSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { reasonInOneLine } from "#lib/client/answer.ts";
+import { reasonInOneLine } from "#lib/client/response.ts";
 import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
 import { type MountRequest, readMountRequest } from "./mount-request.ts";
 import { type FileVersion, MountedVolume } from "./mounted-volume.ts";

@@ -36,7 +36,7 @@ function contentOf(
   { field, encoding, question }: Pick<WantedFile, "field" | "encoding" | "question">,
   envelope: Envelope,
 ): Uint8Array {
-  if (field === "") return utf8(stringifyJson(answerOf(envelope)));
+  if (field === "") return utf8(stringifyJson(responseOf(envelope)));
   const { data = {} } = envelope;
   // Engines of kv version 2 have the secret one level deeper.
   const fields = isJsonObject(data.data) ? data.data : data;
@@ -57,7 +57,7 @@ function decoded(text: string, encoding: WantedFile["encoding"]): Uint8Array | u
 }
 
 /** With the members that Vault's clients write. The request's id is empty: same secret, same file. */
-function answerOf({ leaseId, leaseDurationSeconds, renewable, data, warnings }: Envelope) {
+function responseOf({ leaseId, leaseDurationSeconds, renewable, data, warnings }: Envelope) {
   return {
     request_id: "",
     lease_id: leaseId,

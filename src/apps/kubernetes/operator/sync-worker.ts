@@ -4,8 +4,8 @@ import { Backoff, type Limiter, pause } from "#apps/agent/process/backoff.ts";
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
 import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TemplateError } from "#lib/templates/language/template-error.ts";
 import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
 import type { AccessSources } from "./access/hashicorp-access.ts";
@@ -14,8 +14,8 @@ import type { Concerns, ServerSessions } from "./access/server-sessions.ts";
 import { SYNCED_KINDS, WORKED_KINDS, type WorkedKind } from "./cluster/kinds.ts";
 import { type KubernetesObject, pathTo } from "./cluster/objects.ts";
 import { SourceSecrets } from "./cluster/source-secrets.ts";
-import { OTHER_CONTROLLER, Refusal } from "./refusal.ts";
-import type { ResourceCall, SourceAnswer } from "./sources/source.ts";
+import { OTHER_CONTROLLER, Rejection } from "./rejection.ts";
+import type { ResourceCall, SourceResponse } from "./sources/source.ts";
 import { type SyncedResource, syncedResource } from "./synced-resource.ts";
 import { finalize, needsFinalizer } from "./target/finalize.ts";
 import type { Reporter } from "./target/report.ts";
@@ -200,7 +200,7 @@ export class SyncWorker implements Disposable {
     } catch (error) {
       // Its logins are closed.
       if (this.#hasEnded) return undefined;
-      if (error instanceof Refusal && error.reason === OTHER_CONTROLLER) return undefined;
+      if (error instanceof Rejection && error.reason === OTHER_CONTROLLER) return undefined;
       this.#hasFailed = true;
       const waitMs = Math.min(this.#backoff.next(), isOutage(error) ? MAX_OUTAGE_WAIT_MS : MAX_WAIT_MS);
       const outcome = failureOf(error);
@@ -244,15 +244,15 @@ export class SyncWorker implements Disposable {
     const finalizers = needsFinalizer(owner);
     const { resourceVersion } = owner.metadata;
     if (finalizers) await cluster.merge(path, { metadata: { resourceVersion, finalizers } });
-    const answer = await this.#resource.read(call);
+    const response = await this.#resource.read(call);
     this.#paths = paths;
     this.#logins.closeUnused();
     // Another operator may have taken over meanwhile. If not, what the server made for it is still needed.
     while (!this.#hasEnded && !isLeading()) await pause(POSTPONED_MS, this.#end.signal);
     if (this.#hasEnded) return { resyncAfterMs: undefined };
-    const written = await this.#write(owner, answer);
+    const written = await this.#write(owner, response);
     this.#handledChanges = changes;
-    return { resyncAfterMs: answer.resyncAfterMs, ...written };
+    return { resyncAfterMs: response.resyncAfterMs, ...written };
   }
 
   #callFor(owner: KubernetesObject, follow: ResourceCall["follow"]): ResourceCall {
@@ -287,7 +287,7 @@ export class SyncWorker implements Disposable {
 
   async #write(
     owner: KubernetesObject,
-    { data, target: parts, status, isGone, outcome, endReplaced }: SourceAnswer,
+    { data, target: parts, status, isGone, outcome, endReplaced }: SourceResponse,
   ): Promise<{ outcome?: Outcome }> {
     if (outcome) return { outcome };
     if (isGone) {
@@ -341,11 +341,11 @@ function secretNameOf({ spec, metadata }: KubernetesObject): string {
 /** Whether a server was away or busy. Otherwise people have to change something first. */
 function isOutage(error: unknown): boolean {
   if (error instanceof ApiError || error instanceof KubernetesError) return error.status >= 500;
-  return !(error instanceof Refusal || error instanceof TemplateError);
+  return !(error instanceof Rejection || error instanceof TemplateError);
 }
 
 function failureOf(error: unknown): Outcome {
-  const reason = error instanceof Refusal ? error.reason : "VaultClientError";
+  const reason = error instanceof Rejection ? error.reason : "VaultClientError";
   const isDenied = error instanceof ApiError && error.status === 403;
   const isMistyped = error instanceof TypeError && / is not (a function|iterable)$/.test(error.message);
   const advice = isDenied

@@ -6,23 +6,23 @@ import type { WorkedKind } from "./cluster/kinds.ts";
 import { legacyAccess } from "./legacy/legacy-access.ts";
 import { readLegacySecret } from "./legacy/legacy-secret.ts";
 import { endPushSecret, pushSecret } from "./push/push-secret.ts";
-import { Refusal } from "./refusal.ts";
+import { Rejection } from "./rejection.ts";
 import { readDynamicSecret } from "./sources/dynamic-secret.ts";
 import { readExternalSecret } from "./sources/external-secret.ts";
 import { readCertificate } from "./sources/pki-secret.ts";
-import type { ResourceCall, SourceAnswer, SourceCall } from "./sources/source.ts";
+import type { ResourceCall, SourceCall, SourceResponse } from "./sources/source.ts";
 import { readStaticSecret } from "./sources/static-secret.ts";
 import { revokeCreated } from "./target/finalize.ts";
 import { SYNCED } from "./target/resource-status.ts";
 
 export interface SyncedResource {
-  readonly read: (call: ResourceCall) => Promise<SourceAnswer>;
+  readonly read: (call: ResourceCall) => Promise<SourceResponse>;
   /** Revokes or deletes what the resource has created on the server. */
   readonly end?: (call: ResourceCall) => Promise<void>;
 }
 
 export function syncedResource(kind: WorkedKind, sources: AccessSources): SyncedResource {
-  const hashicorp = (read: (call: SourceCall) => Promise<SourceAnswer>): SyncedResource => {
+  const hashicorp = (read: (call: SourceCall) => Promise<SourceResponse>): SyncedResource => {
     const open = async (call: ResourceCall): Promise<SourceCall> => ({
       ...call,
       ...(await call.open(await call.lastly("login", () => hashicorpAccess(sources, call.owner)))),
@@ -65,14 +65,14 @@ export function syncedResource(kind: WorkedKind, sources: AccessSources): Synced
     case "ExternalSecret":
       return {
         read: async (call) => {
-          const answer = await readExternalSecret(call, sources);
+          const response = await readExternalSecret(call, sources);
           const isOnlyChecked = call.owner.spec.target?.creationPolicy === "None";
-          return isOnlyChecked ? { ...answer, data: undefined, outcome: SYNCED } : answer;
+          return isOnlyChecked ? { ...response, data: undefined, outcome: SYNCED } : response;
         },
       };
   }
 }
 
 async function notSupported({ owner: { kind } }: ResourceCall): Promise<never> {
-  throw new Refusal("NotSupported", `${kind} is not supported: create an ExternalSecret in each namespace`);
+  throw new Rejection("NotSupported", `${kind} is not supported: create an ExternalSecret in each namespace`);
 }

@@ -14,7 +14,7 @@ import { type ConfigProblem, formatProblem } from "#lib/config-reader/config-pro
 import { MissingTableError } from "#physical/missing-table.ts";
 import type { SharedStoreSettings } from "#physical/store-types.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { describeLog, LOG_REFUSED } from "#storage/log/describe-log.ts";
+import { describeLog, LOG_REJECTED } from "#storage/log/describe-log.ts";
 import { LEASE_KEY } from "#storage/shared-log/shared-store.ts";
 import { checkMachine } from "./machine.ts";
 
@@ -138,7 +138,7 @@ function checkLog(directory: string): Check {
   const name = "Check Raft Log";
   try {
     for (const line of describeLog(new NodeDisk(), directory))
-      if (line.startsWith(LOG_REFUSED))
+      if (line.startsWith(LOG_REJECTED))
         return {
           name,
           status: "fail",

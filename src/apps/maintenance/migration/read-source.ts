@@ -63,7 +63,7 @@ async function copyOfStore(
   const writes = new ConfirmedWrites({
     store,
     nowMs: () => performance.now(),
-    answered: () => {},
+    responded: () => {},
     mayRepeat: async () => false,
   });
   const log = new StoreLog(store, writes);

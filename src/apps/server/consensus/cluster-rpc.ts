@@ -31,7 +31,7 @@ export class ClusterRpc {
   #main: Rpc<NodeMethods> | undefined;
   #requests: Rpc<PeerMethods>[] = [];
   readonly #watch: PullWatch;
-  readonly #answering = Promise.withResolvers<void>();
+  readonly #responding = Promise.withResolvers<void>();
 
   constructor(ports: ClusterPorts, watch: PullWatch) {
     this.#ports = ports;
@@ -39,10 +39,10 @@ export class ClusterRpc {
   }
 
   /** Starts handling calls, including those that arrived earlier. */
-  answer(methods: ConsensusMethods): void {
+  respond(methods: ConsensusMethods): void {
     this.#main = new Rpc<NodeMethods>(this.#ports.main, methods);
     this.#requests = this.#ports.requests.map((port) => new Rpc<PeerMethods>(port, methods));
-    this.#answering.resolve();
+    this.#responding.resolve();
   }
 
   clusterChanged(view: ClusterView): void {
@@ -73,7 +73,7 @@ export class ClusterRpc {
   /** Creates the state that results from `entry`. Returns its directory once it is complete and durable. */
   async restoreState(entry: RestoreEntry): Promise<string> {
     // At a start the replay of the log may reach the entry before the other threads are connected.
-    await this.#answering.promise;
+    await this.#responding.promise;
     return this.#first.call("restoreState", entry);
   }
 
@@ -159,7 +159,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     applyToJoin: async (applicant) => source.applicants?.submit(applicant),
     // There are none while the store does not respond, which has already been logged.
     applicants: async () => (await source.applicants?.list().catch(() => [])) ?? [],
-    applicantAnswered: async ({ id }) => source.applicants?.remove(id).catch(() => {}),
+    applicantResponded: async ({ id }) => source.applicants?.remove(id).catch(() => {}),
     begin,
     introduce: ({ ids, members: introduction }) => members.introduce(ids, introduction),
     credentialsChanged: ({ pins }) => members.credentialsChanged(pins),

@@ -18,7 +18,7 @@ import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
-import { ProposalAnswers, type ProposalMessage } from "../links/proposal-channel.ts";
+import { type ProposalMessage, ProposalResponses } from "../links/proposal-channel.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import {
   type ConsensusTelemetry,
@@ -57,7 +57,7 @@ export class ConsensusServer {
   readonly #options: ConsensusServerOptions;
   readonly #status: NodeStatus;
   readonly #pulses: LivenessWatch;
-  readonly #links: ProposalAnswers[];
+  readonly #links: ProposalResponses[];
   readonly #threads: ClusterRpc;
   #node: RunningNode | undefined;
   #opened: Opened | undefined;
@@ -76,7 +76,7 @@ export class ConsensusServer {
     this.#status = new NodeStatus(memory.status);
     this.#ticker = new Ticker({ status: this.#status, tick: (everyMs) => this.#tick(everyMs) });
     this.#pulses = new LivenessWatch(memory.liveness);
-    this.#links = ports.map((port) => new ProposalAnswers(port));
+    this.#links = ports.map((port) => new ProposalResponses(port));
     const { data, logger, telemetry } = options;
     this.#threads = new ClusterRpc(clusterPorts, { status: this.#status, meters: telemetry.meters });
     this.#room = new RoomForRestore({ ...data, status: this.#status, logger });
@@ -93,7 +93,7 @@ export class ConsensusServer {
     const { cluster, introduction, incarnation } = data.record;
     const isVerified = await this.#run(cluster && !introduction ? [incarnation] : undefined);
     this.#showNode(opened);
-    this.#answerThreads(opened);
+    this.#respondToThreads(opened);
     for (const link of this.#links)
       link.port.on("message", (message: ProposalMessage) => this.#received(link, message));
     this.#ticker.start(this.#running().log.nextTickMs);
@@ -268,7 +268,7 @@ export class ConsensusServer {
     this.#status.set("otherSites", cluster.mayBeFailedOver ? 1 : 0);
   }
 
-  #answerThreads({ cluster, source }: Opened): void {
+  #respondToThreads({ cluster, source }: Opened): void {
     const methods = clusterMethods({
       node: () => this.#running(),
       source,
@@ -277,7 +277,7 @@ export class ConsensusServer {
       begin: async (ids) => this.#begin(ids),
       lineages: this.#lineages,
     });
-    this.#threads.answer(methods);
+    this.#threads.respond(methods);
     this.#threads.clusterChanged(cluster.view);
   }
 
@@ -325,7 +325,7 @@ export class ConsensusServer {
     this.#options.telemetry.show(figures, (raftId) => cluster.nameOf(raftId));
   }
 
-  #received(link: ProposalAnswers, { proposals, gate, followerGate }: ProposalMessage): void {
+  #received(link: ProposalResponses, { proposals, gate, followerGate }: ProposalMessage): void {
     const node = this.#running();
     node.submit(link, proposals, gate);
     if (followerGate !== undefined) node.requestFollowerRead(link, followerGate);

@@ -17,7 +17,7 @@ import {
   leadsFrom,
   relationOf,
 } from "#cluster/membership/lineage/lineage.ts";
-import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-take-over.ts";
+import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import { type Halt, haltAfterWithdrawal } from "#cluster/membership/node-file.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";

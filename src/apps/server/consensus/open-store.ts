@@ -34,10 +34,10 @@ function revealed(value: unknown): unknown {
 const START_MS = 30_000;
 const AGAIN_MS = 500;
 /** Codes of systems, drivers and PostgreSQL for servers out of reach and for lost connections. */
-const NOT_ANSWERED_CODE =
+const NO_RESPONSE_CODE =
   /^(ECONN\w+|EPIPE|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|TIMEOUT|ENOTFOUND|EAI_AGAIN|UND_\w+|PROTOCOL_\w+|08\w{3}|57P0\d)$/;
 /** The driver of PostgreSQL has no codes for them. */
-const NOT_ANSWERED = /timeout|connection terminated|connection (was )?(closed|lost)|socket hang up/i;
+const NO_RESPONSE = /timeout|connection terminated|connection (was )?(closed|lost)|socket hang up/i;
 
 /** Once, also where nothing may be changed. */
 export function inspectStore(settings: SharedStoreSettings): Promise<SharedStore> {
@@ -70,7 +70,7 @@ export async function whileStarting<T>(
       return await step();
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };
-      const isStarting = NOT_ANSWERED_CODE.test(code) || NOT_ANSWERED.test(message);
+      const isStarting = NO_RESPONSE_CODE.test(code) || NO_RESPONSE.test(message);
       if (!isStarting || performance.now() > untilMs) {
         throw new Error(`storage ${type}: ${message || code}`, { cause: error });
       }

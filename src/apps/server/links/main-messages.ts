@@ -1,7 +1,7 @@
 // The calls between request threads and the main thread.
 
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
-import type { Refusal } from "#cluster/membership/network/refusal-log.ts";
+import type { Rejection } from "#cluster/membership/network/rejection-log.ts";
 import type { NewLineage } from "#cluster/membership/own-membership.ts";
 import type { FailureVerdict, LockedNames, LoginName } from "#core/lockout/failure-counters.ts";
 import type { LockoutRule } from "#core/lockout/lockout-rule.ts";
@@ -13,7 +13,7 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
-import type { AnswerOf, OperationName, TokenQuestion } from "#integrations/pkcs11/token-work.ts";
+import type { OperationName, ResponseOf, TokenQuestion } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
 import type { Reading } from "#lib/metrics/reading.ts";
@@ -47,7 +47,7 @@ export type MainMethods = QuorumMethods & {
   initialized(): Promise<void>;
   isLoginLocked(login: LoginName): boolean;
   /** A request thread refused a connection to its port for members. */
-  nodeRefused(refusal: Refusal): void;
+  nodeRejected(rejection: Rejection): void;
   loginFailed(login: LoginName & { rule: LockoutRule }): FailureVerdict;
   /** @returns false if the name was locked meanwhile */
   loginSucceeded(login: LoginName): boolean;
@@ -60,7 +60,7 @@ export type MainMethods = QuorumMethods & {
   /** Threads do not know it. */
   commandLine(): string;
   /** A call of a hardware module. @param library name in the configuration */
-  askToken(asked: { library: string; question: TokenQuestion }): Promise<AnswerOf<OperationName>>;
+  askToken(asked: { library: string; question: TokenQuestion }): Promise<ResponseOf<OperationName>>;
   /** Profiles of threads, taken at the same time. */
   collectProfiles(request: ProfileRequest): Promise<NamedProfile[]>;
 };

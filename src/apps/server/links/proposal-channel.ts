@@ -131,8 +131,8 @@ export class RequestProposals implements Consensus {
     }
     for (const { call, outcome } of others ?? []) this.#settle(call, outcome);
     for (const { gate, isOpen } of gates ?? []) {
-      this.#gates.answered(gate, isOpen);
-      this.#followerGates.answered(gate, isOpen);
+      this.#gates.responded(gate, isOpen);
+      this.#followerGates.responded(gate, isOpen);
     }
   }
 
@@ -144,7 +144,7 @@ export class RequestProposals implements Consensus {
 }
 
 /** The consensus thread's end of the channel: collects the responses for one request thread. */
-export class ProposalAnswers implements OutcomeListener {
+export class ProposalResponses implements OutcomeListener {
   readonly port: MessagePort;
   #committed: number[] = [];
   #others: { call: number; outcome: Outcome }[] = [];
@@ -219,7 +219,7 @@ class ReadGateQueries {
   }
 
   /** Responses to other kinds of queries are ignored. */
-  answered(question: number, isOpen: boolean): void {
+  responded(question: number, isOpen: boolean): void {
     if (!this.#waiting.has(question)) return;
     for (const [sent, { resolve, patience }] of this.#waiting) {
       this.#waiting.delete(sent);
@@ -233,7 +233,7 @@ class ReadGateQueries {
     this.#toAsk = question;
     const limitMs = this.#limitMs;
     const patience =
-      limitMs === undefined ? undefined : setTimeout(() => this.answered(question, false), limitMs).unref();
+      limitMs === undefined ? undefined : setTimeout(() => this.responded(question, false), limitMs).unref();
     return new Promise((resolve) => this.#waiting.set(question, { resolve, patience }));
   }
 }

@@ -1,7 +1,7 @@
 // Calls between threads. A VaultError thrown by the callee reaches the caller with its code and message; any
 // other error is a bug and reaches it with its stack.
 import type { MessagePort } from "node:worker_threads";
-import type { AnswerOf, ArgumentsOf, MethodCaller } from "#lib/base/method-caller.ts";
+import type { ArgumentsOf, MethodCaller, ResponseOf } from "#lib/base/method-caller.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 
 type Methods = Record<string, (argument: never) => unknown>;
@@ -12,10 +12,10 @@ interface CallMessage {
   argument: unknown;
 }
 
-interface ReplyMessage {
-  reply: number;
+interface ResponseMessage {
+  response: number;
   value?: unknown;
-  refusal?: { code: ErrorCode; message: string };
+  rejection?: { code: ErrorCode; message: string };
   bug?: string;
 }
 
@@ -34,16 +34,16 @@ export class Rpc<Theirs extends Methods> implements MethodCaller<Theirs> {
   constructor(port: MessagePort, ours: Methods) {
     this.#port = port;
     this.#ours = ours;
-    port.on("message", (message: CallMessage | ReplyMessage) => {
-      if ("reply" in message) this.#settle(message);
-      else void this.#answer(message);
+    port.on("message", (message: CallMessage | ResponseMessage) => {
+      if ("response" in message) this.#settle(message);
+      else void this.#respond(message);
     });
   }
 
   call<K extends keyof Theirs & string>(
     method: K,
     ...args: ArgumentsOf<Theirs, K>
-  ): Promise<AnswerOf<Theirs, K>> {
+  ): Promise<ResponseOf<Theirs, K>> {
     const call = ++this.#calls;
     const [argument] = args;
     return new Promise((resolve, reject) => {
@@ -58,27 +58,30 @@ export class Rpc<Theirs extends Methods> implements MethodCaller<Theirs> {
     this.#waiting.clear();
   }
 
-  async #answer({ call, method, argument }: CallMessage): Promise<void> {
+  async #respond({ call, method, argument }: CallMessage): Promise<void> {
     const handler = Object.hasOwn(this.#ours, method) ? this.#ours[method] : undefined;
     try {
       if (!handler) throw new TypeError(`no method ${method}`);
-      this.#port.postMessage({ reply: call, value: await handler(argument as never) } satisfies ReplyMessage);
+      this.#port.postMessage({
+        response: call,
+        value: await handler(argument as never),
+      } satisfies ResponseMessage);
     } catch (error) {
       this.#port.postMessage(failure(call, error));
     }
   }
 
-  #settle(message: ReplyMessage): void {
-    const waiting = this.#waiting.get(message.reply);
-    this.#waiting.delete(message.reply);
-    if (message.refusal) waiting?.reject(new VaultError(message.refusal.code, message.refusal.message));
+  #settle(message: ResponseMessage): void {
+    const waiting = this.#waiting.get(message.response);
+    this.#waiting.delete(message.response);
+    if (message.rejection) waiting?.reject(new VaultError(message.rejection.code, message.rejection.message));
     else if (message.bug !== undefined) waiting?.reject(new Error(message.bug));
     else waiting?.resolve(message.value);
   }
 }
 
-function failure(call: number, error: unknown): ReplyMessage {
+function failure(call: number, error: unknown): ResponseMessage {
   if (error instanceof VaultError)
-    return { reply: call, refusal: { code: error.code, message: error.message } };
-  return { reply: call, bug: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+    return { response: call, rejection: { code: error.code, message: error.message } };
+  return { response: call, bug: error instanceof Error ? (error.stack ?? error.message) : String(error) };
 }

@@ -47,7 +47,7 @@ export async function issueCertificate(
     },
     signerOf(key),
   );
-  const answer = await write(pathOf(issuer), {
+  const response = await write(pathOf(issuer), {
     csr: pemOf("CERTIFICATE REQUEST", csr),
     // A role may take names from parameters only.
     common_name: commonName,
@@ -56,8 +56,8 @@ export async function issueCertificate(
     ...(authority.ttlSeconds !== undefined && { ttl: `${authority.ttlSeconds}s` }),
     ...(issuer.role === undefined && { ext_key_usage: ["ServerAuth"] }),
   });
-  const [leaf] = derOf(answer.certificate);
-  const above = Array.isArray(answer.ca_chain) ? answer.ca_chain.flatMap(derOf) : [];
+  const [leaf] = derOf(response.certificate);
+  const above = Array.isArray(response.ca_chain) ? response.ca_chain.flatMap(derOf) : [];
   if (!leaf) throw new Error("the response contains no certificate");
   return {
     keyPem: pemOf("PRIVATE KEY", key.toBytes().secret),

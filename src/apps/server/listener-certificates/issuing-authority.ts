@@ -2,7 +2,7 @@
 
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { certificateOf, findIssuer } from "#engines/pki/issuers/stored-issuers.ts";
 import { newKeyShape } from "#engines/pki/keys/key-shape.ts";
 import { findRevocation } from "#engines/pki/revocation/revoked.ts";
@@ -24,18 +24,18 @@ export interface IssuingAuthority {
 
 /** @returns what is missing, if it cannot issue. @throws VaultError while sealed */
 export function findAuthority(
-  thread: LocalMountDependencies & Pick<ThreadResources, "clock">,
+  thread: LocalMountDependencies & Pick<CoreResources, "clock">,
   mounts: Mounts,
   required: TlsIssuer,
 ): IssuingAuthority | string {
   thread.cache.refresh();
   const mount = mounts.at(ROOT_NAMESPACE, `${required.mount}/`);
   if (mount?.type !== "pki") return `there is no pki mount at ${required.mount}/`;
-  const { settings, storage } = localMountData(thread, mount);
-  const role = required.role === undefined ? undefined : storedRoles.find(settings, required.role);
+  const { cachedStorage, storage } = localMountData(thread, mount);
+  const role = required.role === undefined ? undefined : storedRoles.find(cachedStorage, required.role);
   if (required.role !== undefined && !role) return `${required.mount}/ has no role ${required.role}`;
   const reference = required.issuer ?? role?.issuer_ref ?? "default";
-  const issuer = findIssuer(settings, reference);
+  const issuer = findIssuer(cachedStorage, reference);
   if (!issuer) return `${required.mount}/ has no issuer ${reference}`;
   const isFree = role === undefined || role.key_type === "any";
   const key = isFree ? newKeyShape("ec", 0) : newKeyShape(role.key_type, role.key_bits);

@@ -1,6 +1,6 @@
 // Handles the calls that request threads make to the main thread.
 import { setTimeout as delay } from "node:timers/promises";
-import type { RefusalLog } from "#cluster/membership/network/refusal-log.ts";
+import type { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { LoginFailures } from "#core/lockout/login-failures.ts";
@@ -23,7 +23,7 @@ export interface MainMethodOptions {
   loginFailures: LoginFailures;
   observability: MainObservability;
   /** Refused connections, as reported by all request threads. */
-  refusals: RefusalLog;
+  rejections: RejectionLog;
   askToken: AskToken;
 }
 
@@ -34,7 +34,7 @@ type OpenedServer = Pick<
 >;
 
 export function mainMethods(server: OpenedServer, options: MainMethodOptions): MainMethods {
-  const { loginFailures, observability, refusals, askToken } = options;
+  const { loginFailures, observability, rejections, askToken } = options;
   return {
     ...quorumMethods(() => server.quorum),
     collectReadings: () => observability.collect(),
@@ -43,7 +43,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
       process.argv.map((word) => word.replace(/^(-+dev-root-token-id=).*/, "$1[redacted]")).join(" "),
     collectProfiles: (request) => observability.collectProfiles(request),
     askToken: ({ library, question }) => askToken(library, question),
-    nodeRefused: (refusal) => refusals.refused(refusal),
+    nodeRejected: (rejection) => rejections.rejected(rejection),
     isLoginLocked: (login) => loginFailures.isLocked(login),
     loginFailed: (login) => loginFailures.failed(login),
     loginSucceeded: (login) => loginFailures.succeeded(login),

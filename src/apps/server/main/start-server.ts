@@ -1,6 +1,6 @@
 // Starts the parts of a server in the order of their dependencies.
 
-import { RefusalLog } from "#cluster/membership/network/refusal-log.ts";
+import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
 import { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
@@ -69,7 +69,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
       methods: mainMethods(parts, {
         loginFailures,
         observability,
-        refusals: refusalLog(logger),
+        rejections: rejectionLog(logger),
         askToken: tokenAsker(() => server),
       }),
       beforeListening: async () => {
@@ -190,10 +190,10 @@ function makeObservability(
   });
 }
 
-function refusalLog(logger: Logger): RefusalLog {
+function rejectionLog(logger: Logger): RejectionLog {
   const forwarding = logger.named("forwarding");
-  return new RefusalLog(
-    (refusal) => forwarding.warn("rejected a connection from another node", { ...refusal }),
+  return new RejectionLog(
+    (rejection) => forwarding.warn("rejected a connection from another node", { ...rejection }),
     () => systemClock.monotonicMs(),
   );
 }

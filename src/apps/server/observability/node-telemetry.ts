@@ -18,14 +18,14 @@ import { Exposure, type ExposureOptions } from "#lib/metrics/rendering/exposure.
 import { prometheusText } from "#lib/metrics/rendering/prometheus-text.ts";
 import { textFormatOf } from "#lib/metrics/rendering/requested-format.ts";
 import { INTERVAL_SECONDS, vaultJson } from "#lib/metrics/rendering/vault-json.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import type { LogLevels } from "../logging/log-levels.ts";
 import { hostInfo } from "./host-info.ts";
 import type { LogMonitors } from "./log-monitors.ts";
 
-export interface MetricsAnswerOptions extends ExposureOptions {
+export interface MetricsResponseOptions extends ExposureOptions {
   /** `prometheus_retention_time` of 0 turns that format off. */
   readonly isTextEnabled: boolean;
 }
@@ -39,16 +39,20 @@ interface Scrape {
 }
 
 /** The error for an invalid request, before any metrics are collected. */
-function refusalOf(request: MetricsRequest, options: MetricsAnswerOptions): Reply | undefined {
+function rejectionOf(request: MetricsRequest, options: MetricsResponseOptions): Response | undefined {
   const format = textFormatOf(request);
   if (format === "unknown")
-    return plainRefusal(`metric response format ${JSON.stringify(request.format)} unknown`);
+    return plainRejection(`metric response format ${JSON.stringify(request.format)} unknown`);
   return format !== undefined && !options.isTextEnabled
-    ? plainRefusal("prometheus is not enabled")
+    ? plainRejection("prometheus is not enabled")
     : undefined;
 }
 
-async function metricsAnswer(scrape: Scrape, options: MetricsAnswerOptions, clock: Clock): Promise<Reply> {
+async function metricsResponse(
+  scrape: Scrape,
+  options: MetricsResponseOptions,
+  clock: Clock,
+): Promise<Response> {
   const format = textFormatOf(scrape.request);
   const reading = mergeReadings(scrape.readings);
   const exposure = new Exposure(options, scrape.cluster);
@@ -66,14 +70,14 @@ function intervalStartMs(clock: Clock): number {
   return clock.wallMs() - sinceMs - INTERVAL_MS;
 }
 
-function plainRefusal(text: string): Reply {
+function plainRejection(text: string): Response {
   return { status: 400, raw: { contentType: "text/plain", body: utf8(text) } };
 }
 
 export interface NodeTelemetryOptions {
   main: Rpc<MainMethods>;
   clock: Clock;
-  answers: MetricsAnswerOptions;
+  responses: MetricsResponseOptions;
   levels: LogLevels;
   monitors: LogMonitors;
   /** The directory of the node's files. */
@@ -98,12 +102,12 @@ export class NodeTelemetry implements TelemetryService {
     };
   }
 
-  async metrics(request: MetricsRequest): Promise<Reply> {
-    const { main, answers, clock, clusterName } = this.#options;
-    const refusal = refusalOf(request, answers);
-    if (refusal) return refusal;
+  async metrics(request: MetricsRequest): Promise<Response> {
+    const { main, responses, clock, clusterName } = this.#options;
+    const rejection = rejectionOf(request, responses);
+    if (rejection) return rejection;
     const { readings } = await main.call("collectReadings");
-    return metricsAnswer({ request, readings, cluster: clusterName() }, answers, clock);
+    return metricsResponse({ request, readings, cluster: clusterName() }, responses, clock);
   }
 
   async inFlight(): Promise<JsonObject> {

@@ -1,6 +1,6 @@
 // What the leader does for telemetry, on its first request thread.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { LeaderTask } from "#core/state/leader-task.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { UsageCount, type UsageFigures } from "#core/telemetry/usage-count.ts";
@@ -15,13 +15,13 @@ const RETRY_MS = 5000;
 
 /** The telemetry tasks of the leader: counts what is stored, and records the version that it runs. */
 export class TelemetryTasks {
-  readonly #thread: ThreadResources;
+  readonly #thread: CoreResources;
   readonly #data: RequestThreadData;
   readonly #count: UsageCount | undefined;
   readonly #counting: LeaderTask;
   readonly #noting: LeaderTask;
 
-  constructor(thread: ThreadResources, data: RequestThreadData, meter: Meter) {
+  constructor(thread: CoreResources, data: RequestThreadData, meter: Meter) {
     this.#thread = thread;
     this.#data = data;
     this.#count = this.#makeCount(meter);

@@ -126,14 +126,14 @@ export class ConsulRegistration {
 
   async #send(path: string, text?: string): Promise<void> {
     const { token } = this.#options;
-    const answer = await this.#access.send({
+    const response = await this.#access.send({
       method: "PUT",
       target: `/v1/agent/${path}`,
       headers: token === undefined ? [] : [["X-Consul-Token", token]],
       ...(text !== undefined && { body: utf8(text) }),
     });
-    if (answer.status !== OK)
-      throw new Error(utf8Text(answer.body).trim().slice(0, 200) || `status ${answer.status}`);
+    if (response.status !== OK)
+      throw new Error(utf8Text(response.body).trim().slice(0, 200) || `status ${response.status}`);
   }
 }
 

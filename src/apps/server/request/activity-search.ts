@@ -6,7 +6,7 @@ import type { NodeFindings } from "#core/activity/activity-path.ts";
 import type { ActivityQuery } from "#core/activity/activity-query.ts";
 import type { GapReason, LogFindings } from "#core/activity/found-events.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
@@ -21,7 +21,7 @@ export interface ActivityQuestion {
 
 export interface ActivitySearchOptions {
   readonly data: Pick<RequestThreadData, "record">;
-  readonly thread: Pick<ThreadResources, "clock">;
+  readonly thread: Pick<CoreResources, "clock">;
   readonly peers: Pick<ClusterEndpoint, "members">;
   readonly forwarding: Pick<RequestForwarding, "self" | "forward">;
   readonly audit: Pick<AuditBroker, "logs">;
@@ -85,8 +85,8 @@ export class ActivitySearch {
     const untilMs = thread.clock.monotonicMs() + TIMEOUT_MS;
     try {
       const to = { id: incarnation, apiAddress: apiAddr };
-      const answer = await askMember(forwarding, thread.clock, { to, question, untilMs });
-      return { ...(answer as LogFindings), node: nodeId };
+      const response = await askMember(forwarding, thread.clock, { to, question, untilMs });
+      return { ...(response as LogFindings), node: nodeId };
     } catch {
       return { node: nodeId, ...nothing("unreachable") };
     }

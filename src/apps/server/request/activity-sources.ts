@@ -9,11 +9,11 @@ import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { ENGINES } from "../engines/engine-list.ts";
-import type { AssembleOptions, SystemPathParts } from "./core-parts.ts";
+import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 
 export function activitySources(
   { thread, activity }: Pick<AssembleOptions, "thread" | "activity">,
-  { mounts, router, identity }: Pick<SystemPathParts, "mounts" | "router" | "identity">,
+  { mounts, router, identity }: Pick<SystemPathServices, "mounts" | "router" | "identity">,
 ): ActivityPathOptions {
   /** Callers may belong to a namespace above. */
   const findEntity = (
@@ -48,7 +48,7 @@ export function activitySources(
 }
 
 /** Loads every auth method, since the log also has entries of mounts that no longer exist. */
-function declaredRightsPaths(mounts: SystemPathParts["mounts"]): RightsPaths {
+function declaredRightsPaths(mounts: SystemPathServices["mounts"]): RightsPaths {
   const of = (kind: "auth" | "secret", type: string) =>
     rightsPatterns(mounts.engineOf(kind, type)?.paths ?? []);
   const methods = ENGINES.filter(({ kind }) => kind === "auth");

@@ -11,7 +11,7 @@ import { StoredLocks } from "#core/lockout/stored-locks.ts";
 import { ManagedKeys } from "#core/managed-keys/managed-keys.ts";
 import { NO_AUDIT } from "#core/model/audit-log.ts";
 import { EngineCatalog } from "#core/model/engine-catalog.ts";
-import type { ActRunner } from "#core/model/outside-work.ts";
+import type { ExternalCallRunner } from "#core/model/external-work.ts";
 import type { Route } from "#core/model/route.ts";
 import { MountMove } from "#core/mounts/mount-move.ts";
 import { MountRemoval } from "#core/mounts/mount-removal.ts";
@@ -26,7 +26,7 @@ import {
 import { NamespaceRemoval } from "#core/mounts/namespaces/namespace-removal.ts";
 import { PluginRegistry } from "#core/mounts/plugins/plugin-registry.ts";
 import { pluginVersion } from "#core/mounts/plugins/registration.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { LoginRenewals } from "#core/pipeline/login-renewals.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
@@ -45,8 +45,8 @@ import { Tokens, tokenEngine } from "#core/tokens/tokens.ts";
 import { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
 import { WrappingJwt } from "#core/wrapping/wrapping-jwt.ts";
 import type { WrappingPathOptions } from "#core/wrapping/wrapping-paths.ts";
-import { writeAnswer } from "#http-api/write-answer.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { writeResponse } from "#http-api/write-response.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
@@ -58,15 +58,15 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { timeForExpiry } from "#storage/shared/log-time.ts";
 import { ENGINES } from "../engines/engine-list.ts";
-import type { AssembleOptions, CoreParts, SystemPathParts } from "./core-parts.ts";
+import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
 import { mayListen, otherListeners } from "./kmip/mount-listeners.ts";
-import { makeOutsideParts } from "./outside-parts.ts";
 import { ownCloudIdentity } from "./own-cloud-identity.ts";
 import { lastCleanup } from "./plugins/last-cleanup.ts";
+import type { AssembleOptions, ServerServices, SystemPathServices } from "./server-services.ts";
 import { systemPaths } from "./system-paths.ts";
 
-export function assemble(options: AssembleOptions): CoreParts {
+export function assemble(options: AssembleOptions): ServerServices {
   const { thread } = options;
   const { cache, store, barrier, logger, logTimeMs } = thread;
   const catalog = new EngineCatalog();
@@ -87,17 +87,24 @@ export function assemble(options: AssembleOptions): CoreParts {
   const identity = makeIdentity(thread, mounts, idHasher);
   const tokensOf = identityTokens(thread, oidcOptions(options, identity));
   const routing = { mounts, router, jobs };
-  const measuring = (acts: ActRunner) => options.telemetry.instruments.acts(acts);
+  const measuring = (externalCalls: ExternalCallRunner) =>
+    options.telemetry.instruments.externalCalls(externalCalls);
   const clusterId = () => options.members.ids?.clusterId;
-  const outside = makeOutsideParts(thread, { ...routing, clusterId, measuring });
-  const tokens = makeTokens(options, { policies, outside, ...routing, idHasher, identities: identity });
+  const effectServices = createEffectServices(thread, { ...routing, clusterId, measuring });
+  const tokens = makeTokens(options, {
+    policies,
+    effectServices,
+    ...routing,
+    idHasher,
+    identities: identity,
+  });
   const parts = {
     ...routing,
-    ...mountJobs({ mounts, jobs, tokens, identity, outside }, options),
+    ...mountJobs({ mounts, jobs, tokens, identity, effectServices }, options),
     policies,
     identity,
     tokens,
-    outside,
+    effectServices,
     wrapping: makeWrapping(tokens, options.node),
     leavingMembers: new LeavingMembers(identity),
     lockout: makeLockout(thread, idHasher),
@@ -122,7 +129,7 @@ export function assemble(options: AssembleOptions): CoreParts {
   };
 }
 
-function makeMounts(thread: ThreadResources, catalog: EngineCatalog): Mounts {
+function makeMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
   return new Mounts({
     ...thread,
     catalog,
@@ -132,7 +139,7 @@ function makeMounts(thread: ThreadResources, catalog: EngineCatalog): Mounts {
 }
 
 function makeIdentity(
-  { cache, clock, pause }: ThreadResources,
+  { cache, clock, pause }: CoreResources,
   mounts: Mounts,
   idHasher: TokenIdHasher,
 ): Identity {
@@ -142,7 +149,7 @@ function makeIdentity(
     mountOf: (...of) => mounts.byAccessor(...of),
     authMounts: (...of) => mounts.list(...of, "auth"),
     wallMs: () => clock.wallMs(),
-    outside: new MountOutside({ proxy: PROXY }),
+    egress: new MountEgress({ proxy: PROXY }),
     pause,
   });
 }
@@ -152,7 +159,7 @@ function oidcOptions({ thread, node }: AssembleOptions, identity: Identity): Oid
   return { identity, keyWork, barrier, apiAddress: () => node.facts.apiAddress };
 }
 
-function makeLockout(thread: ThreadResources, idHasher: TokenIdHasher): Lockout {
+function makeLockout(thread: CoreResources, idHasher: TokenIdHasher): Lockout {
   return new Lockout({
     ...thread,
     counters: thread.loginFailures,
@@ -162,12 +169,12 @@ function makeLockout(thread: ThreadResources, idHasher: TokenIdHasher): Lockout 
   });
 }
 
-type MountJobNeeds = "mounts" | "jobs" | "tokens" | "identity" | "outside";
+type MountJobNeeds = "mounts" | "jobs" | "tokens" | "identity" | "effectServices";
 
 function mountJobs(
-  { mounts, jobs, tokens, identity, outside: { leases } }: Pick<CoreParts, MountJobNeeds>,
+  { mounts, jobs, tokens, identity, effectServices: { leases } }: Pick<ServerServices, MountJobNeeds>,
   { thread, plugins }: AssembleOptions,
-): Pick<CoreParts, "removal" | "move" | "upgrade" | "namespaceRemoval"> {
+): Pick<ServerServices, "removal" | "move" | "upgrade" | "namespaceRemoval"> {
   const removal = new MountRemoval({
     mounts,
     jobs,
@@ -185,7 +192,7 @@ function mountJobs(
 }
 
 function findMounted(
-  { barrier, cache }: ThreadResources,
+  { barrier, cache }: CoreResources,
   router: Router,
   requested: RequestedPlace,
 ): Route | undefined {
@@ -198,7 +205,7 @@ function findMounted(
 const PROXY = proxyOfEnvironment(process.env);
 
 function declaredPaths(
-  thread: ThreadResources,
+  thread: CoreResources,
   router: Router,
   system: readonly AnyPath<unknown>[],
 ): DeclaredPaths {
@@ -209,7 +216,7 @@ function declaredPaths(
 
 interface ContextSources {
   data: AssembleOptions["data"];
-  thread: ThreadResources;
+  thread: CoreResources;
   mounts: Mounts;
   passwords: PasswordPolicies;
   databases: DatabasePrograms;
@@ -229,7 +236,7 @@ function mountContext(
   { data, thread, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
   entry: MountEntry,
 ): MountContext {
-  const outside = new MountOutside({ proxy: PROXY });
+  const egress = new MountEgress({ proxy: PROXY });
   const { pause, clock } = thread;
   const { namespace } = storedAt(entry);
   const wallMs = () => clock.wallMs();
@@ -248,8 +255,8 @@ function mountContext(
     logger: thread.logger.named(`mount.${entry.accessor}`),
     passwords: thread.passwords,
     makePassword: (policy) => passwords.makePassword(namespace, policy),
-    outside,
-    ownIdentity: ownCloudIdentity({ outside, pause, wallMs }),
+    egress,
+    ownIdentity: ownCloudIdentity({ egress, pause, wallMs }),
     identityToken: (wanted) => tokensOf(entry, wanted),
     otherListeners: () => otherListeners({ thread, mounts, namespacePorts: data.kmipNamespacePorts }, entry),
     mayListen: (address) => mayListen(data.kmipNamespacePorts, entry, address),
@@ -260,13 +267,14 @@ function mountContext(
   };
 }
 
-interface TokenInput extends Pick<CoreParts, "policies" | "mounts" | "router" | "jobs" | "outside"> {
+interface TokenInput
+  extends Pick<ServerServices, "policies" | "mounts" | "router" | "jobs" | "effectServices"> {
   idHasher: TokenIdHasher;
   identities: Identity;
 }
 
 function makeTokens({ thread, membership }: AssembleOptions, input: TokenInput): Tokens {
-  const { mounts, router, outside, ...parts } = input;
+  const { mounts, router, effectServices, ...parts } = input;
   const { cache, store, barrier, transactor, logger, logTimeMs } = thread;
   return new Tokens({
     cache,
@@ -277,16 +285,16 @@ function makeTokens({ thread, membership }: AssembleOptions, input: TokenInput):
     logger: logger.named("token"),
     ...parts,
     mounts,
-    leases: [outside.leases],
+    leases: [effectServices.leases],
     outdatedMembers: () => membership.below(KNOWS_V0_2),
     logins: new LoginRenewals({
       cache,
       pathOfAccessor: (...of) => mounts.pathOfAccessor(...of),
       findMount: (...at) => router.findMount(...at),
       limitsOf: (entry) => mounts.limitsOf(entry),
-      credentials: (...of) => outside.effects.credentials(...of),
+      credentials: (...of) => effectServices.effects.credentials(...of),
     }),
-    restoredAtMs: (nowMs) => outside.effectsOwner.restoredAtMs(nowMs),
+    restoredAtMs: (nowMs) => effectServices.effectsOwner.restoredAtMs(nowMs),
     cubbyholes: {
       of({ cubbyholeId, namespace }) {
         const mount = mounts.at(namespace, "cubbyhole/");
@@ -298,12 +306,12 @@ function makeTokens({ thread, membership }: AssembleOptions, input: TokenInput):
 
 function makeWrapping({ forWrapping: tokens }: Tokens, { facts }: NodePort): WrappingPathOptions {
   const jwt = new WrappingJwt(() => facts.apiAddress);
-  return { tokens, jwt, wrapping: new ResponseWrapping({ tokens, jwt, write: writeAnswer }) };
+  return { tokens, jwt, wrapping: new ResponseWrapping({ tokens, jwt, write: writeResponse }) };
 }
 
 function makePipeline(
   { data, thread, audit, isAudited = true, telemetry, lastUses, loadedSnapshots }: AssembleOptions,
-  { tokens, router, wrapping, outside, lockout }: SystemPathParts,
+  { tokens, router, wrapping, effectServices, lockout }: SystemPathServices,
   nodeRoutes: NodeRoutes,
 ): Pipeline {
   const { instruments } = telemetry;
@@ -312,8 +320,8 @@ function makePipeline(
     logTimeMs: () => timeForExpiry(thread.logTimeMs(), thread.status, thread.clock),
     tokens: instruments.tokens(tokens),
     wrapping: wrapping.wrapping,
-    leases: outside.leases,
-    effects: outside.effects,
+    leases: effectServices.leases,
+    effects: effectServices.effects,
     lockout,
     meter: instruments.requests,
     clients: telemetry.clients,

@@ -6,7 +6,7 @@ import { AuditPathRules } from "#core/audit/audit-path-policy.ts";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { DeviceFactory } from "#core/audit/devices/device-factory.ts";
 import { NODE_AUDIT_FILES } from "#core/audit/devices/torn-line.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VAULT_VERSION } from "#lib/base/version.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
@@ -25,7 +25,7 @@ const scheduler: Scheduler = {
 const STDOUT = 1;
 
 export function makeAuditBroker(
-  thread: ThreadResources,
+  thread: CoreResources,
   data: RequestThreadData,
   meter: AuditMeter,
 ): AuditBroker {
@@ -59,7 +59,7 @@ export function makeAuditBroker(
 }
 
 export interface AuditWatchOptions {
-  readonly thread: Pick<ThreadResources, "status" | "barrier" | "cache" | "logger">;
+  readonly thread: Pick<CoreResources, "status" | "barrier" | "cache" | "logger">;
   readonly audit: AuditBroker;
 }
 

@@ -14,7 +14,7 @@ export class CertificateWatch {
   readonly #options: CertificateWatchOptions;
   readonly #timer: NodeJS.Timeout;
   #taken: string;
-  #refused = "";
+  #rejected = "";
 
   constructor(options: CertificateWatchOptions) {
     this.#options = options;
@@ -35,8 +35,8 @@ export class CertificateWatch {
       this.#taken = found;
     } catch (error) {
       // Possibly an incomplete renewal: the new certificate is there, but its key is not.
-      if (found !== this.#refused) this.#options.failed(error as Error);
-      this.#refused = found;
+      if (found !== this.#rejected) this.#options.failed(error as Error);
+      this.#rejected = found;
     }
   }
 

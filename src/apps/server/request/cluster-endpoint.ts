@@ -6,7 +6,7 @@ import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
 import { MemberPort, type MemberService } from "#cluster/membership/network/member-port.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
-import type { Refusal } from "#cluster/membership/network/refusal-log.ts";
+import type { Rejection } from "#cluster/membership/network/rejection-log.ts";
 import { StatePulls } from "#cluster/state-transfer/state-pulls.ts";
 import { StateService } from "#cluster/state-transfer/state-service.ts";
 import { freezeState } from "#cluster/state-transfer/state-source.ts";
@@ -28,7 +28,7 @@ export interface ClusterEndpointOptions {
   readonly store: ReplaceableStore<LevelStore>;
   readonly credentials: NodeCredentials;
   /** Called for refused connections, once per source and reason. */
-  readonly refused: (refusal: Refusal) => void;
+  readonly rejected: (rejection: Rejection) => void;
 }
 
 export class ClusterEndpoint {
@@ -68,7 +68,7 @@ export class ClusterEndpoint {
 
   /** Accepts members' calls. @param services beside transfers of the state */
   async listen(services: readonly MemberService[] = []): Promise<void> {
-    const { data, refused } = this.#options;
+    const { data, rejected } = this.#options;
     if (!data.addresses.isClustered) return;
     this.#port = new MemberPort({
       address: data.addresses.listenForwarding,
@@ -77,7 +77,7 @@ export class ClusterEndpoint {
       services: [this.#stateService(), ...services],
       maxMessageBytes: MAX_MESSAGE_BYTES,
       clock: systemClock,
-      refused,
+      rejected,
     });
     await this.#port.listen();
   }

@@ -6,7 +6,7 @@ import { nowOrAfterLoading, withPoliciesLoaded } from "#core/model/policies-load
 import type { Principal } from "#core/model/principal.ts";
 import type { Route } from "#core/model/route.ts";
 import { accessOf } from "#core/model/tokenless-access.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { LARGE_BODY_BYTES } from "#http-api/limits.ts";
 import { NO_PARAMETERS } from "#http-api/parameters.ts";
 import type { BodyAdmission, LargeBodyRules } from "#http-api/request-body.ts";
@@ -18,8 +18,8 @@ import { type BodyLimit, bodyTooLarge, SMALL_BODY_BYTES } from "#lib/http/read-b
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
-import type { CoreParts } from "./core-parts.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
+import type { ServerServices } from "./server-services.ts";
 
 export interface LargeBodiesOptions {
   /** Each made by `BodyBudget.memory`. */
@@ -36,7 +36,7 @@ export interface LargeBodiesOptions {
   readonly place: (request: Request) => Request;
   readonly identify: (request: Request) => Principal;
   /** Records the refusal. @throws VaultError `refusal` */
-  readonly refuse: (request: Request, refusal: VaultError) => Promise<never>;
+  readonly reject: (request: Request, rejection: VaultError) => Promise<never>;
 }
 
 /** Clients without a token cannot use up the memory for those with a token. */
@@ -82,14 +82,14 @@ export class LargeBodies implements LargeBodyRules {
   }
 
   /** This node's state may be older than the sender's token. */
-  async #makeSure(request: Request, refusal: VaultError): Promise<BodyAdmission> {
-    const { readGate, leaderAdmits, refuse } = this.#options;
+  async #makeSure(request: Request, rejection: VaultError): Promise<BodyAdmission> {
+    const { readGate, leaderAdmits, reject } = this.#options;
     if (await readGate()) {
       const judged = await withPoliciesLoaded(() => this.#judge(request));
-      return judged instanceof VaultError ? refuse(request, judged) : judged;
+      return judged instanceof VaultError ? reject(request, judged) : judged;
     }
     const isAdmitted = await leaderAdmits(request);
-    if (isAdmitted === false) throw refusal;
+    if (isAdmitted === false) throw rejection;
     return { budget: isAdmitted ? this.budget : this.#strangers.budget };
   }
 
@@ -143,8 +143,8 @@ export class LargeBodies implements LargeBodyRules {
 
 interface Judges {
   readonly data: Pick<RequestThreadData, "memory" | "maxEntryBytes">;
-  readonly thread: ThreadResources;
-  readonly parts: Pick<CoreParts, "nodeRoutes" | "router" | "tokens" | "pipeline">;
+  readonly thread: CoreResources;
+  readonly parts: Pick<ServerServices, "nodeRoutes" | "router" | "tokens" | "pipeline">;
   readonly forwarding: Pick<RequestForwarding, "admits">;
 }
 
@@ -161,7 +161,7 @@ export function largeBodiesOf({ data, thread, parts, forwarding }: Judges): Larg
     leaderAdmits: (request) => forwarding.admits(request),
     place: (request) => pipeline.place(request),
     identify: (request) => tokens.identify(request, logTimeMs()),
-    refuse: (request, refusal) => pipeline.refuse(request, refusal),
+    reject: (request, rejection) => pipeline.reject(request, rejection),
   });
 }
 

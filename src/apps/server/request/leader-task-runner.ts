@@ -1,6 +1,6 @@
 // Starts and stops the leader's tasks. On a restored copy, every task waits for an operator's release, unless
 // it is declared `internal`: a new task cannot affect the original cluster's systems by omission.
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 
 export interface BackgroundTask {
   start(): void;
@@ -15,7 +15,7 @@ export function internal(task: BackgroundTask): BackgroundTask {
 }
 
 export interface LeaderTaskRunnerOptions {
-  readonly thread: Pick<ThreadResources, "status" | "barrier" | "cache" | "pause" | "logger">;
+  readonly thread: Pick<CoreResources, "status" | "barrier" | "cache" | "pause" | "logger">;
   readonly tasks: readonly BackgroundTask[];
   /** Why this cluster is on hold as a restored copy; `undefined`: it is not. */
   copyReason(): string | undefined;

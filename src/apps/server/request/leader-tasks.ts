@@ -12,7 +12,7 @@ import { JobRunner } from "#core/jobs/job-runner.ts";
 import { MountJobs } from "#core/jobs/mount-jobs.ts";
 import { expiredLocks } from "#core/lockout/stored-locks.ts";
 import { addIdentityMount } from "#core/mounts/identity-mount.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { sweepExpiredPolicies } from "#core/policies/policy-store.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { CHECK_INTERVAL_MS, KeyRotation } from "#core/sealing/key-rotation.ts";
@@ -21,12 +21,12 @@ import { LeaderTask, PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import { compareAccounts, verifyDaily } from "#core/verification/verification-paths.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
-import type { CoreParts } from "./core-parts.ts";
 import { type BackgroundTask, internal } from "./leader-task-runner.ts";
+import type { ServerServices } from "./server-services.ts";
 
 export interface LeaderTasksOptions {
-  readonly thread: ThreadResources;
-  readonly parts: CoreParts;
+  readonly thread: CoreResources;
+  readonly parts: ServerServices;
   readonly audit: AuditBroker;
   readonly telemetry: RequestTelemetry;
   readonly autopilot: Autopilot;
@@ -40,9 +40,10 @@ export interface LeaderTasksOptions {
 
 export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTask[] {
   const { thread, parts, audit, telemetry, autopilot, holders } = options;
-  const { tokens, removal, move, upgrade, namespaceRemoval, leavingMembers, mounts, router, outside } = parts;
+  const { tokens, removal, move, upgrade, namespaceRemoval, leavingMembers, mounts, router, effectServices } =
+    parts;
   const logger = thread.logger.named("duties");
-  const { leases, queues } = outside;
+  const { leases, queues } = effectServices;
   const own = [removal, move, upgrade, namespaceRemoval, leavingMembers] as typeof tokens.jobKinds;
   const ofMounts = new MountJobs({
     cache: thread.cache,
@@ -77,7 +78,7 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
       logger,
       name: "comparing accounts with leases",
       everyMs: SECOND_MS,
-      work: (_isFirst, signal) => compareAccounts(thread, () => outside.comparison.run(signal)),
+      work: (_isFirst, signal) => compareAccounts(thread, () => effectServices.comparison.run(signal)),
     }),
     ...maintenance(thread, parts, audit),
     autopilot,
@@ -94,8 +95,8 @@ const HOUR_MS = 60 * MINUTE_MS;
 const SALTS_MS = 250;
 
 function maintenance(
-  thread: ThreadResources,
-  { policies, outside }: CoreParts,
+  thread: CoreResources,
+  { policies, effectServices }: ServerServices,
   audit: AuditBroker,
 ): readonly BackgroundTask[] {
   const { transactor, pause, memory, logTimeMs, clock } = thread;
@@ -111,7 +112,7 @@ function maintenance(
   return [
     every(CHECK_INTERVAL_MS, "rotating the barrier key", (isFirst) => rotation.check(isFirst)),
     every(MINUTE_MS, "authenticating restored member records", () =>
-      proveRestoredMembers(thread, outside.effectsOwner),
+      proveRestoredMembers(thread, effectServices.effectsOwner),
     ),
     every(MINUTE_MS, "adding the identity mount", async () => {
       await transactor.run(addIdentityMount);

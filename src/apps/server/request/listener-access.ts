@@ -2,13 +2,13 @@
 // metrics and in-flight requests are served without policies and audit, also on a sealed node.
 
 import type { OpenAccess } from "#config/listener/open-access.ts";
-import { type Answer, systemAnswer } from "#core/model/answer.ts";
+import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import { isOpened } from "#core/model/tokenless-access.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import type { MetricsRequest, TelemetryService } from "#core/telemetry/telemetry-service.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { ListenerOpening } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { InFlight } from "../observability/in-flight.ts";
@@ -52,15 +52,15 @@ export class ListenerAccess {
    * @param isMetricsPath it was received at `metricsPath`
    * @returns the listener's own response; `undefined`: the request goes on, marked if it needs no token
    */
-  answer(request: Request, isMetricsPath = false): MaybePromise<Answer> | undefined {
+  respond(request: Request, isMetricsPath = false): MaybePromise<CoreResponse> | undefined {
     const { metrics, metricsPath } = this.#access;
     const path = this.#options.paths.ofSystem(request.path);
     const isMetrics = path?.opening === "metrics";
     if (metrics === "none" && isMetrics)
-      return refused(request, 403, "metrics endpoint is disabled for this listener");
+      return rejected(request, 403, "metrics endpoint is disabled for this listener");
     // With a path of its own for the metrics, the usual one is closed too.
     if (metrics === "only" && (!isMetrics || isMetricsPath !== (metricsPath !== undefined)))
-      return refused(request, 404, ONLY_METRICS);
+      return rejected(request, 404, ONLY_METRICS);
     if (!isOpened(path, this.#openings)) return undefined;
     if (path?.opening === "metrics") return request.operation === "read" ? this.#metrics(request) : undefined;
     if (path?.opening === "in-flight requests")
@@ -69,14 +69,14 @@ export class ListenerAccess {
     return undefined;
   }
 
-  async #metrics(request: Request): Promise<Answer> {
-    return systemAnswer(request, await this.#options.telemetry.metrics(formatOf(request)));
+  async #metrics(request: Request): Promise<CoreResponse> {
+    return systemResponse(request, await this.#options.telemetry.metrics(formatOf(request)));
   }
 
-  async #inFlight(request: Request): Promise<Answer> {
+  async #inFlight(request: Request): Promise<CoreResponse> {
     const ended = this.#options.inFlight.begin(request);
     try {
-      return systemAnswer(request, { data: await this.#options.telemetry.inFlight(), bare: true });
+      return systemResponse(request, { data: await this.#options.telemetry.inFlight(), bare: true });
     } finally {
       ended();
     }
@@ -95,12 +95,12 @@ function openingsOf(access: OpenAccess): ReadonlySet<ListenerOpening> {
 function formatOf({ parameters, headers }: Request): MetricsRequest {
   const format = parameters.get("format");
   if (format !== undefined && typeof format !== "string") {
-    refuse("format is given more than once");
+    throwInvalidRequest("format is given more than once");
   }
   return { format, accept: headers.get("accept") };
 }
 
-function refused(request: Request, status: number, text: string): Answer {
+function rejected(request: Request, status: number, text: string): CoreResponse {
   const raw = { contentType: "text/plain; charset=utf-8", body: utf8(`${text}\n`) };
-  return systemAnswer(request, { status, raw });
+  return systemResponse(request, { status, raw });
 }

@@ -9,7 +9,7 @@ import type { Logger, LogLevel } from "#lib/base/logger.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { App, AppOptions } from "#lib/http/app.ts";
 import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
-import type { AnswerExchange } from "#lib/http/exchange.ts";
+import type { ExchangeHandler } from "#lib/http/exchange.ts";
 import { Listener, type ListenerOptions } from "#lib/http/listener.ts";
 import { RequestLog } from "#lib/http/request-log.ts";
 import type { ResponseHeaderRules } from "#lib/http/response-headers.ts";
@@ -21,7 +21,7 @@ import type { RequestTelemetry } from "../observability/threads/request-telemetr
 import { CertificateWatch } from "./certificate-watch.ts";
 import { rootRoutes } from "./config-clients/root-routes.ts";
 import type { ListenerAccess } from "./listener-access.ts";
-import type { RequestLife } from "./request-life.ts";
+import type { RequestHandler } from "./request-handler.ts";
 import { PAGE_PATH, type WebPage } from "./web-page/web-page.ts";
 
 export interface ListenerSetOptions {
@@ -33,7 +33,7 @@ export interface ListenerSetOptions {
   nodeHeaders: Readonly<Record<string, string>>;
   /** At which completed requests are logged; `undefined`: they are not. */
   requestsLevel: LogLevel | undefined;
-  life: Pick<RequestLife, "serve" | "upgrade">;
+  life: Pick<RequestHandler, "serve" | "upgrade">;
   paths: DeclaredPaths;
   readonly largeBodies: LargeBodyRules;
   /** `undefined`: CORS is off. */
@@ -100,7 +100,7 @@ class RunningListener {
   readonly #access: ListenerAccess;
   readonly #hidesAddresses: boolean;
   readonly #requestLog: RequestLog;
-  readonly #answered: (status: number, url: string | undefined) => void;
+  readonly #responded: (status: number, url: string | undefined) => void;
   readonly #listener: Listener;
   /** As of the start or the last reload. */
   #config: ListenerConfig;
@@ -123,7 +123,7 @@ class RunningListener {
     this.#headerRules = rulesOf(config);
     this.#api = this.#makeApi(config);
     const meters = telemetry.instruments.http(this.place);
-    this.#answered = (status, url) => meters.answered(status, url);
+    this.#responded = (status, url) => meters.responded(status, url);
     this.#app = this.#makeApp();
     // Before the files are read: what changes in between is noticed at the next look.
     this.#watch = config.tls && this.#watchCertificate(config.tls);
@@ -191,7 +191,7 @@ class RunningListener {
       refreshCrossOrigin,
       routes: this.#routes(),
       startPage: this.#webPage && PAGE_PATH,
-      answered: this.#answered,
+      responded: this.#responded,
     });
   }
 
@@ -231,17 +231,17 @@ class RunningListener {
   }
 
   /** What is served beside the API. */
-  #routes(): ReadonlyMap<string, AnswerExchange> {
+  #routes(): ReadonlyMap<string, ExchangeHandler> {
     const { metricsPath, servesOnlyMetrics } = this.#access;
     if (servesOnlyMetrics) return new Map(metricsPath === undefined ? [] : [[metricsPath, this.#metrics]]);
     return new Map([
       ...(this.#webPage?.routes(this.#hidesAddresses) ?? []),
-      ...rootRoutes((exchange, path) => this.#api.answer(exchange, path)),
+      ...rootRoutes((exchange, path) => this.#api.respond(exchange, path)),
     ]);
   }
 
-  readonly #metrics: AnswerExchange = (exchange) =>
-    this.#api.answer(exchange, "sys/metrics", (request) =>
+  readonly #metrics: ExchangeHandler = (exchange) =>
+    this.#api.respond(exchange, "sys/metrics", (request) =>
       this.#options.life.serve(request, this.#access, true),
     );
 

@@ -1,11 +1,11 @@
 // Reads the storage of a mount from this node's own state, which may be a little behind on a standby.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import { Transaction } from "#core/state/transaction.ts";
 
-export type LocalMountDependencies = Pick<ThreadResources, "store" | "barrier" | "cache" | "logTimeMs">;
+export type LocalMountDependencies = Pick<CoreResources, "store" | "barrier" | "cache" | "logTimeMs">;
 
 /** Reading throws a VaultError while the node is sealed. */
 export function localMountData(thread: LocalMountDependencies, mount: MountEntry) {

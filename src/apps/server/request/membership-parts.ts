@@ -3,7 +3,7 @@
 import type { StoreAdmissionOptions } from "#cluster/membership/joining/store-admission.ts";
 import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { MembershipOperations } from "#cluster/membership/membership-operations.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { clusterJoinSecret } from "#core/sealing/join-secrets.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
@@ -17,7 +17,7 @@ interface MembershipSources {
 }
 
 export function makeMembership(
-  thread: ThreadResources,
+  thread: CoreResources,
   { data, main, peers }: MembershipSources,
 ): { verifier: MemberVerifier; membership: MembershipOperations } {
   const verifier = new MemberVerifier({
@@ -38,7 +38,7 @@ export function makeMembership(
 
 /** For a node that becomes a member without joining. */
 export function admissionOptions(
-  thread: ThreadResources,
+  thread: CoreResources,
   { data, peers }: Omit<MembershipSources, "main">,
   membership: Pick<StoreAdmissionOptions, "changes" | "verifier">,
 ): StoreAdmissionOptions {

@@ -1,7 +1,7 @@
 // Loads the engines of all mounts once the node is unsealed: no request waits for code, and a server whose
 // files are replaced by an upgrade serves its mounts until it starts again.
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 
@@ -9,7 +9,7 @@ const CHECK_INTERVAL_MS = 250;
 
 /** @returns ends it early */
 export function loadMountedEngines(
-  thread: Pick<ThreadResources, "barrier" | "cache" | "logTimeMs" | "store">,
+  thread: Pick<CoreResources, "barrier" | "cache" | "logTimeMs" | "store">,
   mounts: Pick<Mounts, "whoseEngine">,
 ): () => void {
   const end = alignedInterval(CHECK_INTERVAL_MS, () => {

@@ -46,7 +46,7 @@ export class NodeTasks {
     const { changes } = membership;
     const admission = admissionOptions(thread, { data, peers }, { changes, verifier });
     if (data.sharesStore) this.#application = new StoreApplication(admission);
-    const isHeld = (): boolean => parts.outside.effectsOwner.copyReason() !== undefined;
+    const isHeld = (): boolean => parts.effectServices.effectsOwner.copyReason() !== undefined;
     const schedules = makeSchedules(data, core);
     this.#leaderTasks = this.#startLeaderTasks(
       data.sharesStore ? admissionTask(admission) : ownRecordTask(admission),
@@ -120,7 +120,11 @@ export class NodeTasks {
       holders: forwarding,
       plugins: plugins.serve({ thread, parts, cluster }),
     });
-    return new LeaderTaskRunner({ thread, tasks, copyReason: () => parts.outside.effectsOwner.copyReason() });
+    return new LeaderTaskRunner({
+      thread,
+      tasks,
+      copyReason: () => parts.effectServices.effectsOwner.copyReason(),
+    });
   }
 
   #startCertificates(): ListenerCertificates {

@@ -2,7 +2,7 @@
 // after. It runs beside all requests, on the first request thread, and takes little of it.
 
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { StateCheck } from "#core/verification/state-check.ts";
 import { countFindings, VERIFICATION_REPORT } from "#core/verification/verification-paths.ts";
 import {
@@ -24,18 +24,18 @@ import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts"
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
-import type { CoreParts } from "./core-parts.ts";
 import type { RemoteNode } from "./remote-node.ts";
+import type { ServerServices } from "./server-services.ts";
 import { clusterFacts } from "./system-paths.ts";
 
 export interface NodeVerificationOptions {
   readonly data: Pick<RequestThreadData, "record" | "dataDirectory" | "facts">;
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly peers: Pick<ClusterEndpoint, "freeze" | "consensus">;
   readonly node: Pick<RemoteNode, "sealCondition">;
   readonly telemetry: Pick<RequestTelemetry, "configuration" | "certificateEnds" | "instruments">;
   readonly membership: Pick<MembershipOperations, "nodes">;
-  readonly parts: Pick<CoreParts, "outside">;
+  readonly parts: Pick<ServerServices, "effectServices">;
   readonly audit: { readonly deviceCount: number };
   readonly writeAsNode: WriteAsNode;
   readonly checkSnapshots: () => Promise<NodeReport["snapshotProblems"]>;

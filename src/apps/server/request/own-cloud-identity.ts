@@ -13,7 +13,7 @@ import { cloudContext } from "../cloud-context.ts";
 const AWS_REGION = "us-east-1";
 const WHOLE_GOOGLE_CLOUD = "https://www.googleapis.com/auth/cloud-platform";
 
-/** Its functions throw CredentialError, ServiceRefusal, OutsideError, and Error for an unusable variable. */
+/** Its functions throw CredentialError, ServiceRejection, EgressError, and Error for an unusable variable. */
 export function ownCloudIdentity(
   context: CloudContext,
   environment: EnvironmentVariables = process.env,

@@ -3,7 +3,7 @@
 import type { ClusterMembers, MemberView } from "#cluster/membership/cluster-view.ts";
 import type { JoiningPort, JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { InitRequest } from "#core/sealing/init-request.ts";
 import type { Initialization } from "#core/sealing/initialize.ts";
 import type { LeaderView, NodeFacts, NodePort, SealCondition } from "#core/sealing/node-port.ts";
@@ -24,7 +24,7 @@ import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 
 export interface RemoteNodeOptions {
   data: Pick<RequestThreadData, "facts" | "record" | "addresses">;
-  thread: ThreadResources;
+  thread: CoreResources;
   main: Rpc<MainMethods>;
   members: Pick<ClusterMembers, "member">;
   verifier: Pick<MemberVerifier, "isGenuine">;
@@ -157,7 +157,7 @@ export class RemoteNode implements NodePort, JoiningPort {
     return this.#options.thread.status.siteRole;
   }
 
-  answersWithoutLeader(): boolean {
+  respondsWithoutLeader(): boolean {
     return this.#options.confirmed.staleMs !== undefined;
   }
 

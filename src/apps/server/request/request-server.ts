@@ -11,14 +11,14 @@ import { serveMembers } from "./forwarding/serve-for-member.ts";
 import { type LargeBodies, largeBodiesOf } from "./large-bodies.ts";
 import { loadMountedEngines } from "./mounted-engines.ts";
 import { NodeTasks } from "./node-tasks.ts";
-import { RequestLife } from "./request-life.ts";
+import { RequestHandler } from "./request-handler.ts";
 import { internalWrites, requestsOfNode } from "./requests-of-node.ts";
 import type { ThreadCore, ThreadCoreOptions } from "./thread-core.ts";
 import { lastUseWrites, siteRootKeyWrites } from "./writes-of-nodes.ts";
 
 export class RequestServer {
   /** For the requests of all listeners. */
-  readonly life: RequestLife;
+  readonly life: RequestHandler;
   readonly largeBodies: LargeBodies;
   /** For those that other members forward. */
   readonly ofMembers: ForwardingService;
@@ -37,7 +37,7 @@ export class RequestServer {
     const events = new EventDelivery({ thread, tokens: parts.tokens, members, verifier });
     const configClients = new ConfigClients(thread, () => verifier.addresses ?? [], data.facts);
     const serving = { data, thread, parts, forwarding, confirmed, snapshots, events, configClients };
-    const life = new RequestLife(serving);
+    const life = new RequestHandler(serving);
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });
     this.ofMembers = serveMembers({ ...core, largeBodies, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);

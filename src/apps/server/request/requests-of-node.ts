@@ -2,8 +2,8 @@
 // no token, since unsealed members have proved to each other that they have the barrier's keys.
 
 import { type ClusterAddresses, parseHostPort } from "#cluster/membership/network/addresses.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
-import { writeOutcome } from "#http-api/write-answer.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { writeOutcome } from "#http-api/write-response.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -11,7 +11,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
-import type { RequestLife } from "./request-life.ts";
+import type { RequestHandler } from "./request-handler.ts";
 
 /** Longer than an election. */
 const TIMEOUT_MS = 30_000;
@@ -30,8 +30,8 @@ export type AskAsNode = (asked: RequestOfNode) => Promise<JsonObject>;
 
 /** @param node where its address is for the audit log */
 export function requestsOfNode(
-  life: Pick<RequestLife, "serveOwn">,
-  { monotonicMs }: Pick<ThreadResources, "monotonicMs">,
+  life: Pick<RequestHandler, "serveOwn">,
+  { monotonicMs }: Pick<CoreResources, "monotonicMs">,
   node: Pick<ClusterAddresses, "clusterAddr">,
 ): AskAsNode {
   const own = { remoteAddress: parseHostPort(node.clusterAddr)?.host ?? "", remotePort: 0 };

@@ -2,10 +2,10 @@
 
 import { storedSchedules } from "#backup/schedule/schedule-record.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
+import { failoverPaths } from "#cluster/membership/paths/failover-paths.ts";
 import { admissionPaths, joiningPaths } from "#cluster/membership/paths/join-paths.ts";
 import { autopilotPaths, raftPaths, replicationPaths } from "#cluster/membership/paths/raft-paths.ts";
 import { sitePaths } from "#cluster/membership/paths/site-paths.ts";
-import { takeOverPaths } from "#cluster/membership/paths/take-over-paths.ts";
 import { withoutSecrets } from "#core/activity/activity-event.ts";
 import { activityPath } from "#core/activity/activity-path.ts";
 import { auditPaths } from "#core/audit/audit-paths.ts";
@@ -55,11 +55,11 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
 import { activitySources } from "./activity-sources.ts";
-import type { AssembleOptions, SystemPathParts } from "./core-parts.ts";
 import { RightHolders } from "./right-holders.ts";
 import { rotatedSecrets } from "./rotated-secrets.ts";
+import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 
-export function systemPaths(options: AssembleOptions, parts: SystemPathParts): AnyPath<unknown>[] {
+export function systemPaths(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
   const { thread, audit, auditRules, telemetry } = options;
   const { mounts, tokens, router } = parts;
   return [
@@ -75,7 +75,7 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathParts): A
       },
       writesTestEntry: options.isAudited,
     }),
-    releasePath(parts.outside.effectsOwner),
+    releasePath(parts.effectServices.effectsOwner),
     ...verificationPaths(
       async (transaction) => ({
         ...clusterFacts(options, parts),
@@ -107,7 +107,7 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathParts): A
 }
 
 /** What each namespace has of its own. */
-function namespacePathsOf(options: AssembleOptions, parts: SystemPathParts): AnyPath<unknown>[] {
+function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
   const { thread, membership } = options;
   const { mounts, removal, move, upgrade, tokens, policies, router } = parts;
   const placeOf = (request: Request, path: string) => placeBelow(thread.cache, request, path);
@@ -139,8 +139,8 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathParts): Any
     ...policyPaths(policies, { tokens: rightsOf(tokens) }),
     ...passwordPolicyPaths(),
     ...managedKeyPaths(parts.managedKeys, mounts),
-    ...leasePaths([parts.outside.leases, tokens.leases]),
-    ...irrevocablePaths(parts.outside.leases),
+    ...leasePaths([parts.effectServices.leases, tokens.leases]),
+    ...irrevocablePaths(parts.effectServices.leases),
     ...credentialPaths({
       mountOf: (...accessor) => mounts.byAccessor(...accessor),
       kindOf: (mount, kind) => mounts.engineOfMount(mount)?.credentials?.find(({ name }) => name === kind),
@@ -168,12 +168,12 @@ export function clusterFacts(
     thread,
     membership,
   }: Pick<AssembleOptions, "thread"> & { readonly membership: Pick<MembershipOperations, "nodes"> },
-  { outside }: Pick<SystemPathParts, "outside">,
+  { effectServices }: Pick<SystemPathServices, "effectServices">,
 ): ClusterFacts {
   return {
     members: membership.nodes,
     irrevocableLeases: thread.status.get("irrevocable"),
-    holdReason: outside.effectsOwner.holdReason(),
+    holdReason: effectServices.effectsOwner.holdReason(),
     nowMs: thread.clock.wallMs(),
   };
 }
@@ -204,8 +204,8 @@ function nodePaths(options: AssembleOptions, tokens: Tokens): AnyPath<unknown>[]
     ...admissionPaths(membership),
     ...raftPaths(membership),
     ...sitePaths(membership.sites),
-    ...takeOverPaths({
-      takeOver: options.takeOver,
+    ...failoverPaths({
+      failover: options.failover,
       withoutSecrets,
       requireKeys: (keys) => quorum.requireKeys({ keys }),
       wallMs: () => node.wallMs(),

@@ -5,13 +5,13 @@ import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
 import { openScheduled } from "#backup/schedule/open-storage.ts";
 import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
-import { TakeOver } from "#cluster/membership/lineage/take-over.ts";
+import { Failover } from "#cluster/membership/lineage/failover.ts";
 import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
 import {
-  makeThreadResources,
+  type CoreResources,
+  createCoreResources,
   type ThreadDependencies,
-  type ThreadResources,
 } from "#core/pipeline/core-resources.ts";
 import { LastUses } from "#core/tokens/last-uses.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
@@ -32,7 +32,6 @@ import { ActivitySearch } from "./activity-search.ts";
 import { assemble } from "./assemble.ts";
 import { makeAuditBroker } from "./audit.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
-import type { AssembleOptions, CoreParts } from "./core-parts.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { SiteSteps } from "./forwarding/site-steps.ts";
@@ -42,6 +41,7 @@ import { makeMembership } from "./membership-parts.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
 import { RemoteNode } from "./remote-node.ts";
+import type { AssembleOptions, ServerServices } from "./server-services.ts";
 import { sharedWorkers } from "./shared-workers.ts";
 
 export interface ThreadCoreOptions {
@@ -63,13 +63,13 @@ export function makeThreadCore(options: ThreadCoreOptions) {
   // Storage, barrier, cache, and the way to commit.
   const keyThreads = new KeyThreads();
   const instruments = new RequestInstruments(options);
-  const thread = makeThreadResources(instruments.measuring(dependenciesOf(options, keyThreads)));
+  const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads)));
 
   // This node and the others.
   const { verifier, membership } = makeMembership(thread, options);
   const forwarding = new RequestForwarding({ data, thread, peers, verifier, meter: instruments.forwards });
   const siteSteps = new SiteSteps({ thread, main, peers, forwarding });
-  const takeOver = new TakeOver({ data, thread, cluster: peers, verifier, steps: siteSteps });
+  const failover = new Failover({ data, thread, cluster: peers, verifier, steps: siteSteps });
   const confirmed = confirmedStateOf(thread, data);
   const node = new RemoteNode({ data, thread, main, members, verifier, forwarding, confirmed });
 
@@ -82,14 +82,14 @@ export function makeThreadCore(options: ThreadCoreOptions) {
   const lastUses = new LastUses(thread);
 
   const plugins = new PluginLink(data);
-  const effectsOwner = (): EffectsOwner => parts.outside.effectsOwner;
+  const effectsOwner = (): EffectsOwner => parts.effectServices.effectsOwner;
   const snapshots = new SnapshotService({ data, thread, peers, verifier, membership, effectsOwner });
   const own = {
     thread,
     node,
     members,
     membership,
-    takeOver,
+    failover,
     audit,
     auditRules,
     activity,
@@ -106,7 +106,7 @@ function withArchives(
   { index, dataDirectory, maxEntryBytes, record }: RequestThreadData,
   snapshots: SnapshotService,
   options: Omit<AssembleOptions, "archivePaths">,
-): { readonly parts: CoreParts; readonly loaded: LoadedSnapshots } {
+): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots } {
   const { thread, members, membership } = options;
   const archives = {
     thread,
@@ -114,7 +114,7 @@ function withArchives(
     dataDirectory,
     maxEntryBytes,
     record,
-    assemble: (staged: ThreadResources) =>
+    assemble: (staged: CoreResources) =>
       assemble({ ...options, thread: staged, archivePaths: [], isAudited: false }),
     outdatedMembers: () => membership.withoutNamespaces(),
   };
@@ -137,7 +137,7 @@ function withArchives(
     ...loadedPaths({ loaded, clusterId, openScheduled: openScheduled(dataDirectory, serverCloudAccess()) }),
     ...importPaths(imports),
   ];
-  const parts: CoreParts = assemble({ ...options, archivePaths, loadedSnapshots: loaded });
+  const parts: ServerServices = assemble({ ...options, archivePaths, loadedSnapshots: loaded });
   imports.watch(parts);
   return { parts, loaded };
 }

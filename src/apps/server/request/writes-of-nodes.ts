@@ -1,7 +1,7 @@
 // What every node writes of its own accord: when tokens were last used, and the root key under the seal of
 // its site. Standbys send it to the leader.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import {
   SITE_ROOT_KEY,
   type SiteRootKey,
@@ -15,7 +15,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 
 export function lastUseWrites(
-  { transactor }: Pick<ThreadResources, "transactor">,
+  { transactor }: Pick<CoreResources, "transactor">,
   writeAsNode: WriteAsNode,
 ): (uses: NotedUses) => Promise<void> {
   return (uses) =>
@@ -26,7 +26,7 @@ export function lastUseWrites(
 }
 
 export function siteRootKeyWrites(
-  { transactor, store }: Pick<ThreadResources, "transactor" | "store">,
+  { transactor, store }: Pick<CoreResources, "transactor" | "store">,
   writeAsNode: WriteAsNode,
 ): (made: SiteRootKey) => Promise<void> {
   return (made) =>

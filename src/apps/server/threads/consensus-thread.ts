@@ -1,7 +1,7 @@
 // Entry point of the consensus thread: Raft, the state machine and the leader's checks. It has no secrets.
 import { flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
-import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
+import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import { ConsensusServer } from "../consensus/consensus-server.ts";
 import { openLog } from "../logging/start-logging.ts";
@@ -33,7 +33,7 @@ function describe(error: unknown): Pick<Error, "message" | "stack"> {
   return { message, stack: message };
 }
 
-refuseCodeFromStrings();
+rejectCodeFromStrings();
 const data = workerData as ConsensusThreadData;
 const logger = openLog(data.log, data.memory);
 const telemetry = new ConsensusTelemetry({

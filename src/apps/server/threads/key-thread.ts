@@ -3,7 +3,7 @@
 // leave.
 import { getPriority, setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
-import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
+import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { generateRsaHere } from "#lib/crypto/rsa-generation.ts";
 import type { KeyThreadWork } from "../request/key-threads.ts";
 
@@ -11,7 +11,7 @@ import type { KeyThreadWork } from "../request/key-threads.ts";
 const NICENESS = 5;
 const MIN_PRIORITY = 19;
 
-refuseCodeFromStrings();
+rejectCodeFromStrings();
 // Linux has a priority for each thread. Elsewhere this would change that of the whole process.
 if (process.platform === "linux") setPriority(Math.min(getPriority() + NICENESS, MIN_PRIORITY));
 parentPort?.on("message", async (work: KeyThreadWork) => {

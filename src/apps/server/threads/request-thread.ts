@@ -6,7 +6,7 @@ import { openCredentials } from "#cluster/membership/network/node-credentials.ts
 import { CORS_KEY, corsRecord, corsRulesOf } from "#core/configuration/cors.ts";
 import { CurrentSetting } from "#core/configuration/current-setting.ts";
 import { PAGE_HEADERS_KEY, pageHeadersRecord } from "#core/configuration/page-headers.ts";
-import { refuseCodeFromStrings } from "#lib/base/refuse-code-from-strings.ts";
+import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
@@ -26,7 +26,7 @@ import { WebPage } from "../request/web-page/web-page.ts";
 import { systemClock } from "../system-clock.ts";
 import { reportLiveness } from "./thread-liveness.ts";
 
-refuseCodeFromStrings();
+rejectCodeFromStrings();
 const data = workerData as RequestThreadData;
 const { memory, ports } = data;
 const logger = openLog(data.log, memory);
@@ -77,7 +77,7 @@ const peers = new ClusterEndpoint({
   port: ports.cluster,
   store,
   credentials: await openCredentials(data.dataDirectory, data.record.nodeId),
-  refused: (refusal) => void main.call("nodeRefused", refusal).catch(() => {}),
+  rejected: (rejection) => void main.call("nodeRejected", rejection).catch(() => {}),
 });
 const core = makeThreadCore({ data, store, consensus, logger, clock: systemClock, main, peers });
 const server = new RequestServer(core, { data, peers });

@@ -26,7 +26,7 @@ export interface Ask extends RepeatableRequest {
   readonly at?: string;
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   /** The whole response body. */
   readonly body: JsonObject;
@@ -63,10 +63,10 @@ interface SessionPart {
   /** The namespace of the token. */
   home(): string;
   /** Called after a 403. @returns whether the session had expired and the same person has logged in again */
-  refused(token: string | undefined): Promise<boolean>;
+  rejected(token: string | undefined): Promise<boolean>;
 }
 
-let session: SessionPart = { token: () => undefined, home: () => "", refused: async () => false };
+let session: SessionPart = { token: () => undefined, home: () => "", rejected: async () => false };
 
 export function useSessionForRequests(part: SessionPart): void {
   session = part;
@@ -79,36 +79,36 @@ const PAUSE_MS = 150;
 export const LONG_PAUSE_MS = 2000;
 
 /** @throws ApiError; status 0 means that there was no response */
-export async function ask(asked: Ask): Promise<Answer> {
-  if (asked.isQuiet || asked.isBackground) return answered(asked);
+export async function ask(asked: Ask): Promise<ApiResponse> {
+  if (asked.isQuiet || asked.isBackground) return responded(asked);
   addRecentRequest(asked);
-  const answer = await answered(asked);
-  if (!isReading(asked)) addWarnings(answer.warnings);
-  return answer;
+  const response = await responded(asked);
+  if (!isReading(asked)) addWarnings(response.warnings);
+  return response;
 }
 
-async function answered(asked: Ask): Promise<Answer> {
+async function responded(asked: Ask): Promise<ApiResponse> {
   const token = asked.token ?? session.token();
-  const answer = await askWithRetries(asked, token);
-  if (answer.status !== 403 || asked.token !== undefined) return accepted(answer, asked);
-  if (!(await session.refused(token))) return accepted(answer, asked);
+  const response = await askWithRetries(asked, token);
+  if (response.status !== 403 || asked.token !== undefined) return accepted(response, asked);
+  if (!(await session.rejected(token))) return accepted(response, asked);
   return accepted(await askWithRetries(asked, session.token()), asked);
 }
 
-async function askWithRetries(asked: Ask, token: string | undefined): Promise<Answer> {
+async function askWithRetries(asked: Ask, token: string | undefined): Promise<ApiResponse> {
   const endsAtMs = performance.now() + TIMEOUT_MS;
   let closed = 0;
   for (let tries = 1; ; tries++) {
     const address = asked.address ?? currentAddress();
-    const answer = await send({ ...asked, address }, token);
+    const response = await send({ ...asked, address }, token);
     // A sealed node has not executed the request and will stay sealed: try another one.
-    const isClosed = answer.status === 503 && isSealed(answer.body);
-    if ((answer.status === 0 || isClosed) && asked.address === undefined) leaveNode(address);
+    const isClosed = response.status === 503 && isSealed(response.body);
+    if ((response.status === 0 || isClosed) && asked.address === undefined) leaveNode(address);
     closed = isClosed ? closed + 1 : 0;
     const isLate = performance.now() > endsAtMs;
     const hasAskedAll = (asked.limitMs === undefined ? closed : tries) >= memberAddresses().length;
     const isLast = !asked.isBackground && (hasAskedAll || (asked.limitMs === undefined && isLate));
-    if (!mayRepeat(asked, answer) || isLast || asked.address !== undefined) return answer;
+    if (!mayRepeat(asked, response) || isLast || asked.address !== undefined) return response;
     await new Promise((resolve) => setTimeout(resolve, isLate ? LONG_PAUSE_MS : PAUSE_MS));
   }
 }
@@ -117,7 +117,7 @@ async function askWithRetries(asked: Ask, token: string | undefined): Promise<An
  * A 503 means that nothing was executed. Without a response, or after a 409 of a node that lost the leader,
  * the outcome is unknown.
  */
-function mayRepeat(asked: Ask, { status }: Answer): boolean {
+function mayRepeat(asked: Ask, { status }: ApiResponse): boolean {
   if (status === 0) return isReading(asked) || asked.isRepeatable === true;
   return status === 503 || (status === 409 && asked.isRepeatable === true);
 }
@@ -130,7 +130,7 @@ function isSealed(body: JsonObject): boolean {
   return textsOf(body.errors).some((text) => text.includes("sealed"));
 }
 
-async function send(asked: Ask, token: string | undefined): Promise<Answer> {
+async function send(asked: Ask, token: string | undefined): Promise<ApiResponse> {
   const { method, body, signal, wrapTtl, limitMs, address = "" } = asked;
   const isPlain = method === "POST" || method === "PATCH" || method === "DELETE";
   const isMember = memberAddresses().includes(address);
@@ -151,9 +151,9 @@ async function send(asked: Ask, token: string | undefined): Promise<Answer> {
     });
     const isText = !response.ok || /json|^text|^$/.test(response.headers.get("Content-Type") ?? "");
     const file = isText ? undefined : await response.blob();
-    const answer = { ...answerOf(response.status, await (file ?? response).text()), ...(file && { file }) };
+    const result = { ...responseOf(response.status, await (file ?? response).text()), ...(file && { file }) };
     recordContact(address, true);
-    return answer;
+    return result;
   } catch (error) {
     if (signal?.aborted) throw error;
     // The node is slow, but it is running.
@@ -181,7 +181,7 @@ function urlOf({ method, path, query, address = "", at = namespaceFor(path) }: A
   return address + apiPath(at + path) + (asked && `?${asked}`);
 }
 
-function answerOf(status: number, text: string): Answer {
+function responseOf(status: number, text: string): ApiResponse {
   let body: JsonObject = {};
   try {
     if (text.startsWith("{")) body = objectOf(parseJson(text));
@@ -192,9 +192,9 @@ function answerOf(status: number, text: string): Answer {
   return { status, body, data, warnings: textsOf(body.warnings), text };
 }
 
-function accepted(answer: Answer, asked: RepeatableRequest): Answer {
-  const { status, body } = answer;
-  if (status >= 200 && status < 300) return answer;
+function accepted(response: ApiResponse, asked: RepeatableRequest): ApiResponse {
+  const { status, body } = response;
+  if (status >= 200 && status < 300) return response;
   throw new ApiError(status, textsOf(body.errors).map(withoutPrefix).join("; "), body, asked);
 }
 

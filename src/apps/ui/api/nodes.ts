@@ -49,12 +49,12 @@ export function addressOfNode(apiAddress: string): string {
   return origin === window.location.origin ? HOME : origin;
 }
 
-export function recordContact(address: string, answers: boolean): void {
+export function recordContact(address: string, responds: boolean): void {
   const known = contacts.value;
   const isSilent = known.get(address) !== undefined;
   // This browser may be unable to reach a node that has never responded.
-  if (known.has(address) ? answers !== isSilent : !answers) return;
-  contacts.set(new Map(known).set(address, answers ? undefined : performance.now()));
+  if (known.has(address) ? responds !== isSilent : !responds) return;
+  contacts.set(new Map(known).set(address, responds ? undefined : performance.now()));
 }
 
 /** How long a node has not responded; `undefined` if it responds, or if this browser has never reached it. */
@@ -79,20 +79,20 @@ export async function updateNodes(): Promise<void> {
   const asked = current;
   try {
     const response = await fetch(`${asked}/ui/nodes.json`, { cache: "no-store" });
-    const answer = parseJson(await response.text());
-    if (response.ok && isObject(answer)) take(answer, asked);
+    const result = parseJson(await response.text());
+    if (response.ok && isObject(result)) take(result, asked);
   } catch {
     // The requests of the page find out which node responds.
   }
 }
 
 /** @param asked the node that responds; it reports only the others */
-function take(answer: JsonObject, asked: string): void {
+function take(response: JsonObject, asked: string): void {
   const others = (value: unknown): readonly string[] =>
     [...new Set([...textsOf(value), ...(asked === HOME ? [] : [asked])])].filter(isSafe).sort();
-  nodes = others(answer.nodes);
+  nodes = others(response.nodes);
   // A sealed node does not know the members.
-  if (answer.members !== undefined) members = others(answer.members);
+  if (response.members !== undefined) members = others(response.members);
   if (!memberAddresses().includes(current)) current = HOME;
   reachable ??= [...nodes, ...members];
   const later = members.filter((address) => !reachable?.includes(address));

@@ -1,5 +1,5 @@
 // Reads for which something absent is an answer, too.
-import { type Answer, ApiError, type Ask, ask } from "./client.ts";
+import { ApiError, type ApiResponse, type Ask, ask } from "./client.ts";
 import { type JsonObject, textsOf } from "./json.ts";
 
 export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiError {
@@ -36,6 +36,6 @@ export async function namesAt(path: string): Promise<readonly string[]> {
 }
 
 /** For parts of a screen that come only if there is something in them and the user may read it. */
-export async function orEmpty(asked: Promise<Pick<Answer, "data">>): Promise<JsonObject> {
+export async function orEmpty(asked: Promise<Pick<ApiResponse, "data">>): Promise<JsonObject> {
   return (await unless([403, 404], asked))?.data ?? {};
 }

@@ -128,7 +128,7 @@ export async function resume(): Promise<boolean> {
 
 /** Connects the tabs of this page. Other origins cannot listen. */
 const tabs = new BroadcastChannel("coffer-tabs");
-const ANSWER_MS = 2000;
+const RESPONSE_MS = 2000;
 /** A lock that is held by each tab that shares its session. */
 const SHARING = "coffer-session";
 
@@ -141,8 +141,8 @@ function holdLock(): void {
 /** Without other tabs there is no need to wait for their response. */
 async function waitMs(): Promise<number> {
   const all = await navigator.locks?.query();
-  if (!all) return ANSWER_MS / 10;
-  return all.held?.some(({ name }) => name === SHARING) ? ANSWER_MS : 0;
+  if (!all) return RESPONSE_MS / 10;
+  return all.held?.some(({ name }) => name === SHARING) ? RESPONSE_MS : 0;
 }
 
 interface TabMessage {
@@ -169,12 +169,12 @@ async function askOtherTabs(): Promise<string | undefined> {
   tabs.addEventListener("message", take);
   const timer = setTimeout(resolve, ms);
   tabs.postMessage({ wants: true } satisfies TabMessage);
-  const answer = await promise;
+  const response = await promise;
   clearTimeout(timer);
   // Later logins are those of other people, and concern other tabs.
   tabs.removeEventListener("message", take);
-  if (answer) suggestNamespace(answer.home ?? "");
-  return answer?.token;
+  if (response) suggestNamespace(response.home ?? "");
+  return response?.token;
 }
 
 tabs.addEventListener("message", ({ data }: MessageEvent<TabMessage>) => {
@@ -265,7 +265,7 @@ function end(isLocked = false): void {
 }
 
 /** A 403 can mean missing policies or an expired token: a lookup of the token tells which. */
-async function refused(token: string | undefined): Promise<boolean> {
+async function rejected(token: string | undefined): Promise<boolean> {
   if (token === undefined || session.value === undefined) return false;
   if (!session.value.isOver) {
     if (session.value.token !== token) return true;
@@ -329,5 +329,5 @@ for (const kind of ["pointerdown", "keydown", "wheel"])
 useSessionForRequests({
   token: () => session.value?.token,
   home: () => session.value?.home ?? "",
-  refused,
+  rejected,
 });

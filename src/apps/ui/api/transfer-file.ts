@@ -28,7 +28,7 @@ export async function downloadFile(transfer: FileTransfer): Promise<Blob> {
   const { path, signal, progress } = transfer;
   const headers = { "X-Vault-Token": session.value?.token ?? "" };
   const response = await fetch(currentAddress() + apiPath(path), { headers, signal, cache: "no-store" });
-  if (!response.ok || !response.body) throw refusalOf(response.status, await response.text());
+  if (!response.ok || !response.body) throw rejectionOf(response.status, await response.text());
   const all = Number(response.headers.get("Content-Length") ?? 0);
   let done = 0;
   const counted = new TransformStream<Uint8Array, Uint8Array>({
@@ -84,7 +84,7 @@ export async function uploadFile(file: File, transfer: FileTransfer): Promise<vo
     request.onerror = () => reject(new ApiError(0, ""));
     request.onload = () => {
       if (request.status >= 200 && request.status < 300) resolve();
-      else reject(refusalOf(request.status, request.responseText));
+      else reject(rejectionOf(request.status, request.responseText));
     };
     request.send(file);
   });
@@ -97,7 +97,7 @@ async function leaderAddress(): Promise<string> {
   return memberAddresses().includes(address) ? address : currentAddress();
 }
 
-function refusalOf(status: number, text: string): ApiError {
+function rejectionOf(status: number, text: string): ApiError {
   try {
     return new ApiError(status, textsOf(objectOf(parseJson(text)).errors).join("; "));
   } catch {

@@ -14,7 +14,7 @@ interface Question {
   readonly action: string;
   /** Text that the user must type, for actions with severe consequences. */
   readonly name: string;
-  answer(isMeant: boolean): void;
+  respond(isMeant: boolean): void;
 }
 
 const question = new Store<Question | undefined>(undefined);
@@ -26,7 +26,7 @@ export function confirmed(text: string, action: string, name = ""): Promise<bool
       text,
       action,
       name,
-      answer(isMeant) {
+      respond(isMeant) {
         ignoreSecondClick();
         question.set(undefined);
         resolve(isMeant);
@@ -54,7 +54,7 @@ export function Confirmation() {
       aria-labelledby="question"
       onClose={(event) => {
         // Browsers report a close with a delay, when the next dialog may already be open.
-        if (!event.currentTarget.open) question.value?.answer(false);
+        if (!event.currentTarget.open) question.value?.respond(false);
       }}
     >
       {asked && <Asked question={asked} />}
@@ -73,17 +73,17 @@ function ignoreSecondClick(): void {
   setTimeout(() => document.removeEventListener("click", drop, true), SECOND_CLICK_MS);
 }
 
-function Asked({ question: { text, action, name, answer } }: { question: Question }) {
+function Asked({ question: { text, action, name, respond } }: { question: Question }) {
   const [typed, setTyped] = useState("");
   return (
-    <Form onSubmit={() => typed === name && answer(name !== "")}>
+    <Form onSubmit={() => typed === name && respond(name !== "")}>
       <p id="question">{text}</p>
       {name !== "" && (
         <Field label={fill(t.typeName, { name })} value={typed} onValue={setTyped} autoFocus isCode />
       )}
       <div class="row">
-        <Button class="danger" disabled={typed !== name} text={action} onClick={() => answer(true)} />
-        <Button autofocus={name === ""} text={t.cancel} onClick={() => answer(false)} />
+        <Button class="danger" disabled={typed !== name} text={action} onClick={() => respond(true)} />
+        <Button autofocus={name === ""} text={t.cancel} onClick={() => respond(false)} />
       </div>
     </Form>
   );

@@ -19,10 +19,10 @@ export function May({ to, at, children }: MayProps) {
 
 /** @returns `undefined` until the server has responded */
 export function useMay(to: MayProps["to"], at: string): boolean | undefined {
-  const answer = useStore(rights).get(at);
+  const response = useStore(rights).get(at);
   const token = useStore(session)?.token;
   useEffect(() => requestRights(at), [at, token]);
-  return answer && mayDo(answer.capabilities, to);
+  return response && mayDo(response.capabilities, to);
 }
 
 interface AddButtonProps {

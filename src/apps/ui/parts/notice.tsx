@@ -4,7 +4,7 @@ import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import { ApiError } from "../api/client.ts";
 import { session } from "../api/session.ts";
 import { clearWarnings, warnings } from "../api/warnings.ts";
-import { refused } from "../state/refused.ts";
+import { rejected } from "../state/rejected.ts";
 import { useStore } from "../state/store.ts";
 import { fill, t } from "../texts/texts.ts";
 import { Button, IconButton } from "./button.tsx";
@@ -34,9 +34,9 @@ export function WayOn({ error }: { error: unknown }) {
   if (!request || session.value?.isOver !== false) return null;
   return (
     <p class="row">
-      <Button class="link" text={t.accessWhy} onClick={() => refused.set({ request, wants: "reason" })} />
+      <Button class="link" text={t.accessWhy} onClick={() => rejected.set({ request, wants: "reason" })} />
       {session.value.entityId !== "" && (
-        <Button class="link" text={t.accessAsk} onClick={() => refused.set({ request, wants: "access" })} />
+        <Button class="link" text={t.accessAsk} onClick={() => rejected.set({ request, wants: "access" })} />
       )}
     </p>
   );
@@ -51,7 +51,7 @@ export function messageOf(error: unknown): string {
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
   if (error.status === 0) return t.noAnswer;
   if (error.status === 503 && error.message.includes("sealed")) return t.comesUnsealed;
-  if (error.status === 403 && isPlainDenial(error.message)) return refusalOf(error);
+  if (error.status === 403 && isPlainDenial(error.message)) return rejectionOf(error);
   if (error.status === 404 && error.message === "" && error.asked)
     return fill(t.gone, { path: error.asked.path });
   return error.message || fill(t.failedWith, { status: error.status });
@@ -67,7 +67,7 @@ export const CAPABILITIES = {
   DELETE: "delete",
 };
 
-function refusalOf({ asked }: ApiError): string {
+function rejectionOf({ asked }: ApiError): string {
   return asked
     ? fill(t.notAllowedAt, { capability: CAPABILITIES[asked.method], path: asked.path })
     : t.notAllowed;

@@ -99,7 +99,7 @@ class IndexUpdate {
 
   async #list(kind: ItemKind, path: string, to: string, base = ""): Promise<void> {
     if (!(await isAllowed(path, ["list"]))) return;
-    await ignoringRefusals(async () => {
+    await ignoringRejections(async () => {
       const { data } = await ask({ method: "LIST", path, isBackground: true });
       this.#add({ kind, base, names: textsOf(data.keys), toOf: (name) => to + name });
     });
@@ -124,7 +124,7 @@ class IndexUpdate {
 
   /** Of the cluster, by their names in the API. */
   async #settings(): Promise<void> {
-    await ignoringRefusals(async () => {
+    await ignoringRejections(async () => {
       const all = (await pathsOf("sys/")).flatMap(({ template, summary, read, write, list }) => {
         if (template.includes("{") || !(list ?? (read && write))) return [];
         const path = template.replace(/\/$/, "");
@@ -144,7 +144,7 @@ class IndexUpdate {
   async #secrets(): Promise<void> {
     this.#reading.add(t.secrets);
     const miss = (): unknown => this.#missed.add(t.secrets);
-    await ignoringRefusals(async () => {
+    await ignoringRejections(async () => {
       const rest = await this.#readSecrets("", {});
       for (let after = rest; after !== ""; ) after = await this.#readSecrets(after, { names_only: "true" });
       this.#reading.clear();
@@ -182,7 +182,7 @@ class IndexUpdate {
 
   /** Secrets in folders that may not be listed, from the policies. */
   async #namedByPolicies(all: readonly Mount[]): Promise<void> {
-    await ignoringRefusals(async () => {
+    await ignoringRejections(async () => {
       for (const mount of all.filter(isKv)) {
         const { path: base } = mount;
         const listed = this.#groups.filter((group) => group.kind === "secret" && group.base === base);
@@ -205,7 +205,7 @@ function folderOf(name: string): string {
  *
  * @param miss called if the server did not respond
  */
-async function ignoringRefusals(read: () => Promise<void>, miss?: () => unknown): Promise<void> {
+async function ignoringRejections(read: () => Promise<void>, miss?: () => unknown): Promise<void> {
   try {
     await read();
   } catch (error) {

@@ -36,7 +36,7 @@ export interface Activity {
   /** Path of a namespace below the current one; empty: the current one. */
   readonly namespace: string;
   readonly address: string;
-  readonly isRefused: boolean;
+  readonly isRejected: boolean;
   readonly hasFailed: boolean;
   readonly count: number;
   readonly time: string;
@@ -73,7 +73,7 @@ export async function readActivity(filter: ActivityFilter, signal?: AbortSignal)
   };
 }
 
-const REFUSALS = ["permission_denied", "invalid_credentials"];
+const REJECTIONS = ["permission_denied", "invalid_credentials"];
 
 function activityOf(event: ReturnType<typeof objectOf>, mounts: readonly Mount[]): Activity {
   const code = textOf(event.error_code);
@@ -88,7 +88,7 @@ function activityOf(event: ReturnType<typeof objectOf>, mounts: readonly Mount[]
     isAboutDetails,
     namespace,
     address: textOf(event.remote_address),
-    isRefused: REFUSALS.includes(code),
+    isRejected: REJECTIONS.includes(code),
     hasFailed: code !== "",
     count: numberOf(event.count),
     time: textOf(event.time),

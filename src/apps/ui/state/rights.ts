@@ -6,7 +6,7 @@ import { Store } from "./store.ts";
 
 export type Capability = "read" | "list" | "write" | "delete" | "sudo";
 
-interface Answer {
+interface CapabilitiesResponse {
   readonly capabilities: readonly string[];
   readonly atMs: number;
 }
@@ -19,7 +19,7 @@ const ANYTHING = ["root"];
 const MANNER = { isQuiet: true, limitMs: TIMEOUT_MS } as const;
 
 /** By path. */
-export const rights = new Store<ReadonlyMap<string, Answer>>(new Map());
+export const rights = new Store<ReadonlyMap<string, CapabilitiesResponse>>(new Map());
 
 let wanted = new Set<string>();
 /** Paths whose check is in progress, for the current token. */
@@ -62,10 +62,10 @@ export function isAllowed(at: string, needed: readonly Capability[]): Promise<bo
   requestRights(at);
   return new Promise((resolve) => {
     const look = (): void => {
-      const answer = rights.value.get(at);
-      if (!answer) return;
+      const response = rights.value.get(at);
+      if (!response) return;
       unsubscribe();
-      resolve(mayDo(answer.capabilities, needed));
+      resolve(mayDo(response.capabilities, needed));
     };
     const unsubscribe = rights.subscribe(look);
     look();

@@ -8,9 +8,9 @@ export const loadedLabels: Promise<void> = load();
 
 async function load(): Promise<void> {
   try {
-    const answer = await fetch(`/ui/labels-${language}.json`);
-    if (!answer.ok) return;
-    const found = Object.entries<string>(await answer.json());
+    const response = await fetch(`/ui/labels-${language}.json`);
+    if (!response.ok) return;
+    const found = Object.entries<string>(await response.json());
     // Several names can have one label.
     labels = Object.fromEntries(
       found.flatMap(([names, label]) => names.split(", ").map((name) => [name, label])),

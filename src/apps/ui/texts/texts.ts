@@ -8,9 +8,9 @@ export type Texts = typeof en;
 async function load(): Promise<Texts> {
   if (language === "en") return en;
   try {
-    const answer = await fetch(`/ui/texts-${language}.json`);
+    const response = await fetch(`/ui/texts-${language}.json`);
     // A node of an older version may lack some of them.
-    return answer.ok ? { ...en, ...((await answer.json()) as Partial<Texts>) } : en;
+    return response.ok ? { ...en, ...((await response.json()) as Partial<Texts>) } : en;
   } catch {
     return en;
   }

@@ -2,12 +2,12 @@
 // (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/instance-identity-documents.html).
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { signedContent } from "#lib/crypto/x509/signed-data.ts";
 import { isRsaSigned } from "#lib/crypto/x509/signer.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { ownCertificates } from "./own-certificates.ts";
 import { MESSAGE_CERTIFICATES, SIGNATURE_CERTIFICATES } from "./region-certificates.ts";
 
@@ -34,10 +34,13 @@ export interface DocumentProof {
 const MAX_PROOF_LENGTH = 32_768;
 
 /** @throws VaultError invalid_request unless AWS has signed it */
-export async function provenDocument(storage: ReadView, proof: DocumentProof): Promise<IdentityDocument> {
+export async function provenDocument(
+  storage: ReadStorageView,
+  proof: DocumentProof,
+): Promise<IdentityDocument> {
   const { pkcs7, identity, signature } = proof;
   if (pkcs7 && identity && signature) {
-    refuse(
+    throwInvalidRequest(
       "both pkcs7 and a tuple containing the instance identity document and its SHA256 RSA signature is supplied; provide only one",
     );
   }
@@ -49,11 +52,13 @@ export async function provenDocument(storage: ReadView, proof: DocumentProof): P
     : await signedDocument(storage, bytesOf("identity", identity), bytesOf("signature", signature));
   return document
     ? readDocument(document)
-    : refuse("the identity document's signature matches no AWS certificate and none in config/certificate");
+    : throwInvalidRequest(
+        "the identity document's signature matches no AWS certificate and none in config/certificate",
+      );
 }
 
 async function signedDocument(
-  storage: ReadView,
+  storage: ReadStorageView,
   document: Uint8Array,
   signature: Uint8Array,
 ): Promise<Uint8Array | undefined> {
@@ -63,9 +68,10 @@ async function signedDocument(
 }
 
 function bytesOf(field: keyof DocumentProof, base64: string): Uint8Array {
-  if (base64.length > MAX_PROOF_LENGTH) refuse(`${field}: longer than ${MAX_PROOF_LENGTH} characters`);
+  if (base64.length > MAX_PROOF_LENGTH)
+    throwInvalidRequest(`${field}: longer than ${MAX_PROOF_LENGTH} characters`);
   const inner = base64.replaceAll(/-----(?:BEGIN|END) PKCS7-----|\s/g, "");
-  return decodeBase64(inner) ?? refuse(`${field}: expected base64`);
+  return decodeBase64(inner) ?? throwInvalidRequest(`${field}: expected base64`);
 }
 
 let messages: Certificate[] | undefined;
@@ -91,7 +97,7 @@ function readDocument(bytes: Uint8Array): IdentityDocument {
   try {
     found = JSON.parse(utf8Text(bytes));
   } catch {
-    refuse("the identity document is not valid JSON");
+    throwInvalidRequest("the identity document is not valid JSON");
   }
   const { instanceId, imageId, region, accountId, pendingTime } = Object(found) as Record<string, unknown>;
   const facts = { instance: instanceId, image: imageId, region, account: accountId, pendingTime };
@@ -99,6 +105,6 @@ function readDocument(bytes: Uint8Array): IdentityDocument {
   const isWhole = Object.values(facts).every((fact) => typeof fact === "string");
   const isNamed = /^i-[0-9a-f]{8,17}$/.test(String(instanceId)) && /^[a-z0-9-]{1,64}$/.test(String(region));
   if (!isWhole || pendingMs === undefined || !isNamed)
-    refuse("the identity document has a missing or invalid instance ID, region or start time");
+    throwInvalidRequest("the identity document has a missing or invalid instance ID, region or start time");
   return { ...(facts as Omit<IdentityDocument, "pendingMs">), pendingMs };
 }

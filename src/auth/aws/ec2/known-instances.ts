@@ -1,13 +1,13 @@
 // Instances that have logged in. Whoever holds a copy of an identity document logs in with it only once: the
 // first login sets a nonce, which later ones have to show.
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin, Ec2Rules } from "../role.ts";
 import type { IdentityDocument } from "./identity-document.ts";
 
@@ -28,11 +28,11 @@ export interface KnownInstance {
 export const instanceRecord = jsonRecord<KnownInstance>("aws-login-instance", 1);
 export const INSTANCES = "instance/";
 
-export function findInstance(storage: ReadView, id: string): KnownInstance | undefined {
+export function findInstance(storage: ReadStorageView, id: string): KnownInstance | undefined {
   return storage.read(instanceRecord, INSTANCES + id);
 }
 
-export function writeInstance(storage: View, id: string, instance: KnownInstance): void {
+export function writeInstance(storage: StorageView, id: string, instance: KnownInstance): void {
   storage.write(instanceRecord, INSTANCES + id, instance);
 }
 
@@ -42,13 +42,14 @@ export function requireSameClient(
   { pendingMs }: Pick<IdentityDocument, "pendingMs">,
   { nonce, allowsMigration }: { nonce: string } & Pick<Ec2Rules, "allowsMigration">,
 ): void {
-  if (known.isOnce) refuse("reauthentication is disabled");
+  if (known.isOnce) throwInvalidRequest("reauthentication is disabled");
   const knownMs = parseRfc3339(known.pendingTime) ?? 0;
   if (!equalSecrets(known.nonce, nonce)) {
-    if (!allowsMigration) refuse("client nonce mismatch");
-    if (pendingMs <= knownMs) refuse("client nonce mismatch and instance meta-data incorrect");
+    if (!allowsMigration) throwInvalidRequest("client nonce mismatch");
+    if (pendingMs <= knownMs) throwInvalidRequest("client nonce mismatch and instance meta-data incorrect");
   }
-  if (pendingMs < knownMs) refuse("instance meta-data is older than the one used for previous login");
+  if (pendingMs < knownMs)
+    throwInvalidRequest("instance meta-data is older than the one used for previous login");
 }
 
 const fields = { instance_id: text("ID of the instance.") };

@@ -1,12 +1,12 @@
 // auth/<mount>/config/certificate: certificates for identity documents, beside those of AWS' regions.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "../role.ts";
 
 /** What a certificate verifies: the signature of a document, or a message that holds it. */
@@ -20,7 +20,7 @@ interface OwnCertificate {
 const certificateRecord = jsonRecord<OwnCertificate>("aws-login-certificate", 1);
 const CERTIFICATES = "config/certificate/";
 
-export async function ownCertificates(storage: ReadView, use: CertificateUse): Promise<Certificate[]> {
+export async function ownCertificates(storage: ReadStorageView, use: CertificateUse): Promise<Certificate[]> {
   const names = await storage.list(CERTIFICATES);
   const stored = names.map((name) => storage.read(certificateRecord, CERTIFICATES + name));
   return stored.flatMap((one) => (one?.use === use ? (readCertificate(one.pem) ?? []) : []));
@@ -60,11 +60,11 @@ export const certificatePaths: AnyPath<AwsLogin>[] = [
 function saveCertificate(_aws: AwsLogin, { storage, fields: sent }: WriteCall<CertificateFields>): undefined {
   const key = CERTIFICATES + (sent.cert_name ?? "");
   const use = sent.type ?? storage.read(certificateRecord, key)?.use ?? "pkcs7";
-  if (use !== "pkcs7" && use !== "identity") refuse('type: expected "pkcs7" or "identity"');
-  if (!sent.aws_public_cert) refuse("missing aws_public_cert");
+  if (use !== "pkcs7" && use !== "identity") throwInvalidRequest('type: expected "pkcs7" or "identity"');
+  if (!sent.aws_public_cert) throwInvalidRequest("missing aws_public_cert");
   const pem = pemIn(sent.aws_public_cert);
   if (!readCertificate(pem))
-    refuse("aws_public_cert: expected the PEM of one certificate, or that in base64");
+    throwInvalidRequest("aws_public_cert: expected the PEM of one certificate, or that in base64");
   storage.write(certificateRecord, key, { pem, use });
 }
 
@@ -74,6 +74,6 @@ function pemIn(given: string): string {
   try {
     return utf8Text(bytes);
   } catch {
-    return refuse("aws_public_cert: expected the PEM of one certificate, or that in base64");
+    return throwInvalidRequest("aws_public_cert: expected the PEM of one certificate, or that in base64");
   }
 }

@@ -8,7 +8,7 @@ import {
   utf8Text,
 } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { policyNames } from "#sdk/logical/fields/collections.ts";
@@ -16,8 +16,8 @@ import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type AwsLogin, readRole } from "../role.ts";
 import { readTag, requireSigned, signedTag } from "./role-tag.ts";
 
@@ -30,7 +30,7 @@ interface DeniedTag {
 export const deniedRecord = jsonRecord<DeniedTag>("aws-login-denied-tag", 1);
 export const DENIED = "denied-tag/";
 
-export function isDenied(storage: ReadView, value: string): boolean {
+export function isDenied(storage: ReadStorageView, value: string): boolean {
   return storage.has(keyOf(value));
 }
 
@@ -58,17 +58,17 @@ export const roleTagPath = definePath<AwsLogin>()(tagFields, {
   operations: { update: writes(makeTag, { summary: "Create the key and the value of a tag." }) },
 });
 
-function makeTag({ context }: AwsLogin, call: WriteCall<typeof tagFields>): Reply {
+function makeTag({ context }: AwsLogin, call: WriteCall<typeof tagFields>): Response {
   const { storage, fields: sent, warn } = call;
   const name = sent.role ?? "";
-  const role = readRole(storage, name) ?? refuse(`entry not found for role ${name}`);
-  if (!role.ec2?.roleTag) refuse("tag creation is not enabled for this role");
+  const role = readRole(storage, name) ?? throwInvalidRequest(`entry not found for role ${name}`);
+  if (!role.ec2?.roleTag) throwInvalidRequest("tag creation is not enabled for this role");
   const { disallow_reauthentication: isOnce = false, allow_instance_migration: allowsMigration = false } =
     sent;
   if (isOnce && allowsMigration)
-    refuse("cannot set both disallow_reauthentication and allow_instance_migration");
+    throwInvalidRequest("cannot set both disallow_reauthentication and allow_instance_migration");
   const { max_ttl: maxTtlSeconds = 0 } = sent;
-  if (maxTtlSeconds < 0) refuse("max_ttl cannot be negative");
+  if (maxTtlSeconds < 0) throwInvalidRequest("max_ttl cannot be negative");
   // None at all means no more than everybody has.
   const policies = sent.policies?.length === 0 ? ["default"] : (sent.policies ?? []);
   if (!areWithin(role.settings.policies, policies)) {
@@ -133,17 +133,17 @@ export const deniedTagPaths: AnyPath<AwsLogin>[] = ["roletag-denylist", "roletag
 );
 
 function valueIn({ role_tag: given = "" }: DeniedCall["fields"]): string {
-  if (given === "") refuse("missing role_tag");
+  if (given === "") throwInvalidRequest("missing role_tag");
   const bytes = given.includes(":") ? undefined : decodeBase64(given);
   if (!bytes) return given;
   try {
     return utf8Text(bytes);
   } catch {
-    return refuse("invalid role tag");
+    return throwInvalidRequest("invalid role tag");
   }
 }
 
-function showDenied(_aws: AwsLogin, { storage, fields }: DeniedCall): Reply | undefined {
+function showDenied(_aws: AwsLogin, { storage, fields }: DeniedCall): Response | undefined {
   const denied = storage.read(deniedRecord, keyOf(valueIn(fields)));
   if (!denied) return undefined;
   const { createdAtMs, expiresAtMs } = denied;
@@ -157,7 +157,7 @@ function denyTag(
   const value = valueIn(fields);
   const tag = readTag(value);
   const role = readRole(storage, tag.role);
-  if (!role?.ec2) refuse(`entry not found for role ${tag.role}`);
+  if (!role?.ec2) throwInvalidRequest(`entry not found for role ${tag.role}`);
   requireSigned(value, role.ec2.tagSecret);
   const longest = Math.max(tag.maxTtlSeconds, role.settings.maxTtlSeconds, context.limits.maxTtlSeconds);
   const createdAtMs = storage.read(deniedRecord, keyOf(value))?.createdAtMs ?? nowMs;

@@ -5,8 +5,8 @@ import type { EngineJob, PeriodicTask } from "#sdk/logical/engine.ts";
 import { boolean, seconds } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "../role.ts";
 import { INSTANCES, instanceRecord } from "./known-instances.ts";
 import { DENIED, deniedRecord } from "./role-tag-paths.ts";
@@ -47,7 +47,7 @@ const settingsRecord = jsonRecord<TidySettings>("aws-login-tidy", 1);
 const settingsKey = ({ names: [name] }: Tidied) => `config/tidy/${name}`;
 
 function tidyPage(
-  storage: View,
+  storage: StorageView,
   { folder, record }: Tidied,
   { after, beforeMs }: { after: string; beforeMs: number },
 ): Promise<string | undefined> {
@@ -81,7 +81,7 @@ export const hourlyTidy: PeriodicTask<AwsLogin> = {
   },
 };
 
-function readSettings(storage: ReadView, kind: Tidied): TidySettings | undefined {
+function readSettings(storage: ReadStorageView, kind: Tidied): TidySettings | undefined {
   return storage.read(settingsRecord, settingsKey(kind));
 }
 
@@ -102,7 +102,7 @@ function settingsPath(kind: Tidied, name: string): AnyPath<AwsLogin> {
     summary: "When expired entries are removed.",
     exists: (_aws, { storage }) => storage.has(key),
     operations: {
-      read: reads((_aws, { storage }): Reply | undefined => {
+      read: reads((_aws, { storage }): Response | undefined => {
         const found = readSettings(storage, kind);
         return found && { data: { safety_buffer: found.bufferSeconds, disable_periodic_tidy: found.isOff } };
       }),
@@ -124,7 +124,7 @@ function tidyPath(kind: Tidied, name: string): AnyPath<AwsLogin> {
     summary: "Remove expired entries now. The server also does this every hour.",
     operations: {
       update: writes(
-        async (_aws, call): Promise<Reply> => {
+        async (_aws, call): Promise<Response> => {
           const { safety_buffer: bufferSeconds = USUAL_BUFFER_SECONDS } = call.fields;
           const beforeMs = call.nowMs - bufferSeconds * 1000;
           // With few entries that is all.

@@ -1,14 +1,14 @@
 // auth/<mount>/oidc/auth_url: where the user's browser begins a login.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { allowedRedirect } from "#sdk/framework/redirect-uris.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";
-import { ProviderRefusal } from "../provider.ts";
+import { ProviderRejection } from "../provider.ts";
 import { type Jwt, type Role, readRole } from "../role.ts";
 import { type LoginState, newLogin, sealState } from "./login-state.ts";
 
@@ -34,19 +34,19 @@ interface Request {
   readonly state: LoginState;
 }
 
-async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promise<Reply> {
+async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promise<Response> {
   const { storage, fields, nowMs, request } = call;
-  const config = readConfig(storage) ?? refuse("could not load configuration");
-  if (config.clientId === "") refuse("OIDC login is not configured for this mount");
+  const config = readConfig(storage) ?? throwInvalidRequest("could not load configuration");
+  if (config.clientId === "") throwInvalidRequest("OIDC login is not configured for this mount");
   const name = (fields.role || config.defaultRole).toLowerCase();
-  if (name === "") refuse("missing role");
+  if (name === "") throwInvalidRequest("missing role");
   const role = readRole(storage, name);
-  if (role?.type !== "oidc") refuse("role could not be found, or is not an OIDC role");
+  if (role?.type !== "oidc") throwInvalidRequest("role could not be found, or is not an OIDC role");
   const { client_nonce: clientNonce = "", redirect_uri: wanted = "" } = fields;
   const { callbackMode } = role.browser;
-  if (clientNonce === "" && callbackMode !== "client") refuse("missing client_nonce");
+  if (clientNonce === "" && callbackMode !== "client") throwInvalidRequest("missing client_nonce");
   if (clientNonce.length > MAX_NONCE_LENGTH)
-    refuse(`client_nonce is longer than ${MAX_NONCE_LENGTH} characters`);
+    throwInvalidRequest(`client_nonce is longer than ${MAX_NONCE_LENGTH} characters`);
   const begun = { role: name, clientNonce, address: request.connection.remoteAddress };
   if (callbackMode === "device") {
     const device = await jwt.asked.run(request, () => beginAtDevice(jwt, config, role));
@@ -54,7 +54,7 @@ async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promi
     const state = newLogin({ ...begun, redirectUri: "", deviceCode }, nowMs, lifeSeconds);
     return { data: { ...device.shown, state: sealState(config, state) } };
   }
-  if (wanted === "") refuse("missing redirect_uri");
+  if (wanted === "") throwInvalidRequest("missing redirect_uri");
   const { uri, namespace } = config.isNamespaceInState
     ? withoutNamespace(wanted)
     : { uri: wanted, namespace: "" };
@@ -109,8 +109,8 @@ async function beginAtDevice({ provider }: Jwt, config: JwtConfig, role: Role) {
     };
     return { deviceCode, lifeSeconds, shown };
   } catch (error) {
-    if (!(error instanceof ProviderRefusal)) throw error;
-    refuse(`error authorizing device: ${error.code}`);
+    if (!(error instanceof ProviderRejection)) throw error;
+    throwInvalidRequest(`error authorizing device: ${error.code}`);
   }
 }
 

@@ -2,14 +2,14 @@
 // callback or form_post, the user's browser.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { mountOfRedirect } from "#sdk/framework/redirect-uris.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { grantOf, type Identity } from "../identity.ts";
 import { readConfig } from "../jwt-config.ts";
-import { ProviderRefusal } from "../provider.ts";
+import { ProviderRejection } from "../provider.ts";
 import type { Jwt } from "../role.ts";
 import { saveProgress } from "./login-progress.ts";
 import { isClientOf } from "./login-state.ts";
@@ -59,7 +59,7 @@ const escaped = (text: string): string => text.replace(/[&<>"']/g, (letter) => E
 export const callbackPath = definePath<Jwt>()(callbackFields, {
   pattern: "oidc/callback",
   access: "none",
-  answerHeaders: PAGE_HEADERS,
+  responseHeaders: PAGE_HEADERS,
   summary: "OIDC callback that receives the provider's response.",
   operations: {
     read: writes(callback, { summary: "Finish a login." }),
@@ -67,13 +67,13 @@ export const callbackPath = definePath<Jwt>()(callbackFields, {
   },
 });
 
-async function callback(jwt: Jwt, call: Call): Promise<Reply> {
+async function callback(jwt: Jwt, call: Call): Promise<Response> {
   const { storage, fields, nowMs, request } = call;
   const login = pendingLogin(storage, fields.state ?? "", nowMs);
   if (login.role.browser.callbackMode === "direct") return await directCallback(jwt, call, login);
   const { state, role } = login;
-  if (fields.error) refuseAsProvider(jwt.logger, fields);
-  if (!isClientOf(state, fields.client_nonce ?? "")) refuse("invalid client_nonce");
+  if (fields.error) rejectAsProvider(jwt.logger, fields);
+  if (!isClientOf(state, fields.client_nonce ?? "")) throwInvalidRequest("invalid client_nonce");
   const identity = await jwt.asked.run(request, () => identityBy(jwt, login, broughtBy(call, login)));
   saveProgress(storage, state, { isOver: true });
   return { auth: grantOf(identity, role, request.connection.remoteAddress) };
@@ -84,21 +84,22 @@ function broughtBy({ fields }: Call, { progress }: PendingLogin): LoginProof {
   const code = fields.code === POSTED_CODE || !fields.code ? posted?.code : fields.code;
   if (code) return { kind: "code", code };
   if (posted?.idToken) return { kind: "id token", idToken: posted.idToken };
-  refuse(`${LOGIN_FAILED} No code or id_token received.`);
+  throwInvalidRequest(`${LOGIN_FAILED} No code or id_token received.`);
 }
 
 /** The browser itself comes: it gets pages, and the client polls for the token. */
-async function directCallback(jwt: Jwt, call: Call, login: PendingLogin): Promise<Reply> {
+async function directCallback(jwt: Jwt, call: Call, login: PendingLogin): Promise<Response> {
   const { storage, fields, request } = call;
   const { state, role, progress } = login;
-  if (progress?.identity || progress?.failure) refuse(`${LOGIN_FAILED} Expired or missing OAuth state.`);
+  if (progress?.identity || progress?.failure)
+    throwInvalidRequest(`${LOGIN_FAILED} Expired or missing OAuth state.`);
   if (role.browser.isConfirmed && !fields.confirmation && !fields.error) {
     const { address, userCode = "" } = state;
     const { state: stateText = "", code = "" } = fields;
     return confirmationPage({ role: state.role, address, userCode }, { state: stateText, code });
   }
   try {
-    if (fields.error) refuseAsProvider(jwt.logger, fields);
+    if (fields.error) rejectAsProvider(jwt.logger, fields);
     const identity = await jwt.asked.run(request, () => identityBy(jwt, login, broughtBy(call, login)));
     saveProgress(storage, state, { isOver: false, identity });
     return successPage();
@@ -116,7 +117,7 @@ const PROVIDER_ERRORS: readonly string[] = [
 ];
 
 /** Only errors of RFC 6749 §4.1.2.1 are repeated: the others are any text that a link can hold. */
-function refuseAsProvider(logger: Logger, fields: Call["fields"]): never {
+function rejectAsProvider(logger: Logger, fields: Call["fields"]): never {
   const error = (fields.error ?? "").trim().toLowerCase();
   const description = JSON.stringify((fields.error_description ?? "").slice(0, 500));
   logger.warn("the OpenID provider rejected a login", {
@@ -124,13 +125,13 @@ function refuseAsProvider(logger: Logger, fields: Call["fields"]): never {
     description,
   });
   const isKnown = PROVIDER_ERRORS.includes(error);
-  refuse(
+  throwInvalidRequest(
     `${LOGIN_FAILED} ${isKnown ? error : "An unknown error occurred during OIDC authentication. Check server logs for details."}`,
   );
 }
 
 /** Keeps the posted answer, and sends the browser to the web page, which comes for the token. */
-function takePosted(_jwt: Jwt, { storage, fields, nowMs }: Call): Reply {
+function takePosted(_jwt: Jwt, { storage, fields, nowMs }: Call): Response {
   if (readConfig(storage)?.responseMode !== "form_post")
     throw new VaultError("unsupported_operation", "the provider posts to this path only with form_post");
   const { state: stateText = "", code = "", id_token: idToken = "" } = fields;
@@ -156,18 +157,18 @@ function loginOrMessage(storage: Call["storage"], stateText: string, nowMs: numb
   }
 }
 
-function successPage(): Reply {
+function successPage(): Response {
   return page(200, "You are logged in", "<p>You can close this window and return to your application.</p>");
 }
 
 /** @param path of this server */
-function forwardingPage(path: string): Reply {
+function forwardingPage(path: string): Response {
   const address = escaped(path);
   const refresh = `<meta http-equiv="refresh" content="0;url=${address}">`;
   return page(200, "Logging in", `${refresh}<p><a href="${address}">Continue</a></p>`);
 }
 
-function failurePage(message: string): Reply {
+function failurePage(message: string): Response {
   return page(400, "Login failed", `<p>${escaped(message)}</p>`);
 }
 
@@ -175,7 +176,7 @@ function failurePage(message: string): Reply {
 function confirmationPage(
   login: { role: string; address: string; userCode: string },
   fields: Readonly<Record<string, string>>,
-): Reply {
+): Response {
   const inputs = Object.entries({ ...fields, confirmation: "yes" }).map(
     ([name, value]) => `<input type="hidden" name="${escaped(name)}" value="${escaped(value)}">`,
   );
@@ -188,7 +189,7 @@ function confirmationPage(
   );
 }
 
-function page(status: number, title: string, content: string): Reply {
+function page(status: number, title: string, content: string): Response {
   const html = `<!doctype html><html lang="en"><meta charset="utf-8"><title>${title}</title><style>${STYLE}</style><h1>${title}</h1>${content}</html>\n`;
   return { status, headers: HEADERS, raw: { contentType: "text/html; charset=utf-8", body: utf8(html) } };
 }
@@ -210,17 +211,17 @@ export const pollPath = definePath<Jwt>()(pollFields, {
   operations: { update: writes(poll, { summary: "Check whether the user has logged in." }) },
 });
 
-async function poll(jwt: Jwt, call: WriteCall<typeof pollFields>): Promise<Reply> {
+async function poll(jwt: Jwt, call: WriteCall<typeof pollFields>): Promise<Response> {
   const { storage, fields, nowMs, request } = call;
   const login = pendingLogin(storage, fields.state ?? "", nowMs);
   const { state, role, progress } = login;
-  if (!isClientOf(state, fields.client_nonce ?? "")) refuse("invalid client_nonce");
-  if (progress?.failure !== undefined) refuse(progress.failure);
+  if (!isClientOf(state, fields.client_nonce ?? "")) throwInvalidRequest("invalid client_nonce");
+  if (progress?.failure !== undefined) throwInvalidRequest(progress.failure);
   const identity =
     state.deviceCode === undefined
       ? progress?.identity
       : await jwt.asked.run(request, () => identityAtDevice(jwt, login, state.deviceCode ?? ""));
-  if (!identity) refuse(PENDING);
+  if (!identity) throwInvalidRequest(PENDING);
   saveProgress(storage, state, { isOver: true });
   return { auth: grantOf(identity, role, request.connection.remoteAddress) };
 }
@@ -229,7 +230,7 @@ async function identityAtDevice(jwt: Jwt, login: PendingLogin, code: string): Pr
   try {
     return await identityBy(jwt, login, { kind: "device code", code });
   } catch (error) {
-    if (!(error instanceof ProviderRefusal)) throw error;
-    refuse(UNFINISHED.includes(error.code) ? error.code : `authorization failed: ${error.code}`);
+    if (!(error instanceof ProviderRejection)) throw error;
+    throwInvalidRequest(UNFINISHED.includes(error.code) ? error.code : `authorization failed: ${error.code}`);
   }
 }

@@ -3,7 +3,7 @@
 
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { MountViews, ReadView, View } from "#sdk/logical/view.ts";
+import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "../identity.ts";
 import type { Jwt } from "../role.ts";
 import type { LoginState } from "./login-state.ts";
@@ -22,12 +22,12 @@ export interface LoginProgress {
 const progressRecord = jsonRecord<LoginProgress>("jwt-browser-login", 1);
 const LOGINS = "browser-login/";
 
-export function progressOf(storage: ReadView, { id }: LoginState): LoginProgress | undefined {
+export function progressOf(storage: ReadStorageView, { id }: LoginState): LoginProgress | undefined {
   return storage.read(progressRecord, LOGINS + id);
 }
 
 export function saveProgress(
-  storage: View,
+  storage: StorageView,
   { id, untilMs }: LoginState,
   progress: Omit<LoginProgress, "untilMs">,
 ): void {

@@ -1,6 +1,6 @@
 // A login by browser that has begun, found again by its state.
-import { refuse } from "#lib/base/vault-error.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";
 import { type Role, readRole } from "../role.ts";
 import { type LoginProgress, progressOf } from "./login-progress.ts";
@@ -17,11 +17,12 @@ export interface PendingLogin {
 }
 
 /** @throws VaultError invalid_request when the state is not known, too old or used */
-export function pendingLogin(storage: ReadView, stateText: string, nowMs: number): PendingLogin {
-  const config = readConfig(storage) ?? refuse(`${LOGIN_FAILED} Could not load configuration.`);
+export function pendingLogin(storage: ReadStorageView, stateText: string, nowMs: number): PendingLogin {
+  const config = readConfig(storage) ?? throwInvalidRequest(`${LOGIN_FAILED} Could not load configuration.`);
   const state = openState(config, stateText, nowMs);
   const progress = state && progressOf(storage, state);
-  if (!state || progress?.isOver) refuse(`${LOGIN_FAILED} Expired or missing OAuth state.`);
-  const role = readRole(storage, state.role) ?? refuse(`${LOGIN_FAILED} Role could not be found.`);
+  if (!state || progress?.isOver) throwInvalidRequest(`${LOGIN_FAILED} Expired or missing OAuth state.`);
+  const role =
+    readRole(storage, state.role) ?? throwInvalidRequest(`${LOGIN_FAILED} Role could not be found.`);
   return { config, state, role, progress };
 }

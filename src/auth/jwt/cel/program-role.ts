@@ -3,7 +3,7 @@
 import type { CelProgram } from "#sdk/framework/cel/cel-program.ts";
 import type { Leeways } from "#sdk/framework/jwt/token-time.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface ProgramRole {
   program: CelProgram;
@@ -16,6 +16,6 @@ export interface ProgramRole {
 export const programRoleRecord = jsonRecord<ProgramRole>("jwt-cel-role", 1);
 export const PROGRAM_ROLES = "cel/role/";
 
-export function readProgramRole(storage: ReadView, name: string): ProgramRole | undefined {
+export function readProgramRole(storage: ReadStorageView, name: string): ProgramRole | undefined {
   return storage.read(programRoleRecord, PROGRAM_ROLES + name);
 }

@@ -1,13 +1,13 @@
 // auth/<mount>/cel/role: the roles with programs.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { checkedProgram, programField, runProgram } from "#sdk/framework/cel/cel-program.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { faultOf } from "../identity.ts";
 import { readConfig } from "../jwt-config.ts";
 import { loginFields, loginRole, verifiedClaims } from "../login-path.ts";
@@ -63,13 +63,13 @@ function describe(name: string, role: ProgramRole): JsonObject {
   };
 }
 
-function change(_jwt: Jwt, call: RoleWrite): Promise<Reply> {
+function change(_jwt: Jwt, call: RoleWrite): Promise<Response> {
   const before = readProgramRole(call.storage, call.fields.name ?? "");
   if (!before) throw new VaultError("not_found", "there is no such role");
   return save(call, before);
 }
 
-async function save({ storage, fields }: RoleWrite, before: ProgramRole | undefined): Promise<Reply> {
+async function save({ storage, fields }: RoleWrite, before: ProgramRole | undefined): Promise<Response> {
   const { name = "", cel_program: given } = fields;
   const role: ProgramRole = {
     program: given === undefined && before ? before.program : await checkedProgram(given),
@@ -89,26 +89,27 @@ export const celLoginPath = definePath<Jwt>()(loginFields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-async function login(jwt: Jwt, { storage, fields }: WriteCall<typeof loginFields>): Promise<Reply> {
+async function login(jwt: Jwt, { storage, fields }: WriteCall<typeof loginFields>): Promise<Response> {
   const config =
-    readConfig(storage) ?? refuse("could not load configuration: write the mount's config first");
+    readConfig(storage) ??
+    throwInvalidRequest("could not load configuration: write the mount's config first");
   const roleName = (fields.role || config.defaultRole).toLowerCase();
-  if (roleName === "") refuse("missing role");
-  const role = readProgramRole(storage, roleName) ?? refuse("role could not be found");
+  if (roleName === "") throwInvalidRequest("missing role");
+  const role = readProgramRole(storage, roleName) ?? throwInvalidRequest("role could not be found");
   const token = (fields.jwt ?? "").trim();
-  if (token === "") refuse("missing token");
+  if (token === "") throwInvalidRequest("missing token");
   const claims = await verifiedClaims(jwt, config, token);
   const { boundAudiences, leeways } = role;
   // Of a role without programs only these rules hold; the program sees to the rest.
   const rules = { ...NEW_ROLE, boundAudiences, leeways };
   const nowMs = jwt.wallMs();
   const fault = faultOf(claims, { config, role: rules, nowSeconds: nowMs / 1000 });
-  if (fault !== undefined) refuse(fault);
+  if (fault !== undefined) throwInvalidRequest(fault);
   const verdict = await runProgram(role.program, {
     types: GRANT_TYPES,
     variables: { claims, now: new Date(nowMs), operation: "update" },
   });
   if ("message" in verdict) return { auth: grantOfProgram(verdict.message, roleName) };
-  const reason = verdict.refusal || role.message || "its program denied the login";
-  return refuse(`role ${JSON.stringify(roleName)} denied this login: ${reason}`);
+  const reason = verdict.rejection || role.message || "its program denied the login";
+  return throwInvalidRequest(`role ${JSON.stringify(roleName)} denied this login: ${reason}`);
 }

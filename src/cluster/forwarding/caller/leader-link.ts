@@ -3,8 +3,8 @@ import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
 import { type GrpcCall, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import { CallerHandshake, type HandshakeIdentities, type Prove } from "../handshake.ts";
-import { ForwardError, type RelayedAnswer } from "../outcome.ts";
-import { decodeAnswer } from "../wire/forwarded-answer.ts";
+import { ForwardError, type RelayedResponse } from "../outcome.ts";
+import { decodeResponse } from "../wire/forwarded-response.ts";
 import {
   decodeMessage,
   encodeParts,
@@ -44,7 +44,7 @@ export interface Asked {
 interface Call extends Pick<Asked, "remainingMs" | "isQuestion"> {
   /** All of it was handed to the connection, so it may be executed. */
   isSent: boolean;
-  resolve(answer: RelayedAnswer): void;
+  resolve(response: RelayedResponse): void;
   reject(error: ForwardError): void;
 }
 
@@ -97,7 +97,7 @@ export class LeaderLink {
   }
 
   /** @throws ForwardError in its promise */
-  call({ bytes, remainingMs, isQuestion = false }: Asked): Promise<RelayedAnswer> {
+  call({ bytes, remainingMs, isQuestion = false }: Asked): Promise<RelayedResponse> {
     if (this.isClosed) return Promise.reject(new ForwardError("not-executed", "the connection is closed"));
     if (this.#calls.size >= this.#options.limits.maxCalls) {
       return Promise.reject(new ForwardError("not-executed", "too many requests are waiting for the leader"));
@@ -161,7 +161,7 @@ export class LeaderLink {
     this.#receiverClock.heard(message?.clockMs ?? 0, this.#options.clock.monotonicMs());
     if (message === undefined) this.#close("a message cannot be read");
     else if (this.#sender !== undefined) this.#takeAll(message);
-    else this.#opened(call, message.opening && opening.answer(message.opening));
+    else this.#opened(call, message.opening && opening.respond(message.opening));
   }
 
   #takeAll({ parts, isLeaving }: ReceivedMessage): void {
@@ -230,12 +230,12 @@ export class LeaderLink {
     const whole = this.#assembly.add(part);
     if (whole === "incomplete") return;
     this.#calls.delete(part.call);
-    const answer = typeof whole === "string" ? undefined : decodeAnswer(whole.bytes);
-    if (answer === undefined)
+    const response = typeof whole === "string" ? undefined : decodeResponse(whole.bytes);
+    if (response === undefined)
       call.reject(new ForwardError("unknown", "the leader's response cannot be read"));
-    else if (answer.isNotExecuted)
+    else if (response.isNotExecuted)
       call.reject(new ForwardError("not-executed", "the leader did not execute it"));
-    else call.resolve(answer.answer);
+    else call.resolve(response.response);
   }
 
   #cancel(id: number): void {

@@ -5,7 +5,7 @@ import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { HandshakeIdentities, Prove } from "../handshake.ts";
-import { ForwardError, type RelayedAnswer } from "../outcome.ts";
+import { ForwardError, type RelayedResponse } from "../outcome.ts";
 import type { Leader } from "../serve-or-forward.ts";
 import { encodeRequest } from "../wire/forwarded-request.ts";
 import { LeaderLink, type LeaderLinkOptions } from "./leader-link.ts";
@@ -96,7 +96,7 @@ export class LeaderLinks {
   }
 
   /** @throws ForwardError in its promise */
-  forward(leader: Leader, request: Request): Promise<RelayedAnswer> {
+  forward(leader: Leader, request: Request): Promise<RelayedResponse> {
     this.#busy ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
     const { remainingMs = () => Number.POSITIVE_INFINITY } = request;
     const isQuestion = request.question !== undefined;
@@ -185,12 +185,12 @@ export class LeaderLinks {
     const before = new Map(this.#withoutMs);
     this.#withoutMs.clear();
     for (const { id } of wanted) {
-      const answers = this.#held.some(({ leader, link }) => {
+      const responds = this.#held.some(({ leader, link }) => {
         return (
           leader.id === id && link.provedAtMs !== undefined && link.lastSilentMs <= this.#silence.suspectMs
         );
       });
-      if (!answers) this.#withoutMs.set(id, before.get(id) ?? nowMs);
+      if (!responds) this.#withoutMs.set(id, before.get(id) ?? nowMs);
     }
   }
 

@@ -4,20 +4,20 @@ import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { ReceiverHandshake } from "../handshake.ts";
-import { RelayedAnswer } from "../outcome.ts";
-import { encodeAnswer, type ForwardedAnswer } from "../wire/forwarded-answer.ts";
+import { RelayedResponse } from "../outcome.ts";
 import { decodeRequest } from "../wire/forwarded-request.ts";
+import { encodeResponse, type ForwardedResponse } from "../wire/forwarded-response.ts";
 import { decodeMessage, encodeGoodbye, encodeParts, type ReceivedMessage } from "../wire/message-codec.ts";
 import { type AssemblyLimits, type Part, PartAssembly, type PartOutlet, PartSender } from "../wire/parts.ts";
 
 export interface CallerStreamOptions {
   readonly opening: ReceiverHandshake;
-  readonly serve: (request: Request) => MaybePromise<ForwardedAnswer>;
+  readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
   readonly outlet: PartOutlet;
   /** This node's monotonic clock. */
   readonly nowMs: () => number;
-  readonly refuse: (reason: string) => void;
+  readonly reject: (reason: string) => void;
 }
 
 export class CallerStream {
@@ -47,7 +47,7 @@ export class CallerStream {
   received(bytes: Uint8Array): void {
     if (this.#isClosed) return;
     const message = decodeMessage(bytes);
-    if (message === undefined) this.refuse("a message cannot be read");
+    if (message === undefined) this.reject("a message cannot be read");
     else if (this.isOpen) this.#takeAll(message);
     else this.#open(message.opening);
   }
@@ -64,9 +64,9 @@ export class CallerStream {
     if (this.isOpen) this.#options.outlet.send(encodeGoodbye());
   }
 
-  refuse(reason: string): void {
+  reject(reason: string): void {
     this.close();
-    this.#options.refuse(reason);
+    this.#options.reject(reason);
   }
 
   /** Requests under way end before their next effect, and their answers are dropped. */
@@ -77,9 +77,9 @@ export class CallerStream {
   }
 
   #open(opening: Parameters<ReceiverHandshake["step"]>[0] | undefined): void {
-    const reply = opening && this.#options.opening.step(opening);
-    if (reply === undefined) this.refuse("the caller has not proved that it holds the barrier's keys");
-    else if (reply !== "proved") this.#options.outlet.send(reply);
+    const response = opening && this.#options.opening.step(opening);
+    if (response === undefined) this.reject("the caller has not proved that it holds the barrier's keys");
+    else if (response !== "proved") this.#options.outlet.send(response);
     else if (this.#isLeaving) this.#options.outlet.send(encodeGoodbye());
   }
 
@@ -100,19 +100,19 @@ export class CallerStream {
     const whole = this.#assembly.add(part);
     if (whole === "incomplete") return;
     if (typeof whole === "string") {
-      this.#sender.push(call, encodeAnswer(REFUSALS[whole]));
+      this.#sender.push(call, encodeResponse(REJECTIONS[whole]));
       return;
     }
     if (this.#isLeaving || this.#underWay.size >= this.#options.limits.maxCalls) {
       whole.release();
-      this.#sender.push(call, encodeAnswer(NOT_EXECUTED));
+      this.#sender.push(call, encodeResponse(NOT_EXECUTED));
       return;
     }
     const request = decodeRequest(whole.bytes);
     if (request) this.#serve(part, request, () => whole.release());
     else {
       whole.release();
-      this.refuse("a request cannot be read");
+      this.reject("a request cannot be read");
     }
   }
 
@@ -123,14 +123,14 @@ export class CallerStream {
     if (!isAwaited(request)) {
       this.#underWay.delete(call);
       release();
-      this.#sender.push(call, encodeAnswer(NOT_EXECUTED));
+      this.#sender.push(call, encodeResponse(NOT_EXECUTED));
       return;
     }
-    void andThen(this.#options.serve(request), (answer) => {
+    void andThen(this.#options.serve(request), (result) => {
       release();
       // Cancelled meanwhile.
       if (!this.#underWay.delete(call) || this.#isClosed) return;
-      this.#sender.push(call, encodeAnswer(answer));
+      this.#sender.push(call, encodeResponse(result));
     });
   }
 
@@ -143,9 +143,9 @@ export class CallerStream {
 }
 
 /** Sent again at once, such a request would come to the same end. So the client gets the answer. */
-const REFUSALS = {
-  "too-large": refusal(413, "the request is larger than the leader accepts from other nodes"),
-  "no-room": refusal(
+const REJECTIONS = {
+  "too-large": rejection(413, "the request is larger than the leader accepts from other nodes"),
+  "no-room": rejection(
     429,
     "the leader cannot accept another large request at the moment: try again in 5 seconds",
     {
@@ -154,17 +154,17 @@ const REFUSALS = {
   ),
 };
 
-function refusal(
+function rejection(
   status: number,
   message: string,
   headers: Readonly<Record<string, string>> = {},
-): ForwardedAnswer {
+): ForwardedResponse {
   const body = utf8(`${JSON.stringify({ errors: [message] })}\n`);
-  const answer = new RelayedAnswer({ status, contentType: "application/json", headers, body });
-  return { answer, isNotExecuted: false };
+  const result = new RelayedResponse({ status, contentType: "application/json", headers, body });
+  return { response: result, isNotExecuted: false };
 }
 
-const NOT_EXECUTED: ForwardedAnswer = {
-  answer: new RelayedAnswer({ status: 503, contentType: undefined, headers: {}, body: undefined }),
+const NOT_EXECUTED: ForwardedResponse = {
+  response: new RelayedResponse({ status: 503, contentType: undefined, headers: {}, body: undefined }),
   isNotExecuted: true,
 };

@@ -4,11 +4,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
 import type { Clock } from "#lib/base/clock.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { byteMethod, refuseCall } from "#raft/grpc/byte-methods.ts";
+import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
 import { callerOf } from "#raft/grpc/caller.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { type Prove, ReceiverHandshake } from "../handshake.ts";
-import type { ForwardedAnswer } from "../wire/forwarded-answer.ts";
+import type { ForwardedResponse } from "../wire/forwarded-response.ts";
 import { FORWARDING_PATH } from "../wire/message-codec.ts";
 import type { AssemblyLimits } from "../wire/parts.ts";
 import { CallerStream } from "./caller-stream.ts";
@@ -18,11 +18,11 @@ export interface ForwardingServiceOptions {
   readonly self: () => number;
   readonly prove: Prove;
   /** Serves the request if this node leads, and never forwards it again. Does not reject. */
-  readonly serve: (request: Request) => MaybePromise<ForwardedAnswer>;
+  readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
   /** The time limit of the opening. */
   readonly openingMs: number;
-  readonly refused: (caller: number, reason: string) => void;
+  readonly rejected: (caller: number, reason: string) => void;
   readonly clock: Pick<Clock, "monotonicMs">;
 }
 
@@ -54,15 +54,15 @@ export class ForwardingService {
   #accept(stream: ForwardingStream): void {
     const caller = callerOf(stream.metadata);
     if (caller?.member === undefined) {
-      refuseCall(stream, status.PERMISSION_DENIED, "for members only");
+      rejectCall(stream, status.PERMISSION_DENIED, "for members only");
       return;
     }
     if (this.#isLeaving) {
-      refuseCall(stream, status.UNAVAILABLE, "this node is shutting down");
+      rejectCall(stream, status.UNAVAILABLE, "this node is shutting down");
       return;
     }
     const { member, pin } = caller;
-    const { self, prove, openingMs, refused, clock } = this.#options;
+    const { self, prove, openingMs, rejected, clock } = this.#options;
     const nowMs = (): number => clock.monotonicMs();
     const ends = { caller: member, receiver: self(), callerPin: pin };
     const calls = new CallerStream({
@@ -75,14 +75,14 @@ export class ForwardingService {
         },
         send: (message) => void stream.write(Buffer.from(message.buffer, message.byteOffset, message.length)),
       },
-      refuse: (reason) => {
-        refused(member, reason);
-        refuseCall(stream, status.PERMISSION_DENIED, reason);
+      reject: (reason) => {
+        rejected(member, reason);
+        rejectCall(stream, status.PERMISSION_DENIED, reason);
       },
     });
     this.#streams.add(calls);
     const late = setTimeout(() => {
-      if (!calls.isOpen) calls.refuse("authentication timed out");
+      if (!calls.isOpen) calls.reject("authentication timed out");
     }, openingMs);
     const gone = (): void => {
       clearTimeout(late);

@@ -14,8 +14,8 @@ import { isPin } from "../network/node-credentials.ts";
 import {
   type ChallengedNode,
   isJoinProof,
-  type JoinAnswer,
   type JoinRequest,
+  type JoinResponse,
   joinKey,
   makeChallenge,
   openChallenge,
@@ -67,7 +67,7 @@ export class Admission {
   }
 
   /** @throws VaultError invalid_request when the answer is wrong */
-  async answer(answer: JoinAnswer): Promise<JsonObject> {
+  async answer(answer: JoinResponse): Promise<JsonObject> {
     const request = joinRequestOf(answer);
     const key = this.#provenKey(answer, request);
     try {
@@ -82,7 +82,7 @@ export class Admission {
   }
 
   /** The key of the proofs. @throws VaultError when the answer does not prove that the node knows it */
-  #provenKey({ challenge, serverId, pin, answer }: JoinAnswer, request: JoinRequest): Uint8Array {
+  #provenKey({ challenge, serverId, pin, answer }: JoinResponse, request: JoinRequest): Uint8Array {
     const { barrier, logTimeMs } = this.#options.thread;
     const proof = decodeBase64(answer);
     const secret = proof && openChallenge(barrier, challenge, { serverId, pin, nowMs: logTimeMs() });
@@ -179,7 +179,7 @@ function rejoin(transaction: Transaction, member: Member, known: Member): Member
 }
 
 /** @throws VaultError invalid_request naming the wrong field */
-function joinRequestOf(answer: JoinAnswer): JoinRequest {
+function joinRequestOf(answer: JoinResponse): JoinRequest {
   const { serverId, clusterAddr, forwardingAddr, pin, isNonVoter } = answer;
   const incarnation = Number(answer.incarnation);
   if (!/^\d{1,16}$/.test(answer.incarnation) || !Number.isSafeInteger(incarnation) || incarnation === 0) {

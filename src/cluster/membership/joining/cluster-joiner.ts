@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { ApiError } from "#lib/client/answer.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import { type JoinChallenge, JoinClient, reasonOf, type SealedSecret } from "./join-client.ts";
 import type { Acceptance, JoinRequest } from "./join-protocol.ts";
@@ -85,7 +85,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       await this.#attempt(target);
       return true;
     } catch (error) {
-      if (!target.retries) throw refusalOf(error);
+      if (!target.retries) throw rejectionOf(error);
       this.retry([target]);
       return false;
     }
@@ -208,7 +208,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       );
     }
     if (sealType !== "shamir") {
-      await this.#answer(target, challenge, (sealed) => seal().openJoinSecret(sealed));
+      await this.#respond(target, challenge, (sealed) => seal().openJoinSecret(sealed));
       return;
     }
     const { shares, threshold } = challenge;
@@ -225,13 +225,13 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   async #complete(target: JoinTarget, open: OpenSecret): Promise<void> {
     try {
       using client = new JoinClient(target);
-      await this.#answer(target, await client.challenge(this.#options.request()), open);
+      await this.#respond(target, await client.challenge(this.#options.request()), open);
     } catch (error) {
-      throw refusalOf(error);
+      throw rejectionOf(error);
     }
   }
 
-  async #answer(target: JoinTarget, { challenge, sealed }: JoinChallenge, open: OpenSecret): Promise<void> {
+  async #respond(target: JoinTarget, { challenge, sealed }: JoinChallenge, open: OpenSecret): Promise<void> {
     const { accepted, logger } = this.#options;
     const request = { ...this.#options.request(), isNonVoter: target.isNonVoter };
     using client = new JoinClient(target);
@@ -252,7 +252,7 @@ function isNotStarted(error: unknown): boolean {
   return error instanceof TransportError && NOT_STARTED_CODES.has(error.code);
 }
 
-function refusalOf(error: unknown): VaultError {
+function rejectionOf(error: unknown): VaultError {
   if (error instanceof VaultError) return error;
   return new VaultError("internal", `failed to join raft cluster: ${reasonOf(error)}`, { cause: error });
 }

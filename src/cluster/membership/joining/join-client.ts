@@ -1,7 +1,7 @@
 // The joining node's calls to the API of a member.
 import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
@@ -32,9 +32,9 @@ export interface JoinChallenge {
 }
 
 const TIMEOUT_MS = 10_000;
-const MAX_ANSWER_BYTES = 1024 * 1024;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
 const CHALLENGE = "sys/storage/raft/bootstrap/challenge";
-const ANSWER = "sys/storage/raft/bootstrap/answer";
+const RESPONSE = "sys/storage/raft/bootstrap/answer";
 const CONTACT = "sys/storage/raft/bootstrap/contact";
 
 export class JoinClient implements Disposable {
@@ -47,14 +47,14 @@ export class JoinClient implements Disposable {
       tls: tlsOf(target),
       timeoutMs: TIMEOUT_MS,
       retries: 0,
-      maxAnswerBytes: MAX_ANSWER_BYTES,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
     });
   }
 
   /** The cluster address of the node that answers there. @throws ApiError, TransportError, TypeError */
   async address(): Promise<MemberAddress> {
     const envelope = await this.#client.read(CONTACT);
-    if (!isJsonObject(envelope?.data)) throw noAnswer(CONTACT);
+    if (!isJsonObject(envelope?.data)) throw noResponse(CONTACT);
     const { incarnation, cluster_addr: clusterAddr } = envelope.data;
     return { incarnation: Number(incarnation), clusterAddr: String(clusterAddr) };
   }
@@ -64,7 +64,7 @@ export class JoinClient implements Disposable {
     const data = await this.#ask(CHALLENGE, { server_id: nodeId, certificate_sha256: pins[0] ?? "" });
     const { challenge, seal_config: config } = data;
     const sealed = sealedSecretOf(data);
-    if (typeof challenge !== "string" || !isJsonObject(config) || !sealed) throw noAnswer(CHALLENGE);
+    if (typeof challenge !== "string" || !isJsonObject(config) || !sealed) throw noResponse(CHALLENGE);
     return {
       challenge,
       sealed,
@@ -86,7 +86,7 @@ export class JoinClient implements Disposable {
   ): Promise<Acceptance> {
     const key = joinKey(known.secret, known.kind);
     try {
-      const data = await this.#ask(ANSWER, {
+      const data = await this.#ask(RESPONSE, {
         server_id: request.nodeId,
         challenge,
         answer: encodeBase64(proveJoin(key, challenge, request)),
@@ -114,7 +114,7 @@ export class JoinClient implements Disposable {
 
   async #ask(path: string, body: JsonObject): Promise<JsonObject> {
     const envelope = await this.#client.write(path, body);
-    if (!isJsonObject(envelope?.data)) throw noAnswer(path);
+    if (!isJsonObject(envelope?.data)) throw noResponse(path);
     return envelope.data;
   }
 }
@@ -144,13 +144,13 @@ function tlsOf({ caCert, clientCert, clientKey, tlsServerName }: JoinTarget): Tl
 function acceptanceOf(data: JsonObject): Acceptance {
   const { cluster_id: clusterId, lineage_id: lineageId, index, peers } = data;
   if (typeof clusterId !== "string" || typeof lineageId !== "string" || !Array.isArray(peers)) {
-    throw noAnswer(ANSWER);
+    throw noResponse(RESPONSE);
   }
   return { clusterId, lineageId, index: Number(index), members: peers.map(contactOf) };
 }
 
 function contactOf(peer: Json) {
-  if (!isJsonObject(peer) || !Array.isArray(peer.certificates_sha256)) throw noAnswer(ANSWER);
+  if (!isJsonObject(peer) || !Array.isArray(peer.certificates_sha256)) throw noResponse(RESPONSE);
   return {
     incarnation: Number(peer.incarnation),
     clusterAddr: String(peer.cluster_addr),
@@ -159,6 +159,6 @@ function contactOf(peer: Json) {
   };
 }
 
-function noAnswer(path: string): TypeError {
+function noResponse(path: string): TypeError {
   return new TypeError(`this version cannot parse the response to ${path}`);
 }

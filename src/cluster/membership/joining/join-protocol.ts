@@ -34,7 +34,7 @@ export interface ChallengedNode {
 }
 
 /** The body of a request to sys/storage/raft/bootstrap/answer. */
-export interface JoinAnswer extends ChallengedNode {
+export interface JoinResponse extends ChallengedNode {
   readonly challenge: string;
   /** Base64. */
   readonly answer: string;

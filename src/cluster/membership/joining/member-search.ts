@@ -4,7 +4,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { FAILOVER_PENDING } from "../lineage/plan-take-over.ts";
+import { FAILOVER_PENDING } from "../lineage/plan-failover.ts";
 import type { MemberAddress } from "../network/member-table.ts";
 import { JoinClient, reasonOf } from "./join-client.ts";
 import type { AutoJoin, JoinTarget } from "./join-target.ts";
@@ -120,15 +120,19 @@ export class MemberSearch {
     const { findMembers, tryAddresses } = this.#options;
     const { autoJoin } = target;
     const apiAddresses = autoJoin ? await findMembers(autoJoin) : [target.leaderApiAddr];
-    const answers = await Promise.allSettled(
+    const responses = await Promise.allSettled(
       apiAddresses.map(async (leaderApiAddr) => {
         using client = new JoinClient({ ...target, leaderApiAddr, autoJoin: undefined });
         return await client.address();
       }),
     );
-    const addresses = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-    const [refusal] = answers.flatMap((answer) => (answer.status === "rejected" ? [answer.reason] : []));
-    if (addresses.length === 0 && refusal !== undefined) throw refusal;
+    const addresses = responses.flatMap((response) =>
+      response.status === "fulfilled" ? [response.value] : [],
+    );
+    const [rejection] = responses.flatMap((response) =>
+      response.status === "rejected" ? [response.reason] : [],
+    );
+    if (addresses.length === 0 && rejection !== undefined) throw rejection;
     return { count: await tryAddresses(addresses), addresses };
   }
 

@@ -109,7 +109,7 @@ class StoreAdmission {
           address: member.clusterAddr,
         });
       }
-      await cluster.consensus.call("applicantAnswered", { id });
+      await cluster.consensus.call("applicantResponded", { id });
     }
     await this.#forgetOne();
   }

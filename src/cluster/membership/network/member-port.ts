@@ -12,7 +12,7 @@ export interface MemberService {
 }
 
 export interface MemberPortOptions
-  extends Pick<PinnedListenerOptions, "address" | "credentials" | "memberOf" | "clock" | "refused"> {
+  extends Pick<PinnedListenerOptions, "address" | "credentials" | "memberOf" | "clock" | "rejected"> {
   readonly services: readonly MemberService[];
   readonly maxMessageBytes: number;
 }

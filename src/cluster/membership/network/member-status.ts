@@ -17,7 +17,7 @@ import { GRPC_OK, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import type { MemberStatus } from "../lineage/standing.ts";
 import { type DialOptions, type DialTarget, dialPinned } from "./pinned-dial.ts";
 
-const { StandingRequest, StandingReply } = coffer.cluster.v1;
+const { StandingRequest, StandingReply: StandingResponse } = coffer.cluster.v1;
 
 /** By their numbers in the protocol. */
 const STATUSES: readonly MemberStatus[] = ["stranger", "member", "removed", "undecided"];
@@ -26,7 +26,7 @@ export interface MemberStatusQuestion extends Introduction {
   readonly incarnation: number;
 }
 
-export interface MemberStatusReply {
+export interface MemberStatusResponse {
   readonly status: MemberStatus;
   /** Of the responder; version 0.1.0 names none. */
   readonly lineage?: Lineage | undefined;
@@ -37,9 +37,9 @@ const PATH = "/coffer.cluster.v1.Admission/Standing";
 /** Room for a few hundred members and past failovers. */
 export const MAX_STATUS_BYTES = 65_536;
 
-type Answer = (question: MemberStatusQuestion & { readonly pin: string }) => MemberStatusReply;
+type StatusHandler = (question: MemberStatusQuestion & { readonly pin: string }) => MemberStatusResponse;
 
-export function addMemberStatusService(server: Server, answer: Answer): void {
+export function addMemberStatusService(server: Server, respond: StatusHandler): void {
   server.addService(DEFINITION, {
     standing(call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>) {
       const pin = callerOf(call.metadata)?.pin;
@@ -48,12 +48,12 @@ export function addMemberStatusService(server: Server, answer: Answer): void {
         done({ code: status.INVALID_ARGUMENT, details: "this is not a valid request" });
         return;
       }
-      const { status: found, lineage, members } = answer({ ...question, pin });
-      const reply = {
+      const { status: found, lineage, members } = respond({ ...question, pin });
+      const response = {
         standing: STATUSES.indexOf(found),
         ...(lineage && lineageFields({ lineage, members })),
       };
-      done(null, Buffer.from(StandingReply.encode(reply).finish()));
+      done(null, Buffer.from(StandingResponse.encode(response).finish()));
     },
   });
 }
@@ -92,10 +92,10 @@ export async function askMemberStatus(
   target: DialTarget,
   question: MemberStatusQuestion,
   options: DialOptions,
-): Promise<MemberStatusReply | undefined> {
+): Promise<MemberStatusResponse | undefined> {
   const socket = await dialPinned(target, options);
   return new Promise((resolve) => {
-    let standing: MemberStatusReply | undefined;
+    let standing: MemberStatusResponse | undefined;
     const session = new GrpcSession({
       socket,
       maxMessageBytes: MAX_STATUS_BYTES,
@@ -107,7 +107,7 @@ export async function askMemberStatus(
     const late = setTimeout(() => session.destroy(), options.timeoutMs);
     const call = session.call(PATH, {
       onMessage: (bytes) => {
-        standing = readReply(bytes);
+        standing = readResponse(bytes);
       },
       onEnd: ({ code }) => {
         if (code !== GRPC_OK) standing = undefined;
@@ -121,11 +121,11 @@ export async function askMemberStatus(
   });
 }
 
-function readReply(bytes: Uint8Array): MemberStatusReply | undefined {
+function readResponse(bytes: Uint8Array): MemberStatusResponse | undefined {
   try {
-    const reply = StandingReply.decode(bytes);
-    const found = STATUSES[reply.standing];
-    return found && { status: found, ...(reply.lineageId !== "" && introductionIn(reply)) };
+    const response = StandingResponse.decode(bytes);
+    const found = STATUSES[response.standing];
+    return found && { status: found, ...(response.lineageId !== "" && introductionIn(response)) };
   } catch {
     return undefined;
   }

@@ -24,7 +24,7 @@ import { AlternativeAddresses, type MemberAddress, MemberTable } from "./member-
 import type { NodeCredentials } from "./node-credentials.ts";
 import { dialPinned } from "./pinned-dial.ts";
 import { PinnedListener } from "./pinned-listener.ts";
-import { type Refusal, RefusalLog } from "./refusal-log.ts";
+import { type Rejection, RejectionLog } from "./rejection-log.ts";
 import { StandingExchange } from "./standing-exchange.ts";
 
 /** This node's report to other members, without the list of members, which this class adds. */
@@ -74,7 +74,7 @@ export class PeerNetwork implements Transport {
   readonly #transport: RaftTransport;
   readonly #listener: PinnedListener;
   readonly #standing: StandingExchange;
-  readonly #impostors: RefusalLog;
+  readonly #impostors: RejectionLog;
   readonly #alternatives = new AlternativeAddresses();
   readonly #reminder: NodeJS.Timeout;
   /** Last logged state by peer. The two connections of a peer, messages and heartbeats, are logged as one. */
@@ -109,7 +109,7 @@ export class PeerNetwork implements Transport {
       random,
     });
     this.#reminder = setInterval(() => this.#remind(), REMINDER_MS).unref();
-    this.#impostors = new RefusalLog(
+    this.#impostors = new RejectionLog(
       ({ source, reason }) => logger.error(reason, { refused: source }),
       () => clock.monotonicMs(),
     );
@@ -120,7 +120,7 @@ export class PeerNetwork implements Transport {
       memberOf: (pin) => this.#table.memberOf(pin),
       services: this.#services(),
       clock,
-      refused: (refusal) => logger.warn("rejected a connection from another node", { ...refusal }),
+      rejected: (rejection) => logger.warn("rejected a connection from another node", { ...rejection }),
     });
   }
 
@@ -134,8 +134,8 @@ export class PeerNetwork implements Transport {
   }
 
   /** Number of refused connections since the start. */
-  get refusals(): number {
-    return this.#listener.refusals;
+  get rejections(): number {
+    return this.#listener.rejections;
   }
 
   view(peer: number): PeerView | undefined {
@@ -159,7 +159,7 @@ export class PeerNetwork implements Transport {
   }
 
   /** Reports this node's facts to the members again. */
-  announce(): void {
+  emitEvent(): void {
     this.#transport.announce();
   }
 
@@ -280,14 +280,14 @@ export class PeerNetwork implements Transport {
   }
 
   /** @param refusal of the witness, which names the address of the process that was there first */
-  #duplicateOf(witness: number, refusal: string): string {
+  #duplicateOf(witness: number, rejection: string): string {
     const { self, nameOf, facts } = this.#options;
     const name = this.#table.members.get(self)?.nodeId ?? nameOf(self);
-    const place = refusal.startsWith(RUNS_AT) ? refusal.slice(RUNS_AT.length) : "another address";
+    const place = rejection.startsWith(RUNS_AT) ? rejection.slice(RUNS_AT.length) : "another address";
     return `another process is the member "${name}" and runs at ${place}, as "${nameOf(witness)}" reports; this process, at ${facts().clusterAddr}, exits. One data directory is a copy of the other: stop the process that should not run, and restart this one with an empty data directory to rejoin`;
   }
 
-  #impostorOf(peer: number, theirs: PeerDescription | undefined): Refusal {
+  #impostorOf(peer: number, theirs: PeerDescription | undefined): Rejection {
     const { clusterAddr, hostname } = theirs ?? { clusterAddr: "an unknown address", hostname: "unknown" };
     const place = this.#addressOf(peer);
     const reason = `two processes are the member "${this.#options.nameOf(peer)}", one of them on a copy of the other's data directory: the one at ${place} stays, and this one is rejected`;
@@ -309,7 +309,7 @@ export class PeerNetwork implements Transport {
       },
       notAdmitted: (peer) => void this.#standing.askMember(peer, () => this.#target(peer)),
       duplicate: (peer, reason) => this.#options.duplicate(this.#duplicateOf(peer, reason)),
-      impostor: (peer, theirs) => this.#impostors.refused(this.#impostorOf(peer, theirs)),
+      impostor: (peer, theirs) => this.#impostors.rejected(this.#impostorOf(peer, theirs)),
       malformed: (peer, reason) => logger.error("a member sent a malformed message", { peer, reason }),
       linkChanged: (peer, { isUp, reason }) => {
         if (this.#loggedUp.get(peer) === isUp) return;

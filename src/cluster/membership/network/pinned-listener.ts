@@ -20,7 +20,7 @@ import {
   type ListenerLimits,
 } from "./connection-limits.ts";
 import { type NodeCredentials, presentedCertificate } from "./node-credentials.ts";
-import { type Refusal, RefusalLog } from "./refusal-log.ts";
+import { type Rejection, RejectionLog } from "./rejection-log.ts";
 
 export interface PinnedListenerOptions {
   /** An empty host stands for every interface. */
@@ -33,14 +33,14 @@ export interface PinnedListenerOptions {
   readonly services: { readonly members: GrpcServer; readonly strangers: GrpcServer | undefined };
   readonly clock: Clock;
   /** Called for refused connections, once per source and reason. */
-  readonly refused: (refusal: Refusal) => void;
+  readonly rejected: (rejection: Rejection) => void;
   readonly limits?: Partial<ListenerLimits>;
 }
 
 export class PinnedListener {
   readonly #options: PinnedListenerOptions;
   readonly #handshakes: HandshakeLimiter;
-  readonly #refusals: RefusalLog;
+  readonly #rejections: RejectionLog;
   readonly #connections: AcceptedConnections;
   readonly #tls: TlsServer;
   readonly #server: Server;
@@ -51,7 +51,7 @@ export class PinnedListener {
     const nowMs = (): number => options.clock.monotonicMs();
     this.#options = options;
     this.#handshakes = new HandshakeLimiter(limits, nowMs);
-    this.#refusals = new RefusalLog(options.refused, nowMs);
+    this.#rejections = new RejectionLog(options.rejected, nowMs);
     this.#connections = new AcceptedConnections(limits);
     this.#tls = this.#makeTls(limits);
     // A server of its own accepts connections, so that no TLS handshake begins over the limit.
@@ -73,8 +73,8 @@ export class PinnedListener {
   }
 
   /** Number of refused connections since the start. */
-  get refusals(): number {
-    return this.#refusals.refusals;
+  get rejections(): number {
+    return this.#rejections.rejections;
   }
 
   /** Open connections by caller, and handshakes under way. */
@@ -116,7 +116,7 @@ export class PinnedListener {
     });
     server.on("secureConnection", (socket) => this.#secured(socket));
     server.on("tlsClientError", (error, socket) => {
-      this.#refuse(socket, error.message === "" ? "the handshake failed" : error.message);
+      this.#reject(socket, error.message === "" ? "the handshake failed" : error.message);
     });
     return server;
   }
@@ -134,12 +134,12 @@ export class PinnedListener {
     const { services } = this.#options;
     const caller = this.#callerOn(socket);
     if (typeof caller === "string") {
-      this.#refuse(socket, caller);
+      this.#reject(socket, caller);
       return;
     }
     const service = caller.member === undefined ? services.strangers : services.members;
     if (service === undefined) {
-      this.#refuse(socket, "its certificate does not belong to a member");
+      this.#reject(socket, "its certificate does not belong to a member");
       return;
     }
     if (caller.member !== undefined) this.#handshakes.memberAt(socket.remoteAddress ?? "");
@@ -156,9 +156,9 @@ export class PinnedListener {
     return { pin: certificate.pin, member: this.#options.memberOf(certificate.pin) };
   }
 
-  #refuse(socket: TLSSocket, reason: string): void {
+  #reject(socket: TLSSocket, reason: string): void {
     this.#handshakes.done(socket);
-    if (!this.#isClosing) this.#refusals.refused({ source: socket.remoteAddress ?? "unknown", reason });
+    if (!this.#isClosing) this.#rejections.rejected({ source: socket.remoteAddress ?? "unknown", reason });
     socket.destroy();
   }
 }

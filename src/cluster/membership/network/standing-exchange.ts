@@ -3,7 +3,7 @@
 import type { Introduction, Lineage } from "#raft/grpc/peer-protocol.ts";
 import { type Asker, acceptsRemoval, mayLearnOf, standingOf } from "../lineage/standing.ts";
 import type { Member } from "../member.ts";
-import { askMemberStatus, type MemberStatusQuestion, type MemberStatusReply } from "./member-status.ts";
+import { askMemberStatus, type MemberStatusQuestion, type MemberStatusResponse } from "./member-status.ts";
 import type { MemberTable } from "./member-table.ts";
 import type { DialOptions, DialTarget } from "./pinned-dial.ts";
 
@@ -31,7 +31,7 @@ export class StandingExchange {
     this.#options = options;
   }
 
-  respond(question: MemberStatusQuestion & { readonly pin: string }): MemberStatusReply {
+  respond(question: MemberStatusQuestion & { readonly pin: string }): MemberStatusResponse {
     const { table, cluster, introduced } = this.#options;
     const asker: Asker = {
       lineage: question.lineage,
@@ -51,27 +51,32 @@ export class StandingExchange {
   async askMember(peer: number, target: () => DialTarget): Promise<void> {
     const { cluster, removed } = this.#options;
     const askedIn = cluster()?.lineageId;
-    const reply = await this.ask(peer, target);
+    const response = await this.ask(peer, target);
     const own = cluster();
-    if (reply?.status !== "removed" || !own || own.lineageId !== askedIn) return;
-    if (acceptsRemoval(own, reply.lineage)) removed();
+    if (response?.status !== "removed" || !own || own.lineageId !== askedIn) return;
+    if (acceptsRemoval(own, response.lineage)) removed();
   }
 
   /** Exchanges lineages with a current or former member. @param target throws if its address is unknown */
-  async ask(peer: number, target: () => DialTarget): Promise<MemberStatusReply | undefined> {
+  async ask(peer: number, target: () => DialTarget): Promise<MemberStatusResponse | undefined> {
     const { self, table, cluster, dial, introduced } = this.#options;
     const lineage = cluster();
     if (lineage === undefined || this.#asking.has(peer)) return undefined;
     this.#asking.add(peer);
-    let reply: MemberStatusReply | undefined;
+    let response: MemberStatusResponse | undefined;
     try {
-      reply = await askMemberStatus(target(), { lineage, members: table.known, incarnation: self }, dial());
+      response = await askMemberStatus(
+        target(),
+        { lineage, members: table.known, incarnation: self },
+        dial(),
+      );
     } catch {
       // The caller asks again.
     }
     this.#asking.delete(peer);
-    if (reply?.lineage?.replaced) introduced(peer, { lineage: reply.lineage, members: reply.members });
-    return reply;
+    if (response?.lineage?.replaced)
+      introduced(peer, { lineage: response.lineage, members: response.members });
+    return response;
   }
 
   #knownAs(incarnation: number, pin: string): Asker["known"] {

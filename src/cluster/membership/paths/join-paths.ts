@@ -26,7 +26,7 @@ const CHALLENGE = {
   certificate_sha256: text("SHA-256 of its cluster certificate, in hexadecimal."),
 };
 
-const ANSWER = {
+const RESPONSE = {
   server_id: text("The joining node's name."),
   challenge: text("The challenge, as received."),
   answer: secretText("The proof that the node holds the cluster's seal, base64."),
@@ -80,7 +80,7 @@ export function admissionPaths(cluster: MembershipOperations): AnyPath<unknown>[
         }),
       },
     }),
-    systemPath(ANSWER, {
+    systemPath(RESPONSE, {
       access: "none",
       pattern: "storage/raft/bootstrap/answer",
       summary: "Respond to the join challenge.",
@@ -114,8 +114,8 @@ function autoJoinOf({ auto_join, auto_join_scheme, auto_join_port }: SystemReadC
   return { search: auto_join, scheme, port };
 }
 
-async function answer(cluster: MembershipOperations, { fields }: SystemReadCall<typeof ANSWER>) {
-  const data = await cluster.answer({
+async function answer(cluster: MembershipOperations, { fields }: SystemReadCall<typeof RESPONSE>) {
+  const data = await cluster.respond({
     serverId: serverId(fields.server_id),
     challenge: fields.challenge ?? "",
     answer: fields.answer ?? "",

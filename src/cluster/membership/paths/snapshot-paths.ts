@@ -4,8 +4,8 @@ import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 /** Snapshots of an unsealed node. */
 export interface SnapshotPort {
@@ -42,7 +42,7 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
       operations: {
         read: systemReads(async ({ fields }) => {
           const ticket = await snapshots.ticket();
-          return fields.only_ticket ? { data: { ticket } } : archiveReply(await snapshots.save(ticket));
+          return fields.only_ticket ? { data: { ticket } } : archiveResponse(await snapshots.save(ticket));
         }),
         update: restores(snapshots, false),
       },
@@ -58,7 +58,7 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
   ];
 }
 
-export function archiveReply(body: ReadableStream<Uint8Array>): Reply {
+export function archiveResponse(body: ReadableStream<Uint8Array>): Response {
   return { raw: { contentType: "application/gzip", body } };
 }
 

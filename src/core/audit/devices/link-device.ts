@@ -19,7 +19,7 @@ export class LinkDevice implements AuditDevice {
   readonly #options: LinkDeviceOptions;
   #link: AuditLink | undefined;
   #opening: Promise<AuditLink> | undefined;
-  #refusal: { readonly error: unknown; readonly untilMs: number } | undefined;
+  #rejection: { readonly error: unknown; readonly untilMs: number } | undefined;
   #waitingBytes = 0;
   #isClosed = false;
 
@@ -43,7 +43,7 @@ export class LinkDevice implements AuditDevice {
   reopen(): void {
     this.#link?.close();
     this.#link = undefined;
-    this.#refusal = undefined;
+    this.#rejection = undefined;
   }
 
   close(): void {
@@ -78,7 +78,8 @@ export class LinkDevice implements AuditDevice {
   #connected(): Promise<AuditLink> {
     if (this.#link?.isOpen) return Promise.resolve(this.#link);
     const { monotonicMs } = this.#options;
-    if (this.#refusal && monotonicMs() < this.#refusal.untilMs) return Promise.reject(this.#refusal.error);
+    if (this.#rejection && monotonicMs() < this.#rejection.untilMs)
+      return Promise.reject(this.#rejection.error);
     this.#opening ??= this.#connect().finally(() => {
       this.#opening = undefined;
     });
@@ -94,7 +95,7 @@ export class LinkDevice implements AuditDevice {
       const link = await this.#inTime(opening, "no connection");
       if (this.#isClosed) link.close();
       else this.#link = link;
-      this.#refusal = undefined;
+      this.#rejection = undefined;
       return link;
     } catch (error) {
       // A connection that opens after the timeout is closed.
@@ -102,7 +103,7 @@ export class LinkDevice implements AuditDevice {
         (late) => late.close(),
         () => {},
       );
-      this.#refusal = { error, untilMs: monotonicMs() + PAUSE_MS };
+      this.#rejection = { error, untilMs: monotonicMs() + PAUSE_MS };
       throw error;
     }
   }

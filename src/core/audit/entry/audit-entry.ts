@@ -34,8 +34,10 @@ interface RequestText {
 }
 
 /** Whether building the entry in one step would stall the thread. Such an entry needs `prepare`. */
-export function hasLargeData({ request }: AuditSubject, { answer }: AuditOutcome): boolean {
-  return isLarge(request.parameters.values()) || isLarge([answer?.reply?.rawData ?? answer?.reply?.data]);
+export function hasLargeData({ request }: AuditSubject, { response }: AuditOutcome): boolean {
+  return (
+    isLarge(request.parameters.values()) || isLarge([response?.response?.rawData ?? response?.response?.data])
+  );
 }
 
 export class AuditEntry {
@@ -52,25 +54,25 @@ export class AuditEntry {
   }
 
   /** Hashes the data of the entry in time slices, ahead of `line`. */
-  async prepare(subject: AuditSubject, { answer }: AuditOutcome, pause: Pause): Promise<void> {
+  async prepare(subject: AuditSubject, { response }: AuditOutcome, pause: Pause): Promise<void> {
     const { parameters } = subject.request;
     if (parameters.size > 0 && !this.#requests.has(subject)) {
       const data = await new LargeDataText(this.#requestRules(subject), pause).ofMembers(parameters);
       this.#requests.set(subject, this.#describe(subject, data));
     }
-    if (answer) await this.#response.prepare(subject, answer, pause);
+    if (response) await this.#response.prepare(subject, response, pause);
   }
 
   /** The whole line, including the newline. */
   line(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome, time: string): string {
-    const { error, answer } = outcome;
+    const { error, response: result } = outcome;
     const isAllowed = error === undefined || errorCode(error) !== "permission_denied";
     // For a login, the response entry shows the new token as `auth`.
-    const isLogin = answer?.auth !== undefined && !subject.token;
-    const auth = isLogin && answer.auth ? this.#auth.minted(answer.auth) : this.#auth.of(subject, isAllowed);
+    const isLogin = result?.auth !== undefined && !subject.token;
+    const auth = isLogin && result.auth ? this.#auth.minted(result.auth) : this.#auth.of(subject, isAllowed);
     const request = this.#request(subject, subject.operation);
     const response = kind === "response" ? `,"response":${this.#response.of(subject, outcome)}` : "";
-    const failed = error === undefined ? errorOfStatus(answer?.reply?.status) : error;
+    const failed = error === undefined ? errorOfStatus(result?.response?.status) : error;
     const failure = failed === undefined ? "" : `,${errorMembers(failed)}`;
     return `${this.#options.prefix}{"time":"${time}","type":"${kind}","auth":${auth},"request":${request}${response}${failure}}\n`;
   }
@@ -166,7 +168,7 @@ function errorMembers(error: unknown): string {
   const code = errorCode(error);
   const phrase = PHRASES[code] ?? oneError(code.replaceAll("_", " "));
   const members = `"error":${JSON.stringify(phrase)},"error_code":"${code}"`;
-  const isRefused = code === "permission_denied" || code === "invalid_credentials";
-  const reason = error instanceof VaultError && isRefused ? error.cause : undefined;
+  const isRejected = code === "permission_denied" || code === "invalid_credentials";
+  const reason = error instanceof VaultError && isRejected ? error.cause : undefined;
   return typeof reason === "string" ? `${members},"error_reason":${JSON.stringify(reason)}` : members;
 }

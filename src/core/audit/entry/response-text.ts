@@ -3,9 +3,9 @@ import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Pause } from "#sdk/framework/time-slices.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
-import type { RawReply, Reply } from "#sdk/logical/reply.ts";
-import type { Answer } from "../../model/answer.ts";
+import type { RawResponse, Response } from "#sdk/logical/response.ts";
 import type { AuditOutcome, AuditSubject } from "../../model/audit-log.ts";
+import type { CoreResponse } from "../../model/core-response.ts";
 import { LeaseFailure } from "../../model/lease.ts";
 import type { AuthText } from "./auth-text.ts";
 import { objectText, valueText } from "./data-text.ts";
@@ -29,61 +29,61 @@ export interface ResponseTextOptions {
 
 export class ResponseText {
   readonly #options: ResponseTextOptions;
-  readonly #prepared = new WeakMap<Answer, string>();
+  readonly #prepared = new WeakMap<CoreResponse, string>();
 
   constructor(options: ResponseTextOptions) {
     this.#options = options;
   }
 
   /** Builds the text of large data in time slices, ahead of `of`. */
-  async prepare(subject: AuditSubject, answer: Answer, pause: Pause): Promise<void> {
-    const data = this.#dataOf(answer);
+  async prepare(subject: AuditSubject, result: CoreResponse, pause: Pause): Promise<void> {
+    const data = this.#dataOf(result);
     if (!data) return;
     const rules = dataRules(subject, this.#options, this.#options.mounts.of(subject.mount).clearResponseKeys);
-    this.#prepared.set(answer, await new LargeDataText(rules, pause).of(data, false));
+    this.#prepared.set(result, await new LargeDataText(rules, pause).of(data, false));
   }
 
-  of(subject: AuditSubject, { answer, error }: AuditOutcome): string {
+  of(subject: AuditSubject, { response, error }: AuditOutcome): string {
     const mount = this.#options.mounts.of(subject.mount);
     const rules = dataRules(subject, this.#options, mount.clearResponseKeys);
     const members = mount.response === "" ? [] : [mount.response];
     if (error !== undefined) members.push(...this.#failure(error, rules));
-    else if (answer) members.push(...this.#answer(answer, rules));
+    else if (response) members.push(...this.#respond(response, rules));
     return `{${members.join(",")}}`;
   }
 
-  #answer(answer: Answer, rules: DataRules): string[] {
-    const { auth, lease, reply, wrap, warnings } = answer;
+  #respond(result: CoreResponse, rules: DataRules): string[] {
+    const { auth, lease, response, wrap, warnings } = result;
     const members: string[] = [];
     if (auth) members.push(`"auth":${this.#options.auth.minted(auth)}`);
     if (wrap) members.push(`"wrap_info":${this.#options.auth.wrapping(wrap)}`);
     if (lease) members.push(leaseMember(lease.id));
-    const data = this.#data(answer, rules);
+    const data = this.#data(result, rules);
     if (data !== undefined) members.push(`"data":${data}`);
     if (warnings.length > 0) members.push(`"warnings":${this.#list(warnings)}`);
-    if (reply?.headers) members.push(`"headers":${this.#headers(reply.headers)}`);
+    if (response?.headers) members.push(`"headers":${this.#headers(response.headers)}`);
     return members;
   }
 
-  #data(answer: Answer, rules: DataRules): string | undefined {
-    const { reply } = answer;
-    if (reply?.raw) return this.#raw(reply, reply.raw, rules.values);
-    const data = this.#dataOf(answer);
+  #data(result: CoreResponse, rules: DataRules): string | undefined {
+    const { response } = result;
+    if (response?.raw) return this.#raw(response, response.raw, rules.values);
+    const data = this.#dataOf(result);
     if (!data) return undefined;
-    const prepared = this.#prepared.get(answer);
+    const prepared = this.#prepared.get(result);
     if (prepared === undefined) return valueText(data, rules, false);
-    this.#prepared.delete(answer);
+    this.#prepared.delete(result);
     return prepared;
   }
 
-  #dataOf({ reply, operation }: Answer): JsonObject | RawJson | undefined {
-    if (reply?.rawData) return reply.rawData;
+  #dataOf({ response, operation }: CoreResponse): JsonObject | RawJson | undefined {
+    if (response?.rawData) return response.rawData;
     const isElided = this.#options.elideListResponses && isListOperation(operation);
-    return isElided && reply?.data ? lengthsOf(reply.data) : reply?.data;
+    return isElided && response?.data ? lengthsOf(response.data) : response?.data;
   }
 
   /** A streamed body is not recorded. */
-  #raw({ status }: Reply, { contentType, body }: RawReply, values: ValueText): string {
+  #raw({ status }: Response, { contentType, body }: RawResponse, values: ValueText): string {
     const content = body instanceof Uint8Array ? `"http_raw_body":${values.ofBytes(body)},` : "";
     return `{"http_content_type":${values.ofText(contentType)},${content}"http_status_code":${status ?? 200}}`;
   }

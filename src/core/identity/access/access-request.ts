@@ -1,12 +1,12 @@
 // Access requests and their decisions. All requests of one user in a namespace are one record, so concurrent
 // requests cannot exceed the limits.
 import { encodeHex } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 /** The requester. Their entity may belong to an ancestor of the namespace of the request. */
 export interface Person {
@@ -76,26 +76,26 @@ function keyOf({ namespace, entityId }: Pick<Person, "namespace" | "entityId">):
   return encodeHex(sha256(`${namespace} ${entityId}`)).slice(0, 16);
 }
 
-const readAt = (storage: ReadView, key: string): RequestsOfPerson | undefined =>
+const readAt = (storage: ReadStorageView, key: string): RequestsOfPerson | undefined =>
   storage.read(requestsRecord, REQUEST_FOLDER + key);
 
 /** The newest first. */
-export function requestsOf(storage: ReadView, person: Person): readonly AccessRequest[] {
+export function requestsOf(storage: ReadStorageView, person: Person): readonly AccessRequest[] {
   return readAt(storage, keyOf(person))?.requests ?? [];
 }
 
-export function findRequest(storage: ReadView, id: string): Asked | undefined {
+export function findRequest(storage: ReadStorageView, id: string): Asked | undefined {
   const known = readAt(storage, id.slice(0, id.indexOf("-")));
   const request = known?.requests.find((one) => one.id === id);
   return known && request && { person: known.person, request };
 }
 
 /** The user whose record an ID belongs to, even if the request itself is no longer in it. */
-export function requesterOf(storage: ReadView, id: string): Person | undefined {
+export function requesterOf(storage: ReadStorageView, id: string): Person | undefined {
   return readAt(storage, id.slice(0, id.indexOf("-")))?.person;
 }
 
-export async function allRequests(storage: ReadView): Promise<Asked[]> {
+export async function allRequests(storage: ReadStorageView): Promise<Asked[]> {
   const keys = await storage.list(REQUEST_FOLDER, { limit: MAX_PEOPLE });
   return keys.flatMap((key) => {
     const known = readAt(storage, key);
@@ -108,7 +108,7 @@ export async function allRequests(storage: ReadView): Promise<Asked[]> {
  * @returns an identical open request, if there is one @throws VaultError when a limit is reached
  */
 export async function addRequest(
-  storage: View,
+  storage: StorageView,
   namespace: string,
   person: Person,
   wish: Wish,
@@ -119,13 +119,14 @@ export async function addRequest(
   const open = known?.requests.filter((one) => isOpen(one, nowMs)) ?? [];
   const same = open.find((one) => isSameWish(one, wish));
   if (same) return same;
-  if (open.length >= MAX_OPEN) refuse(`${MAX_OPEN} of your requests are open: withdraw one first`);
+  if (open.length >= MAX_OPEN)
+    throwInvalidRequest(`${MAX_OPEN} of your requests are open: withdraw one first`);
   const earlier = known?.requests ?? [];
   const finished = earlier.filter((one) => nowMs >= one.untilMs);
   if (earlier.length - finished.length >= MAX_LIVE)
-    refuse(`you have ${MAX_LIVE} open requests and grants: withdraw one first`);
+    throwInvalidRequest(`you have ${MAX_LIVE} open requests and grants: withdraw one first`);
   if (!known && (await storage.list(REQUEST_FOLDER, { limit: MAX_PEOPLE })).length >= MAX_PEOPLE)
-    refuse(`at most ${MAX_PEOPLE} users can have access requests in a namespace`);
+    throwInvalidRequest(`at most ${MAX_PEOPLE} users can have access requests in a namespace`);
   // The record is deleted with its last request, so a plain counter would reuse an ID that was reviewed.
   const last = Math.max((known?.last ?? 0) + 1, Math.floor(nowMs));
   // Each namespace counts separately, but the grants of all of them are stored in one entity.
@@ -144,7 +145,7 @@ function isSameWish(one: Wish, other: Wish): boolean {
 
 /** @param change returns undefined: it is forgotten */
 export function changeRequest(
-  storage: View,
+  storage: StorageView,
   { person, request }: Asked,
   change: (request: AccessRequest) => AccessRequest | undefined,
 ): void {
@@ -156,7 +157,7 @@ export function changeRequest(
 }
 
 /** Forgets people whose requests are all long over. @returns where to continue; `undefined`: done */
-export function forgetRequests(storage: View, after: string | undefined): Promise<string | undefined> {
+export function forgetRequests(storage: StorageView, after: string | undefined): Promise<string | undefined> {
   const step = { folder: REQUEST_FOLDER, record: requestsRecord, after };
   const isOver = ({ untilMs, askedMs }: AccessRequest) =>
     storage.nowMs >= Math.max(untilMs, askedMs) + KEPT_MS;

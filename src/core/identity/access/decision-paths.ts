@@ -1,9 +1,9 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { isMadeBy } from "#sdk/framework/made-by.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemAccess,
   type SystemWriteCall,
@@ -21,7 +21,7 @@ import {
   isOpen,
   requesterOf,
 } from "./access-request.ts";
-import { describeRequest, replyOf } from "./describe-request.ts";
+import { describeRequest, responseOf } from "./describe-request.ts";
 import { give, takeBack } from "./give.ts";
 import { requireText, requireTtl } from "./wish.ts";
 
@@ -47,7 +47,7 @@ export function decisionPaths(identity: Identity): AnyPath<unknown>[] {
         list: systemReads(async (call) => {
           const all = await allRequests(call.storage);
           const listed = call.fields.open ? all.filter(({ request }) => isOpen(request, call.nowMs)) : all;
-          return replyOf(
+          return responseOf(
             identity,
             call,
             listed.map((asked) => withCurrentName(identity, call, asked)),
@@ -81,10 +81,10 @@ function withCurrentName(
   return { person: entity ? { ...person, name: shownName(entity) } : person, request };
 }
 
-function decide(identity: Identity, call: WriteDecision): Reply | undefined {
+function decide(identity: Identity, call: WriteDecision): Response | undefined {
   const { storage, nowMs, transaction, fields: given } = call;
   const { id = "", decision, policy = "", group = "", note = "" } = given;
-  if (decision !== "grant" && decision !== "deny") refuse("decision: expected grant or deny");
+  if (decision !== "grant" && decision !== "deny") throwInvalidRequest("decision: expected grant or deny");
   requireText("note", note);
   const asked = findRequest(storage, id);
   if (!asked) {
@@ -95,7 +95,7 @@ function decide(identity: Identity, call: WriteDecision): Reply | undefined {
   }
   const { namespace, entityId } = asked.person;
   const person = identity.currentEntity(transaction, namespace, entityId);
-  const own = call.otherPaths();
+  const own = call.subRequests();
   const ids = person ? [person.id, ...person.mergedIds] : [entityId];
   if (isMadeBy(own, (token) => ids.includes(token.entityId)))
     throw new VaultError("permission_denied", "users cannot decide their own requests", {
@@ -103,7 +103,7 @@ function decide(identity: Identity, call: WriteDecision): Reply | undefined {
     });
   const isGranted = decision === "grant";
   if (asked.request.decision?.isGranted && asked.request.untilMs === 0)
-    refuse("this grant is permanent: remove the policy or group membership from the entity");
+    throwInvalidRequest("this grant is permanent: remove the policy or group membership from the entity");
   const ttlSeconds = given.ttl === 0 ? 0 : requireTtl(given.ttl ?? asked.request.ttlSeconds);
   if (isGranted) give(identity, call, asked, { ttlSeconds, policy, group });
   else takeBack(identity, call, asked.person, id);
@@ -111,6 +111,6 @@ function decide(identity: Identity, call: WriteDecision): Reply | undefined {
   const by = own.caller.displayName;
   const request = { ...asked.request, untilMs, decision: { isGranted, by, note, policy, group } };
   changeRequest(storage, asked, () => request);
-  call.announce("identity/access-decided", { dataPath: `access/request/${id}` });
+  call.emitEvent("identity/access-decided", { dataPath: `access/request/${id}` });
   return { data: describeRequest(identity, call, withCurrentName(identity, call, { ...asked, request })) };
 }

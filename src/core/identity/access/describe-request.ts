@@ -1,7 +1,7 @@
 // Requests for access as the API shows them, to those who ask and to those who decide.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { namesWithInfo, type Reply } from "#sdk/logical/reply.ts";
+import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { type Asked, isOpen } from "./access-request.ts";
@@ -39,8 +39,12 @@ export function describeRequest(identity: Identity, call: SystemReadCall, asked:
   };
 }
 
-export function replyOf(identity: Identity, call: SystemReadCall, all: readonly Asked[]): Reply | undefined {
-  const others = call.otherPaths();
+export function responseOf(
+  identity: Identity,
+  call: SystemReadCall,
+  all: readonly Asked[],
+): Response | undefined {
+  const others = call.subRequests();
   const shown = all.filter(({ request }) => !others.denies(call.request.path + request.id));
   return namesWithInfo(shown.map((asked) => [asked.request.id, describeRequest(identity, call, asked)]));
 }

@@ -1,10 +1,10 @@
 // Grants an access request: temporarily as a delegation, or permanently as a policy or group membership.
 // Approvers can grant only what they have themselves, unless they may write policies.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { AccessGrant } from "../../model/access-grant.ts";
 import { type Acl, requireAllowed } from "../../model/acl.ts";
 import { mayWritePolicies } from "../../model/delegation.ts";
-import { notGivable } from "../../model/given-policies.ts";
+import { escalatingPolicies } from "../../model/given-policies.ts";
 import type { SystemReadCall, SystemWriteCall } from "../../model/system-path.ts";
 import type { Entity } from "../entity.ts";
 import { groupsAbove, unitedPolicies } from "../group.ts";
@@ -24,12 +24,12 @@ export interface Gift {
 /** @throws VaultError */
 export function give(identity: Identity, call: SystemWriteCall, asked: Asked, gift: Gift): void {
   const { person, request } = asked;
-  if (gift.policy && gift.group) refuse("expected a policy or a group, not both");
+  if (gift.policy && gift.group) throwInvalidRequest("expected a policy or a group, not both");
   // Version 0.1.0 accepted such requests.
   if (!(call.request.namespacePath ?? "").startsWith(person.namespacePath))
-    refuse("the requester's namespace is neither this one nor an ancestor of it");
+    throwInvalidRequest("the requester's namespace is neither this one nor an ancestor of it");
   if ((gift.policy || gift.group) && person.namespace !== call.request.namespace)
-    refuse("the policies and groups of this user belong to another namespace");
+    throwInvalidRequest("the policies and groups of this user belong to another namespace");
   const records = identity.records(call.transaction, person.namespace);
   const entity = identity.currentEntity(call.transaction, person.namespace, person.entityId);
   if (!entity) throw new VaultError("not_found", "the entity of the requester no longer exists");
@@ -91,7 +91,7 @@ function grantOf(
   const { capabilities, paths } = request;
   if (policies) requirePolicies(call, policies, gift.group !== "");
   else requireRights(call, request);
-  const own = call.otherPaths();
+  const own = call.subRequests();
   const untilMs = call.nowMs + ttlSeconds * 1000;
   const { expiresAtMs } = own.caller;
   const gives = policies ? { policies } : { capabilities, paths };
@@ -99,7 +99,7 @@ function grantOf(
     call.warn("The grant stops working when your token expires, which is before the grant does");
   const grant: AccessGrant = {
     request: request.id,
-    by: own.giver(),
+    by: own.delegator(),
     untilMs,
     gives: policies ? gives : { capabilities, paths: paths.map((path) => within + path) },
     within,
@@ -127,8 +127,9 @@ function givenPolicies(
 }
 
 function internalGroup(records: IdentityRecords, name: string): string {
-  const found = records.groupByName(name) ?? refuse("group not found");
-  if (found.type === "external") refuse("the members of an external group are managed by its auth method");
+  const found = records.groupByName(name) ?? throwInvalidRequest("group not found");
+  if (found.type === "external")
+    throwInvalidRequest("the members of an external group are managed by its auth method");
   return found.id;
 }
 
@@ -143,7 +144,7 @@ function withGiftForGood(
     requireChange(call, `identity/entity/id/${entity.id}`, { policies });
     return { ...entity, policies };
   }
-  if (!group) refuse("ttl: permanent access requires a policy or a group");
+  if (!group) throwInvalidRequest("ttl: permanent access requires a policy or a group");
   const id = internalGroup(records, group);
   requireChange(call, `identity/group/id/${id}`, { member_entity_ids: [entity.id] });
   return { ...entity, groupIds: [...new Set([...entity.groupIds, id])] };
@@ -169,10 +170,10 @@ function requirePolicies(
   isGroup: boolean,
 ): void {
   const policies = token?.namespace === request.namespace ? (caller?.policies ?? []) : [];
-  const lacking = notGivable(names, { policies, isSudo: mayWritePolicies(requireToken(ownAcl)) });
+  const lacking = escalatingPolicies(names, { policies, isSudo: mayWritePolicies(requireToken(ownAcl)) });
   if (lacking.length === 0) return;
   // The approver may not be allowed to read the group.
-  refuseGift(isGroup ? "all policies of the group" : `the policies ${lacking.join(", ")}`);
+  rejectGift(isGroup ? "all policies of the group" : `the policies ${lacking.join(", ")}`);
 }
 
 function requireRights({ ownAcl }: SystemWriteCall, { paths, capabilities }: Wish): void {
@@ -183,7 +184,7 @@ function requireRights({ ownAcl }: SystemWriteCall, { paths, capabilities }: Wis
       throw new VaultError("permission_denied", `you cannot grant ${path}: one of your policies denies it`);
     const held = mayWritePolicies(own) ? capabilities : own.capabilities(stem);
     const lacking = capabilities.filter((word) => !held.includes(word) && !held.includes("root"));
-    if (lacking.length > 0) refuseGift(`${lacking.join(", ")} on ${path}`);
+    if (lacking.length > 0) rejectGift(`${lacking.join(", ")} on ${path}`);
   }
 }
 
@@ -192,7 +193,7 @@ function requireToken(acl: Acl | undefined): Acl {
   return acl;
 }
 
-function refuseGift(what: string): never {
+function rejectGift(what: string): never {
   throw new VaultError(
     "permission_denied",
     `granting this requires ${what}, or permission to write policies`,

@@ -1,7 +1,7 @@
 // identity/access/own: the caller's access requests. The policy `default` is enough, even where it is older
 // than these paths, unless a rule denies them.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -23,7 +23,7 @@ import {
   type Person,
   requestsOf,
 } from "./access-request.ts";
-import { describeRequest, replyOf } from "./describe-request.ts";
+import { describeRequest, responseOf } from "./describe-request.ts";
 import { takeBack } from "./give.ts";
 import { wishFields, wishOf } from "./wish.ts";
 
@@ -46,7 +46,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
       operations: {
         list: systemReads((call) => {
           const person = personOf(identity, call);
-          return replyOf(
+          return responseOf(
             identity,
             call,
             requestsOf(call.storage, person).map((request) => ({ person, request })),
@@ -57,7 +57,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
           const request = await addRequest(call.storage, call.request.namespace, person, wishOf(call.fields));
           // A repeated request emits no event.
           if (request.askedMs === call.nowMs)
-            call.announce("identity/access-asked", { dataPath: `access/request/${request.id}` });
+            call.emitEvent("identity/access-asked", { dataPath: `access/request/${request.id}` });
           return { data: describeRequest(identity, call, { person, request }) };
         }),
       },
@@ -75,7 +75,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
           (call) => {
             const asked = ownRequest(call);
             if (asked.request.decision?.isGranted && asked.request.untilMs === 0)
-              refuse(
+              throwInvalidRequest(
                 "permanent access cannot be withdrawn: ask an administrator to remove the policy or group",
               );
             takeBack(identity, call, asked.person, asked.request.id);
@@ -101,6 +101,7 @@ function personOf(identity: Identity, call: SystemReadCall): Person {
   if (!(request.namespacePath ?? "").startsWith(namespacePath))
     throw permissionDenied("the namespace is neither that of the token nor below it");
   const entity = identity.currentEntity(transaction, namespace, caller.entityId);
-  if (!entity) refuse("access requests require a token with an entity: log in with an auth method");
+  if (!entity)
+    throwInvalidRequest("access requests require a token with an entity: log in with an auth method");
   return { entityId: entity.id, namespace, namespacePath, name: shownName(entity) };
 }

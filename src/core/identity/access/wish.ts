@@ -1,6 +1,6 @@
 // Reads what somebody asks for. Others decide by these texts, so nothing in them may look like something
 // else.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -32,13 +32,13 @@ export function wishOf({
   reason = "",
   ttl,
 }: FieldValues<typeof wishFields>): Wish {
-  if (paths.length === 0) refuse("paths must be supplied");
-  if (paths.length > MAX_PATHS) refuse(`more than ${MAX_PATHS} paths`);
+  if (paths.length === 0) throwInvalidRequest("paths must be supplied");
+  if (paths.length > MAX_PATHS) throwInvalidRequest(`more than ${MAX_PATHS} paths`);
   const ttlSeconds = requireTtl(ttl || DEFAULT_TTL_SECONDS);
   requireText("reason", reason);
   const words = capabilities.length > 0 ? capabilities : ["read"];
   const unknown = words.find((word) => !ASKABLE.includes(word as Capability));
-  if (unknown !== undefined) refuse(`capabilities: expected some of ${ASKABLE.join(", ")}`);
+  if (unknown !== undefined) throwInvalidRequest(`capabilities: expected some of ${ASKABLE.join(", ")}`);
   return {
     paths: [...new Set(paths.map(pathOf))],
     capabilities: ASKABLE.filter((word) => words.includes(word)),
@@ -49,21 +49,23 @@ export function wishOf({
 
 export function requireTtl(ttlSeconds: number): number {
   if (ttlSeconds > 0 && ttlSeconds <= MAX_TTL_SECONDS) return ttlSeconds;
-  return refuse("ttl: expected a duration of up to 30 days");
+  return throwInvalidRequest("ttl: expected a duration of up to 30 days");
 }
 
 export function requireText(what: string, given: string): void {
-  if (given.length > MAX_REASON_LENGTH) refuse(`${what} is longer than ${MAX_REASON_LENGTH} characters`);
-  if (MISLEADING.test(given)) refuse(`${what} contains a control character`);
+  if (given.length > MAX_REASON_LENGTH)
+    throwInvalidRequest(`${what} is longer than ${MAX_REASON_LENGTH} characters`);
+  if (MISLEADING.test(given)) throwInvalidRequest(`${what} contains a control character`);
 }
 
 /** As policies know it. Only its end may be a wildcard: people read these paths. */
 function pathOf(given: string): string {
   const path = given.replace(/^\/+/, "");
-  if (path.length > MAX_PATH_LENGTH) refuse(`a path is longer than ${MAX_PATH_LENGTH} characters`);
-  if (UNSEEN.test(path)) refuse("a path contains an invisible character");
+  if (path.length > MAX_PATH_LENGTH)
+    throwInvalidRequest(`a path is longer than ${MAX_PATH_LENGTH} characters`);
+  if (UNSEEN.test(path)) throwInvalidRequest("a path contains an invisible character");
   const segments = path.replace(/\/?\*?$/, "").split("/");
   if (segments.some((one) => ["", ".", "..", "+"].includes(one)) || /\*.|\{\{/.test(path))
-    refuse("expected paths such as secret/data/shop or secret/data/shop/*");
+    throwInvalidRequest("expected paths such as secret/data/shop or secret/data/shop/*");
   return path;
 }

@@ -1,12 +1,12 @@
 // identity/mfa/login-enforcement: which logins need a second factor.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import { namesWithInfo } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { namesWithInfo } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -91,9 +91,10 @@ async function save(identity: Identity, call: WriteEnforcement): Promise<undefin
   const { mfa_method_ids: methodIds = [] } = fields;
   const usable = factorSettingsFor(transaction, request.namespacePath);
   const known = new Set(allMethods(usable).map(({ id }) => id));
-  if (methodIds.length === 0) refuse("missing method ids");
+  if (methodIds.length === 0) throwInvalidRequest("missing method ids");
   const unknown = methodIds.find((id) => !known.has(id));
-  if (unknown !== undefined) refuse("one of the provided method ids doesn't exist: see identity/mfa/method");
+  if (unknown !== undefined)
+    throwInvalidRequest("one of the provided method ids doesn't exist: see identity/mfa/method");
   const enforcement: Enforcement = {
     id: before?.id ?? randomUuid(),
     name: fields.name ?? "",
@@ -105,13 +106,14 @@ async function save(identity: Identity, call: WriteEnforcement): Promise<undefin
   };
   const { mountAccessors, mountTypes, groupIds, entityIds } = enforcement;
   if ([mountAccessors, mountTypes, groupIds, entityIds].every((ids) => ids.length === 0)) {
-    refuse(
+    throwInvalidRequest(
       "One of auth_method_accessors, auth_method_types, identity_group_ids, identity_entity_ids must be specified",
     );
   }
   await requireKnown(identity, call, enforcement);
   const others = settings.enforcements.filter(({ name }) => name !== enforcement.name);
-  if (others.length >= MAX_ENFORCEMENTS) refuse(`at most ${MAX_ENFORCEMENTS} login enforcements are allowed`);
+  if (others.length >= MAX_ENFORCEMENTS)
+    throwInvalidRequest(`at most ${MAX_ENFORCEMENTS} login enforcements are allowed`);
   writeFactorSettings(transaction, request.namespace, {
     ...settings,
     enforcements: [...others, enforcement],
@@ -146,7 +148,8 @@ async function requireKnown(
     if (isDone()) return;
   }
   for (const [what, [first]] of Object.entries(unknown))
-    if (first !== undefined) refuse(`one of the ${what} provided is invalid: ${JSON.stringify(first)}`);
+    if (first !== undefined)
+      throwInvalidRequest(`one of the ${what} provided is invalid: ${JSON.stringify(first)}`);
 }
 
 function describe(enforcement: Enforcement, request: Request): JsonObject {

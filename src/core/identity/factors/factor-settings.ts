@@ -1,5 +1,5 @@
 // Which logins need a second factor, and which methods provide one: one record, since every login reads it.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CodeSettings } from "#sdk/framework/totp/one-time-code.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
@@ -96,6 +96,7 @@ export async function requireUnused(
   for await (const namespace of idsFrom(transaction, request)) {
     const { enforcements } = readFactorSettings(transaction, namespace);
     const user = enforcements.find(({ methodIds }) => methodIds.includes(id));
-    if (user) refuse(`login enforcement ${JSON.stringify(user.name)} uses this method: change it first`);
+    if (user)
+      throwInvalidRequest(`login enforcement ${JSON.stringify(user.name)} uses this method: change it first`);
   }
 }

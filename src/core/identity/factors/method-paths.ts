@@ -1,7 +1,7 @@
 // identity/mfa/method: MFA methods, and the authenticator apps that people have registered with them.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { isAlgorithm } from "#sdk/framework/totp/one-time-code.ts";
 import { formatOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
@@ -9,8 +9,8 @@ import { qrPng } from "#sdk/framework/totp/qr-png.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import { namesWithInfo, type Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -121,7 +121,7 @@ function personPath(
       update: systemWrites((call) => {
         const { methods } = factorSettingsFor(call.transaction, call.request.namespacePath);
         const method = methods.find(({ id }) => id === call.fields.method_id);
-        if (!method) refuse("method_id does not match an MFA method");
+        if (!method) throwInvalidRequest("method_id does not match an MFA method");
         const person = personOf(identity, call, action === "generate");
         const authenticators = new Authenticators(call.transaction, call.request.namespace);
         if (action === "admin-destroy") return void authenticators.remove(person, method.id);
@@ -144,8 +144,9 @@ function personOf(
   isOwn: boolean,
 ): AuthenticatorOwner {
   const id = isOwn ? (caller?.entityId ?? "") : (fields.entity_id ?? "");
-  if (id === "") refuse(isOwn ? "this token has no entity" : "missing entity_id");
-  const entity = identity.currentEntity(transaction, request.namespace, id) ?? refuse("invalid entity ID");
+  if (id === "") throwInvalidRequest(isOwn ? "this token has no entity" : "missing entity_id");
+  const entity =
+    identity.currentEntity(transaction, request.namespace, id) ?? throwInvalidRequest("invalid entity ID");
   return { entityId: entity.id, formerIds: entity.mergedIds };
 }
 
@@ -154,7 +155,7 @@ function enrol(
   authenticators: Authenticators,
   person: AuthenticatorOwner,
   method: TotpMethod,
-): Reply {
+): Response {
   if (authenticators.has(person, method.id)) {
     warn(`Entity already has a secret for MFA method "${method.name}": admin-destroy removes it`);
     return {};
@@ -171,17 +172,19 @@ function anyMethodOf({ transaction, request, fields }: AnyCall): FactorMethod | 
   return allMethods(settings).find(({ id }) => id === fields.method_id);
 }
 
-function listMethods({ transaction, request }: SystemReadCall, isTotpAlone: boolean): Reply | undefined {
+function listMethods({ transaction, request }: SystemReadCall, isTotpAlone: boolean): Response | undefined {
   const settings = readFactorSettings(transaction, request.namespace);
   const methods = isTotpAlone ? settings.methods : allMethods(settings);
   return namesWithInfo(methods.map((method) => [method.id, describe(method, request)]));
 }
 
-function createMethod(call: MethodWrite): Reply {
+function createMethod(call: MethodWrite): Response {
   const method = checked({ ...NEW_METHOD, id: randomUuid() }, call.fields);
   const settings = readFactorSettings(call.transaction, call.request.namespace);
-  if (settings.methods.length >= MAX_METHODS) refuse(`at most ${MAX_METHODS} MFA methods are allowed`);
-  if (method.name !== "" && findMethod(settings, method.name)) refuse("method_name is already in use");
+  if (settings.methods.length >= MAX_METHODS)
+    throwInvalidRequest(`at most ${MAX_METHODS} MFA methods are allowed`);
+  if (method.name !== "" && findMethod(settings, method.name))
+    throwInvalidRequest("method_name is already in use");
   writeFactorSettings(call.transaction, call.request.namespace, {
     ...settings,
     methods: [...settings.methods, method],
@@ -195,7 +198,7 @@ function changeMethod(call: MethodWrite): undefined {
   const settings = readFactorSettings(call.transaction, call.request.namespace);
   const after = checked(before, call.fields);
   const named = after.name === "" ? undefined : findMethod(settings, after.name);
-  if (named && named.id !== after.id) refuse("method_name is already in use");
+  if (named && named.id !== after.id) throwInvalidRequest("method_name is already in use");
   const methods = settings.methods.map((one) => (one.id === after.id ? after : one));
   writeFactorSettings(call.transaction, call.request.namespace, { ...settings, methods });
 }
@@ -226,16 +229,20 @@ function checked(before: TotpMethod, fields: MethodWrite["fields"]): TotpMethod 
   const digits = fields.digits ?? before.digits;
   const skew = fields.skew ?? before.skew;
   const within = (field: keyof typeof methodFields, value: number, least: number, most: number): number =>
-    value >= least && value <= most ? value : refuse(`${field} must be from ${least} to ${most}`);
+    value >= least && value <= most
+      ? value
+      : throwInvalidRequest(`${field} must be from ${least} to ${most}`);
   const issuer = fields.issuer ?? before.issuer;
-  if (issuer === "") refuse("issuer must be set");
+  if (issuer === "") throwInvalidRequest("issuer must be set");
   return {
     ...before,
     name: fields.method_name ?? before.name,
     issuer,
-    algorithm: isAlgorithm(algorithm) ? algorithm : refuse("algorithm must be SHA1, SHA256 or SHA512"),
-    digits: digits === 6 || digits === 8 ? digits : refuse("digits must be 6 or 8"),
-    skew: skew === 0 || skew === 1 ? skew : refuse("skew must be 0 or 1"),
+    algorithm: isAlgorithm(algorithm)
+      ? algorithm
+      : throwInvalidRequest("algorithm must be SHA1, SHA256 or SHA512"),
+    digits: digits === 6 || digits === 8 ? digits : throwInvalidRequest("digits must be 6 or 8"),
+    skew: skew === 0 || skew === 1 ? skew : throwInvalidRequest("skew must be 0 or 1"),
     periodSeconds: within("period", fields.period ?? before.periodSeconds, 1, 3600),
     keyBytes: within("key_size", fields.key_size ?? before.keyBytes, 16, 512),
     qrPixels: within("qr_size", fields.qr_size ?? before.qrPixels, 0, 2048),

@@ -43,7 +43,7 @@ export function missingFactor(
   const settings = factorSettingsFor(transaction, origin.mount.namespacePath);
   const enforcements = settings.enforcements.filter((one) => appliesTo(one, login));
   if (enforcements.length === 0) return undefined;
-  if (!identity) return refused("MFA is required, but this login has no entity");
+  if (!identity) return rejected("MFA is required, but this login has no entity");
   if (!origin.codes) {
     const { mount, requestPath, namespace } = origin;
     const basis = loginBasis(transaction, mount, requestPath);
@@ -56,8 +56,8 @@ export function missingFactor(
   return check.missingOf(enforcements, settings, origin.codes);
 }
 
-function refused(message: string): MissingFactor {
-  return { refusal: new VaultError("permission_denied", message, { cause: "MFA" }) };
+function rejected(message: string): MissingFactor {
+  return { rejection: new VaultError("permission_denied", message, { cause: "MFA" }) };
 }
 
 function appliesTo(rule: Enforcement, { origin: { mount }, identity }: FactoredLogin): boolean {
@@ -115,7 +115,7 @@ class FactorCheck {
   ): Promise<MissingFactor | undefined> {
     for (const enforcement of enforcements) {
       const fault = await this.#faultOf(enforcement, settings, codes);
-      if (fault !== undefined) return refused(`failed to satisfy enforcement ${enforcement.name}: ${fault}`);
+      if (fault !== undefined) return rejected(`failed to satisfy enforcement ${enforcement.name}: ${fault}`);
     }
     return undefined;
   }

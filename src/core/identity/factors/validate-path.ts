@@ -1,6 +1,6 @@
 // sys/mfa/validate: the second half of a login. The login is evaluated again as if the codes had come with
 // its first request, so the same rules decide.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -25,12 +25,13 @@ export function validatePath(identity: Identity, tokens: Pick<TokenService, "iss
       update: systemWrites(async (call) => {
         const { transaction, request, fields } = call;
         const { mfa_request_id: id = "", mfa_payload: payload } = fields;
-        if (id === "") refuse("missing request ID");
-        if (payload === undefined) refuse("missing mfa payload");
-        const waiting = findWaiting(transaction, request.namespace, id) ?? refuse("invalid request ID");
+        if (id === "") throwInvalidRequest("missing request ID");
+        if (payload === undefined) throwInvalidRequest("missing mfa payload");
+        const waiting =
+          findWaiting(transaction, request.namespace, id) ?? throwInvalidRequest("invalid request ID");
         const { grant, mountAccessor, requestPath, basis } = waiting;
         const mount = identity.mountOf(transaction, request.namespace, mountAccessor);
-        if (!mount) refuse("the auth method of this login has been disabled");
+        if (!mount) throwInvalidRequest("the auth method of this login has been disabled");
         if (
           basis &&
           !isBasisUnchanged(transaction, basis, { namespace: request.namespace, path: requestPath })
@@ -47,8 +48,8 @@ export function validatePath(identity: Identity, tokens: Pick<TokenService, "iss
           request,
           codes: codesOfPayload(payload),
         });
-        if ("refusal" in issued) {
-          call.afterCommit(() => Promise.reject(issued.refusal));
+        if ("rejection" in issued) {
+          call.afterCommit(() => Promise.reject(issued.rejection));
           return {};
         }
         endWaiting(transaction, request.namespace, id);

@@ -5,7 +5,7 @@ import { sha256 } from "#lib/crypto/sha256.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { markRecord } from "../../model/outside-work.ts";
+import { markRecord } from "../../model/external-work.ts";
 import { type ExpiryHandler, expiryKey } from "../../state/expiry.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { LoginBasis } from "./login-basis.ts";

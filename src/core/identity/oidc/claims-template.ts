@@ -2,7 +2,7 @@
 // each of which stands for a whole JSON value.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type Alias, type Entity, newEntity } from "../entity.ts";
 import type { Group } from "../group.ts";
 import type { Metadata } from "../metadata.ts";
@@ -34,7 +34,8 @@ export function claimsBudget(): ClaimsBudget {
 
 function spend(budget: ClaimsBudget, length: number): void {
   budget.left -= length;
-  if (budget.left < 0) refuse(`template: the rendered claims exceed the limit of ${MAX_CLAIMS_MIB} MiB`);
+  if (budget.left < 0)
+    throwInvalidRequest(`template: the rendered claims exceed the limit of ${MAX_CLAIMS_MIB} MiB`);
 }
 
 /** The text of a template, which may be sent as base64. @throws VaultError invalid_request */
@@ -44,7 +45,9 @@ export function readTemplate(sent: string): string {
   const claims = renderClaims(template, nobody());
   for (const name of RESERVED) {
     if (!Object.hasOwn(claims, name)) continue;
-    refuse(`top level key ${JSON.stringify(name)} not allowed. Restricted keys: ${RESERVED.join(", ")}`);
+    throwInvalidRequest(
+      `top level key ${JSON.stringify(name)} not allowed. Restricted keys: ${RESERVED.join(", ")}`,
+    );
   }
   return template;
 }
@@ -72,21 +75,21 @@ export function renderClaims(template: string, subject: ClaimsSubject, budget = 
     const expression = written.trim();
     const value = expressionValue(expression, subject);
     if (value === undefined)
-      refuse(`error parsing template: unknown expression ${JSON.stringify(expression)}`);
+      throwInvalidRequest(`error parsing template: unknown expression ${JSON.stringify(expression)}`);
     const json = JSON.stringify(value);
     spend(budget, json.length);
     return json;
   });
   const claims = parsed(text);
   if (typeof claims === "object" && claims !== null && !Array.isArray(claims)) return claims as Claims;
-  refuse("error parsing template JSON: it is not an object");
+  throwInvalidRequest("error parsing template JSON: it is not an object");
 }
 
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    refuse("error parsing template JSON: put no quotes around {{expressions}}");
+    throwInvalidRequest("error parsing template JSON: put no quotes around {{expressions}}");
   }
 }
 

@@ -1,13 +1,13 @@
 // identity/oidc/key and identity/oidc/role: the keys and roles of identity tokens.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import { readTemplate } from "./claims-template.ts";
 import { ALGORITHM_NAMES, isAlgorithm } from "./jwt.ts";
@@ -69,7 +69,9 @@ export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
       operations: {
         update: systemWrites(async (call) => {
           const { name = "", verification_ttl: verificationSeconds } = call.fields;
-          const key = readKey(call.storage, name) ?? refuse(`no named key found at ${JSON.stringify(name)}`);
+          const key =
+            readKey(call.storage, name) ??
+            throwInvalidRequest(`no named key found at ${JSON.stringify(name)}`);
           await rotateKey({ ...call, keyWork }, key, verificationSeconds);
         }),
       },
@@ -101,7 +103,7 @@ export function rolePaths(keyWork: KeyWork): AnyPath<unknown>[] {
 
 /** @param always names that exist without being stored */
 function listPath(pattern: string, folder: string, always: readonly string[]): AnyPath<unknown> {
-  const list = systemReads(async ({ storage }): Promise<Reply | undefined> => {
+  const list = systemReads(async ({ storage }): Promise<Response | undefined> => {
     const keys = [...new Set([...(await storage.list(folder)), ...always])].sort();
     return keys.length > 0 ? { data: { keys } } : undefined;
   });
@@ -124,10 +126,10 @@ function settingsOf({ storage, fields }: SystemWriteCall<typeof KEY_FIELDS>) {
   const algorithm = fields.algorithm || before?.algorithm || "RS256";
   const rotationSeconds = fields.rotation_period ?? before?.rotationSeconds ?? DAY_SECONDS;
   const verificationSeconds = fields.verification_ttl ?? before?.verificationSeconds ?? DAY_SECONDS;
-  if (!isAlgorithm(algorithm)) refuse(`unknown signing algorithm ${JSON.stringify(algorithm)}`);
-  if (rotationSeconds < 60) refuse("rotation_period must be at least one minute");
+  if (!isAlgorithm(algorithm)) throwInvalidRequest(`unknown signing algorithm ${JSON.stringify(algorithm)}`);
+  if (rotationSeconds < 60) throwInvalidRequest("rotation_period must be at least one minute");
   if (verificationSeconds > 10 * rotationSeconds) {
-    refuse("verification_ttl cannot be longer than 10x rotation_period");
+    throwInvalidRequest("verification_ttl cannot be longer than 10x rotation_period");
   }
   const allowedClientIds = fields.allowed_client_ids ?? before?.allowedClientIds ?? [];
   return { name, algorithm, rotationSeconds, verificationSeconds, allowedClientIds };
@@ -146,12 +148,12 @@ async function removeKey({ storage, fields }: SystemWriteCall<typeof KEY_FIELDS>
 
 /** A token must not outlive the keys that verify it. */
 async function requireLongEnough(
-  storage: ReadView,
+  storage: ReadStorageView,
   { name, verificationSeconds }: KeySettings,
 ): Promise<void> {
   const outlives = (client: Client) => client.key === name && client.idTokenSeconds > verificationSeconds;
   if ((await clients.namesWhere(storage, outlives)).length === 0) return;
-  refuse(
+  throwInvalidRequest(
     `unable to update key ${JSON.stringify(name)} because it is currently referenced by one or more clients with an id_token_ttl greater than ${verificationSeconds} seconds`,
   );
 }
@@ -160,12 +162,15 @@ async function writeRole(keyWork: KeyWork, call: SystemWriteCall<typeof ROLE_FIE
   const { storage, fields } = call;
   const { name = "" } = fields;
   const before = readRole(storage, name);
-  const keyName = fields.key || before?.key || refuse("the key parameter is required");
-  const key = readSettings(storage, keyName) ?? refuse(`cannot find key ${JSON.stringify(keyName)}`);
+  const keyName = fields.key || before?.key || throwInvalidRequest("the key parameter is required");
+  const key =
+    readSettings(storage, keyName) ?? throwInvalidRequest(`cannot find key ${JSON.stringify(keyName)}`);
   if (key === DEFAULT_KEY) await writeKey({ ...call, keyWork }, DEFAULT_KEY);
   const ttlSeconds = fields.ttl ?? before?.ttlSeconds ?? Math.min(DAY_SECONDS, key.verificationSeconds);
   if (ttlSeconds > key.verificationSeconds) {
-    refuse("a role's token ttl cannot be longer than the verification_ttl of the key it references");
+    throwInvalidRequest(
+      "a role's token ttl cannot be longer than the verification_ttl of the key it references",
+    );
   }
   storage.write(roleRecord, ROLES + name, {
     key: keyName,

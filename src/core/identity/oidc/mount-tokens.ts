@@ -3,9 +3,9 @@
 // federation).
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { IdentityToken, IdentityTokenRequest } from "#sdk/logical/mount-context.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { MountEntry } from "../../state/mount-entry.ts";
 import { signJwt } from "./jwt.ts";
 import { DEFAULT_KEY, readKey, type SigningKey, signerOf, writeKey } from "./signing-key.ts";
@@ -24,10 +24,10 @@ export interface TokenOfMount extends IdentityTokenRequest {
 /** @param storage of the identity engine. @throws VaultError invalid_request */
 export async function mountToken(
   options: OidcOptions,
-  storage: View,
+  storage: StorageView,
   { mount, version, nowMs, audience, ttlSeconds }: TokenOfMount,
 ): Promise<IdentityToken> {
-  if (audience === "") refuse("an identity token needs an audience");
+  if (audience === "") throwInvalidRequest("an identity token needs an audience");
   const key = await keyOf(options, storage, mount.config.identityTokenKey || DEFAULT_KEY.name);
   const seconds = Math.min(ttlSeconds || USUAL_SECONDS, key.verificationSeconds);
   const issuedAt = Math.floor(nowMs / 1000);
@@ -56,9 +56,9 @@ export async function mountToken(
 }
 
 /** The default key is created for the first token that it signs. */
-async function keyOf({ keyWork }: OidcOptions, storage: View, name: string): Promise<SigningKey> {
+async function keyOf({ keyWork }: OidcOptions, storage: StorageView, name: string): Promise<SigningKey> {
   const known = readKey(storage, name);
   if (known) return known;
   if (name === DEFAULT_KEY.name) await writeKey({ storage, nowMs: storage.nowMs, keyWork }, DEFAULT_KEY);
-  return readKey(storage, name) ?? refuse(`key ${JSON.stringify(name)} does not exist`);
+  return readKey(storage, name) ?? throwInvalidRequest(`key ${JSON.stringify(name)} does not exist`);
 }

@@ -1,6 +1,6 @@
 // Roles of identity tokens: their audience, and the key that signs them.
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface OidcRole {
   readonly key: string;
@@ -14,6 +14,6 @@ export interface OidcRole {
 export const roleRecord = jsonRecord<OidcRole>("identity-oidc-role", 1);
 export const ROLES = "oidc/role/";
 
-export function readRole(storage: ReadView, name: string): OidcRole | undefined {
+export function readRole(storage: ReadStorageView, name: string): OidcRole | undefined {
   return storage.read(roleRecord, ROLES + name);
 }

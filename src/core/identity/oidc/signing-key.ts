@@ -5,7 +5,7 @@ import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import { bytesRecord, jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { type AlgorithmName, type JwtKey, keyKindOf } from "./jwt.ts";
 
 interface PublicKey {
@@ -34,11 +34,11 @@ const secretRecord = bytesRecord("identity-oidc-secret", 1);
 export const KEYS = "oidc/key/";
 const SECRETS = "oidc/secret/";
 
-export function readKey(storage: ReadView, name: string): SigningKey | undefined {
+export function readKey(storage: ReadStorageView, name: string): SigningKey | undefined {
   return storage.read(signingKeyRecord, KEYS + name);
 }
 
-export async function allKeys(storage: ReadView): Promise<SigningKey[]> {
+export async function allKeys(storage: ReadStorageView): Promise<SigningKey[]> {
   const names = await storage.list(KEYS);
   return names.flatMap((name) => readKey(storage, name) ?? []);
 }
@@ -54,12 +54,12 @@ export const DEFAULT_KEY: KeySettings = {
   allowedClientIds: ["*"],
 };
 
-export function readSettings(storage: ReadView, name: string): KeySettings | undefined {
+export function readSettings(storage: ReadStorageView, name: string): KeySettings | undefined {
   return readKey(storage, name) ?? (name === DEFAULT_KEY.name ? DEFAULT_KEY : undefined);
 }
 
 export interface KeyMaker {
-  storage: View;
+  storage: StorageView;
   nowMs: number;
   keyWork: KeyWork;
 }
@@ -113,7 +113,7 @@ export interface AdoptedKeys {
 }
 
 /** Replaces the key pairs by another server's, so that its tokens and cached key sets stay valid. */
-export function adoptKeys(storage: View, key: SigningKey, adopted: AdoptedKeys): void {
+export function adoptKeys(storage: StorageView, key: SigningKey, adopted: AdoptedKeys): void {
   const { algorithm } = key;
   const take = (pair: AdoptedPair, replaced: PublicKey): PublicKey => {
     storage.delete(SECRETS + replaced.id);
@@ -134,7 +134,7 @@ export function adoptKeys(storage: View, key: SigningKey, adopted: AdoptedKeys):
   });
 }
 
-export function deleteKey(storage: View, { name, current, next }: SigningKey): void {
+export function deleteKey(storage: StorageView, { name, current, next }: SigningKey): void {
   storage.delete(SECRETS + current.id);
   storage.delete(SECRETS + next.id);
   storage.delete(KEYS + name);
@@ -159,7 +159,7 @@ async function newPair({ storage, keyWork }: KeyMaker, algorithm: AlgorithmName)
 }
 
 /** The key that signs now. */
-export function signerOf(storage: ReadView, { current }: SigningKey): JwtKey {
+export function signerOf(storage: ReadStorageView, { current }: SigningKey): JwtKey {
   const secret = storage.read(secretRecord, SECRETS + current.id);
   if (!secret) throw new TypeError("the private key of a signing key is missing");
   return { id: current.id, algorithm: current.algorithm, key: AsymmetricKey.ofSecret(secret) };

@@ -1,13 +1,13 @@
 // identity/oidc/token: signed tokens that prove the caller's identity elsewhere, and the keys for them.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { renderClaims } from "./claims-template.ts";
@@ -61,7 +61,7 @@ function configPath(): AnyPath<unknown> {
       update: systemWrites(({ storage, fields }) => {
         const { issuer = "" } = fields;
         if (issuer !== "" && !isIssuer(issuer)) {
-          refuse("invalid issuer, which must include only a scheme, host, and optional port");
+          throwInvalidRequest("invalid issuer, which must include only a scheme, host, and optional port");
         }
         storage.write(configRecord, CONFIG, { issuer });
         if (issuer === "") return undefined;
@@ -122,7 +122,7 @@ function publicPaths(options: OidcOptions, issuer: string): AnyPath<unknown>[] {
 }
 
 /** @param namespacePath with trailing slash */
-export function issuerOf({ apiAddress }: OidcOptions, storage: ReadView, namespacePath = ""): string {
+export function issuerOf({ apiAddress }: OidcOptions, storage: ReadStorageView, namespacePath = ""): string {
   return `${storage.read(configRecord, CONFIG)?.issuer || apiAddress()}/v1/${namespacePath}identity/oidc`;
 }
 
@@ -136,20 +136,20 @@ function discovery(issuer: string): JsonObject {
   };
 }
 
-async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIELDS>): Promise<Reply> {
+async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIELDS>): Promise<Response> {
   const { storage, transaction, request, caller } = call;
   const { name = "" } = call.fields;
   const nowMs = options.identity.wallMs();
-  const role = readRole(storage, name) ?? refuse(`role ${JSON.stringify(name)} not found`);
-  const key = readKey(storage, role.key) ?? refuse(`key ${JSON.stringify(role.key)} not found`);
+  const role = readRole(storage, name) ?? throwInvalidRequest(`role ${JSON.stringify(name)} not found`);
+  const key = readKey(storage, role.key) ?? throwInvalidRequest(`key ${JSON.stringify(role.key)} not found`);
   if (!allowsClient(key, role.clientId)) {
-    refuse(
+    throwInvalidRequest(
       `the key ${JSON.stringify(role.key)} does not list the client ID of the role ${JSON.stringify(name)} as an allowed client ID`,
     );
   }
   const records = options.identity.records(transaction, request.namespace);
   const entity = caller?.entityId ? records.entities.byId(caller.entityId) : undefined;
-  if (!entity) refuse("no entity associated with the request's token");
+  if (!entity) throwInvalidRequest("no entity associated with the request's token");
   const { direct, inherited } = records.groupsOf(entity);
   const issuedAt = Math.floor(nowMs / 1000);
   const ttl = Math.min(role.ttlSeconds, key.verificationSeconds);

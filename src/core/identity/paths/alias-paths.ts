@@ -1,10 +1,10 @@
 // identity/entity-alias, also `alias` and `persona`: the names by which auth methods know an entity.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -64,7 +64,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
   ];
 }
 
-function read(identity: Identity, call: ReadAlias): Reply | undefined {
+function read(identity: Identity, call: ReadAlias): Response | undefined {
   const { id = "" } = call.fields;
   const entity = recordsOf(identity, call).entityByAliasId(id);
   const alias = entity?.aliases.find((each) => each.id === id);
@@ -84,18 +84,19 @@ function without(entity: Entity, aliasId: string): Entity {
   return { ...entity, aliases: entity.aliases.filter(({ id }) => id !== aliasId) };
 }
 
-function write(identity: Identity, call: WriteAlias): Reply | undefined {
+function write(identity: Identity, call: WriteAlias): Response | undefined {
   const { id, name = "", mount_accessor: accessor = "", custom_metadata: metadata } = call.fields;
   requireName(name);
   if (metadata) requireMetadata("alias metadata", metadata);
   const records = recordsOf(identity, call);
-  if (!id && (accessor === "" || name === "")) refuse("'id' or 'mount_accessor' and 'name' must be provided");
+  if (!id && (accessor === "" || name === ""))
+    throwInvalidRequest("'id' or 'mount_accessor' and 'name' must be provided");
   const mount = accessor === "" ? undefined : requireMount(identity, call, accessor);
   const owner = id ? records.entityByAliasId(id) : records.entityByAlias(mount?.uuid ?? "", name);
   const isRequested = (alias: Alias): boolean => (id ? alias.id === id : alias.mountUuid === mount?.uuid);
   const alias = owner?.aliases.find(isRequested);
   if (owner && alias) return change(records, { owner, alias, mount }, call.fields);
-  if (id || !mount) refuse("invalid alias ID provided");
+  if (id || !mount) throwInvalidRequest("invalid alias ID provided");
   return create(records, mount, call.fields);
 }
 
@@ -105,7 +106,7 @@ function requireMount(
   accessor: string,
 ): MountEntry {
   const mount = identity.mountOf(transaction, request.namespace, accessor);
-  return mount ?? refuse(`invalid mount accessor ${JSON.stringify(accessor)}`);
+  return mount ?? throwInvalidRequest(`invalid mount accessor ${JSON.stringify(accessor)}`);
 }
 
 type AliasFields = WriteAlias["fields"];
@@ -114,14 +115,14 @@ function entityIdOf({ canonical_id: id, entity_id: formerName }: AliasFields): s
   return id || formerName || undefined;
 }
 
-function create(records: IdentityRecords, mount: MountEntry, given: AliasFields): Reply {
+function create(records: IdentityRecords, mount: MountEntry, given: AliasFields): Response {
   const { nowMs, entities } = records;
   const entityId = entityIdOf(given);
   const before = entityId === undefined ? undefined : entities.byId(entityId);
-  if (entityId !== undefined && !before) refuse("invalid canonical ID");
+  if (entityId !== undefined && !before) throwInvalidRequest("invalid canonical ID");
   const entity = before ?? newEntity(nowMs);
   if (entity.aliases.some(({ mountUuid }) => mountUuid === mount.uuid)) {
-    refuse("Alias already exists for requested entity and mount accessor");
+    throwInvalidRequest("Alias already exists for requested entity and mount accessor");
   }
   const { name = "", custom_metadata: customMetadata = null } = given;
   const alias = newAlias(mount, nowMs, { name, customMetadata });
@@ -137,7 +138,7 @@ interface Owned {
 }
 
 /** A change of name, mount or entity must not replace another alias (CVE-2021-41802). */
-function change(records: IdentityRecords, { owner, alias, mount }: Owned, given: AliasFields): Reply {
+function change(records: IdentityRecords, { owner, alias, mount }: Owned, given: AliasFields): Response {
   const { entities, nowMs } = records;
   const isRenamed = Boolean(given.name) && given.name?.toLowerCase() !== alias.name.toLowerCase();
   const changed: Alias = {
@@ -150,14 +151,14 @@ function change(records: IdentityRecords, { owner, alias, mount }: Owned, given:
   };
   const holder = records.entityByAlias(changed.mountUuid, changed.name);
   if (holder && holder.aliases.find(({ mountUuid }) => mountUuid === changed.mountUuid)?.id !== alias.id) {
-    refuse("alias with combination of mount accessor and name already exists");
+    throwInvalidRequest("alias with combination of mount accessor and name already exists");
   }
   const left = without(owner, alias.id);
   const entityId = entityIdOf(given) ?? owner.id;
   const target = entityId === owner.id ? left : entities.byId(entityId);
-  if (!target) refuse("given 'canonical_id' is not associated with an entity");
+  if (!target) throwInvalidRequest("given 'canonical_id' is not associated with an entity");
   if (target.aliases.some(({ mountUuid }) => mountUuid === changed.mountUuid)) {
-    refuse("Alias cannot be updated as the given entity already has an alias for this mount");
+    throwInvalidRequest("Alias cannot be updated as the given entity already has an alias for this mount");
   }
   const joined = { ...target, aliases: [...target.aliases, changed], updatedAtMs: nowMs };
   if (target === left) entities.save(owner, joined);
@@ -168,7 +169,7 @@ function change(records: IdentityRecords, { owner, alias, mount }: Owned, given:
   return { data: { id: alias.id, canonical_id: target.id } };
 }
 
-function list(identity: Identity, call: SystemReadCall): Promise<Reply | undefined> {
+function list(identity: Identity, call: SystemReadCall): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
   return listing(aliasesOf(recordsOf(identity, call)), ({ alias, owner }) => ({
     key: alias.id,

@@ -1,12 +1,12 @@
 // identity/entity: people and programs, by id and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../../model/acl.ts";
 import {
   type SystemReadCall,
@@ -80,9 +80,9 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
           (call) => {
             const { entities } = recordsOf(identity, call);
             const { entity_ids: ids = [] } = call.fields;
-            if (ids.length === 0) refuse("missing entity ids to delete");
+            if (ids.length === 0) throwInvalidRequest("missing entity ids to delete");
             if (ids.length > MAX_BATCH)
-              refuse(`entity_ids exceeds the limit of ${MAX_BATCH} entities per request`);
+              throwInvalidRequest(`entity_ids exceeds the limit of ${MAX_BATCH} entities per request`);
             for (const id of new Set(ids)) remove(entities, entities.byId(id));
           },
           { freesSpace: true },
@@ -96,8 +96,8 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
       operations: {
         update: systemWrites((call) => {
           const { to_entity_id: into, from_entity_ids: from = [] } = call.fields;
-          if (!into) refuse("missing entity id to merge to");
-          if (from.length === 0) refuse("missing entity ids to merge from");
+          if (!into) throwInvalidRequest("missing entity id to merge to");
+          if (from.length === 0) throwInvalidRequest("missing entity ids to merge from");
           const aliasesToKeep = call.fields.conflicting_alias_ids_to_keep ?? [];
           mergeEntities(recordsOf(identity, call), { into, from, aliasesToKeep });
         }),
@@ -162,7 +162,7 @@ function remove(entities: IdentityRecords["entities"], entity: Entity | undefine
 }
 
 /** Answers with the new entity; a change has no answer. */
-function write(identity: Identity, call: WriteEntity): Reply | undefined {
+function write(identity: Identity, call: WriteEntity): Response | undefined {
   const records = recordsOf(identity, call);
   const before = toChange(records, call.fields);
   const after = changed(before ?? newEntity(call.nowMs), call.fields, call.nowMs);
@@ -174,9 +174,9 @@ function write(identity: Identity, call: WriteEntity): Reply | undefined {
 /** The entity with the id, else with the name. @throws VaultError invalid_request */
 function toChange(records: IdentityRecords, { id, name }: FieldValues<typeof FIELDS>): Entity | undefined {
   const byId = id ? records.entities.byId(id) : undefined;
-  if (id && !byId) refuse("entity not found from id");
+  if (id && !byId) throwInvalidRequest("entity not found from id");
   const byName = name ? records.entityByName(name) : undefined;
-  if (byId && byName && byId.id !== byName.id) refuse("entity name is already in use");
+  if (byId && byName && byId.id !== byName.id) throwInvalidRequest("entity name is already in use");
   return byId ?? byName;
 }
 
@@ -224,7 +224,7 @@ function lastLogin({ seenAtMs }: { readonly seenAtMs?: number | undefined }): Js
   return seenAtMs === undefined ? {} : { last_login_time: formatRfc3339(seenAtMs) };
 }
 
-function list(identity: Identity, call: SystemReadCall, by: "id" | "name"): Promise<Reply | undefined> {
+function list(identity: Identity, call: SystemReadCall, by: "id" | "name"): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
   return listing(recordsOf(identity, call).entities.all(), ({ id, name, aliases, seenAtMs }) => ({
     key: by === "id" ? id : name,

@@ -1,9 +1,9 @@
 // identity/group-alias: the name by which an auth method reports an external group.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -61,27 +61,27 @@ function withoutAlias({ alias: _, ...group }: Group): Group {
   return group;
 }
 
-function read(identity: Identity, call: SystemReadCall<typeof FIELDS>): Reply | undefined {
+function read(identity: Identity, call: SystemReadCall<typeof FIELDS>): Response | undefined {
   const group = recordsOf(identity, call).groupByAliasId(call.fields.id ?? "");
   if (!group?.alias) return undefined;
   const described = describeAlias(group.alias, group.id, mountsOf(identity, call));
   return { data: { ...described, namespace_id: call.request.namespace } };
 }
 
-function write(identity: Identity, call: WriteAlias): Reply | undefined {
+function write(identity: Identity, call: WriteAlias): Response | undefined {
   const { id, name, mount_accessor: accessor, canonical_id: groupId } = call.fields;
   const records = recordsOf(identity, call);
   const { groups, nowMs } = records;
   const owner = id ? records.groupByAliasId(id) : undefined;
-  if (id && !owner) refuse("invalid group alias ID");
-  if (!name) refuse("missing alias name");
-  if (!accessor) refuse("missing mount_accessor");
+  if (id && !owner) throwInvalidRequest("invalid group alias ID");
+  if (!name) throwInvalidRequest("missing alias name");
+  if (!accessor) throwInvalidRequest("missing mount_accessor");
   requireName(name);
   const mount = identity.mountOf(call.transaction, call.request.namespace, accessor);
-  if (!mount) refuse(`invalid mount accessor ${JSON.stringify(accessor)}`);
+  if (!mount) throwInvalidRequest(`invalid mount accessor ${JSON.stringify(accessor)}`);
   const holder = records.groupByAlias(mount.uuid, name);
   if (holder && holder.id !== owner?.id)
-    refuse("combination of mount and group alias name is already in use");
+    throwInvalidRequest("combination of mount and group alias name is already in use");
   const given = groupId ? requireExternal(groups.byId(groupId)) : owner;
   const target = given ?? newGroup(nowMs, { type: "external" });
   const alias = {
@@ -103,12 +103,12 @@ function write(identity: Identity, call: WriteAlias): Reply | undefined {
 }
 
 function requireExternal(group: Group | undefined): Group {
-  if (!group) refuse("invalid group ID given in 'canonical_id'");
-  if (group.type !== "external") refuse("alias can't be set on an internal group");
+  if (!group) throwInvalidRequest("invalid group ID given in 'canonical_id'");
+  if (group.type !== "external") throwInvalidRequest("alias can't be set on an internal group");
   return group;
 }
 
-function list(identity: Identity, call: SystemReadCall): Promise<Reply | undefined> {
+function list(identity: Identity, call: SystemReadCall): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
   return listing(aliasesOf(recordsOf(identity, call)), ({ alias, group }) => ({
     key: alias.id,

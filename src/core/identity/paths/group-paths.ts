@@ -1,11 +1,11 @@
 // identity/group: groups of entities and groups, by id and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../../model/acl.ts";
 import type { JobService } from "../../model/services.ts";
 import {
@@ -112,19 +112,20 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
 }
 
 /** Answers with the new group; a change has no answer. */
-async function write(identity: Identity, call: WriteGroup): Promise<Reply | undefined> {
+async function write(identity: Identity, call: WriteGroup): Promise<Response | undefined> {
   const { fields, nowMs } = call;
   const records = recordsOf(identity, call);
   const before = toChange(records, fields);
   if (fields.cas !== undefined && fields.cas !== (before ? indexOf(before) : 0)) {
-    refuse("check-and-set parameter did not match the current modify_index");
+    throwInvalidRequest("check-and-set parameter did not match the current modify_index");
   }
-  if (before && fields.type && fields.type !== before.type) refuse("group type cannot be changed");
+  if (before && fields.type && fields.type !== before.type)
+    throwInvalidRequest("group type cannot be changed");
   const after = changed(before ?? newGroup(nowMs), fields, nowMs);
   const { member_entity_ids: entities, member_group_ids: groups } = fields;
   if (after.type === "external") {
-    if (entities) refuse("member entities can't be set manually for external groups");
-    if (groups) refuse("member groups can't be set for external groups");
+    if (entities) throwInvalidRequest("member entities can't be set manually for external groups");
+    if (groups) throwInvalidRequest("member groups can't be set for external groups");
   }
   if (entities) await setMembers(records, after.id, entities);
   records.groups.save(before, groups ? withMemberGroups(records, after, groups) : after);
@@ -134,9 +135,9 @@ async function write(identity: Identity, call: WriteGroup): Promise<Reply | unde
 /** The group with the id, else with the name. @throws VaultError invalid_request */
 function toChange(records: IdentityRecords, { id, name }: FieldValues<typeof FIELDS>): Group | undefined {
   const byId = id ? records.groups.byId(id) : undefined;
-  if (id && !byId) refuse("invalid group ID");
+  if (id && !byId) throwInvalidRequest("invalid group ID");
   const byName = name ? records.groupByName(name) : undefined;
-  if (byId && byName && byId.id !== byName.id) refuse("group name is already in use");
+  if (byId && byName && byId.id !== byName.id) throwInvalidRequest("group name is already in use");
   return byId ?? byName;
 }
 
@@ -145,7 +146,7 @@ function changed(group: Group, fields: FieldValues<typeof FIELDS>, nowMs: number
   if (name) requireName(name);
   if (metadata) requireMetadata("group metadata", metadata);
   if (type && type !== "internal" && type !== "external")
-    refuse(`invalid group type ${JSON.stringify(type)}`);
+    throwInvalidRequest(`invalid group type ${JSON.stringify(type)}`);
   return {
     ...group,
     ...(name && { name }),
@@ -208,7 +209,7 @@ function orNull(ids: readonly string[]): readonly string[] | null {
   return ids.length > 0 ? ids : null;
 }
 
-function list(identity: Identity, call: SystemReadCall, by: "id" | "name"): Promise<Reply | undefined> {
+function list(identity: Identity, call: SystemReadCall, by: "id" | "name"): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
   return listing(recordsOf(identity, call).groups.all(), ({ id, name, parentGroupIds, alias }) => ({
     key: by === "id" ? id : name,

@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { ListedItem } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall, SystemWriteCall } from "../../model/system-path.ts";
 import type { Alias } from "../entity.ts";
 import type { Identity } from "../identity.ts";
@@ -73,7 +73,7 @@ export function pathsByIdAndName(kind: "entity" | "group", listed: "id" | "name"
 export async function listing<T>(
   all: AsyncIterable<T>,
   describe: (value: T) => { key: string; id: string; info: JsonObject },
-): Promise<Reply | undefined> {
+): Promise<Response | undefined> {
   const keys: string[] = [];
   const info: Record<string, JsonObject> = Object.create(null);
   for await (const value of all) {

@@ -3,13 +3,13 @@
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, ListedItem } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireNoneDenied } from "../../model/acl.ts";
 import {
   type SystemReadCall,
@@ -137,7 +137,10 @@ function describe(namespace: NamespaceRecord): JsonObject {
 }
 
 /** `undefined` (404): there are none. */
-async function list({ transaction, request }: SystemReadCall, isDeep: boolean): Promise<Reply | undefined> {
+async function list(
+  { transaction, request }: SystemReadCall,
+  isDeep: boolean,
+): Promise<Response | undefined> {
   const { namespacePath = "" } = request;
   const folder = namespaceKey(namespacePath);
   const keys: string[] = [];
@@ -156,14 +159,14 @@ async function list({ transaction, request }: SystemReadCall, isDeep: boolean): 
 }
 
 /** A namespace that exists keeps its content. Without metadata in the request it keeps those too. */
-async function create(options: NamespacePathOptions, call: WriteCall): Promise<Reply> {
+async function create(options: NamespacePathOptions, call: WriteCall): Promise<Response> {
   const { transaction, request, fields } = call;
   const path = pathFrom(request, fields.path);
   const before = find(call);
   if (before) return { data: describe(changed(transaction, before, fields.custom_metadata)) };
   const outdated = options.outdatedMembers();
   if (outdated.length > 0)
-    refuse(`these nodes do not support namespaces: ${outdated.join(", ")}. Upgrade them first`);
+    throwInvalidRequest(`these nodes do not support namespaces: ${outdated.join(", ")}. Upgrade them first`);
   const customMetadata = textsOf(fields.custom_metadata ?? {});
   const made = await writeNewNamespace(transaction, options, { path, customMetadata });
   return { data: describe(made) };
@@ -173,11 +176,11 @@ function textsOf(given: JsonObject): Record<string, string> {
   const texts: Record<string, string> = Object.create(null);
   for (const [name, value] of Object.entries(given)) {
     if (typeof value !== "string")
-      refuse(`custom_metadata: the value of ${JSON.stringify(name)} must be a string`);
+      throwInvalidRequest(`custom_metadata: the value of ${JSON.stringify(name)} must be a string`);
     texts[name] = value;
   }
   if (JSON.stringify(texts).length > MAX_METADATA_BYTES) {
-    refuse(`custom_metadata: at most ${MAX_METADATA_BYTES} bytes`);
+    throwInvalidRequest(`custom_metadata: at most ${MAX_METADATA_BYTES} bytes`);
   }
   return texts;
 }
@@ -187,7 +190,7 @@ function changed(
   before: NamespaceRecord,
   given: JsonObject | undefined,
 ): NamespaceRecord {
-  if (before.isClosing) refuse(`namespace ${JSON.stringify(before.path)} is being deleted`);
+  if (before.isClosing) throwInvalidRequest(`namespace ${JSON.stringify(before.path)} is being deleted`);
   if (!given) return before;
   const after = { ...before, customMetadata: textsOf(given) };
   transaction.write(namespaceRecord, namespaceKey(before.path), after);
@@ -195,8 +198,8 @@ function changed(
 }
 
 /** `null` removes a key, or all of them in place of `custom_metadata` (RFC 7386). */
-function patch(call: WriteCall): Reply {
-  const before = find(call) ?? refuse("namespace not found");
+function patch(call: WriteCall): Response {
+  const before = find(call) ?? throwInvalidRequest("namespace not found");
   const given = call.request.parameters.get("custom_metadata");
   const isCleared = given instanceof RawJson && given.isNull;
   const merged = isCleared ? {} : { ...before.customMetadata, ...call.fields.custom_metadata };
@@ -204,14 +207,14 @@ function patch(call: WriteCall): Reply {
   return { data: describe(changed(call.transaction, before, kept as JsonObject)) };
 }
 
-async function remove(options: NamespacePathOptions, call: DeleteCall): Promise<Reply | undefined> {
+async function remove(options: NamespacePathOptions, call: DeleteCall): Promise<Response | undefined> {
   const { transaction, fields } = call;
   const { removal } = options;
   const found = find(call);
   if (!found) return { warnings: ["requested namespace does not exist"] };
   if (!found.isClosing) {
     const below = await transaction.keys(namespaceKey(found.path), 2);
-    if (below.length > 1) refuse("unable to delete namespace containing child namespaces");
+    if (below.length > 1) throwInvalidRequest("unable to delete namespace containing child namespaces");
     removal.begin(transaction, found);
   }
   if (fields.force) removal.forceLeases(transaction, found);
@@ -224,11 +227,11 @@ async function obstacle(
   { removal }: NamespacePathOptions,
   { transaction, fields, request }: Pick<ReadCall, "transaction" | "fields" | "request">,
   namespace: NamespaceRecord,
-): Promise<Pick<Reply, "warnings">> {
+): Promise<Pick<Response, "warnings">> {
   const left = await removal.findLeft(transaction, namespace);
-  if (!left || (!namespace.isClosing && left.refusal === undefined)) return {};
+  if (!left || (!namespace.isClosing && left.rejection === undefined)) return {};
   const path = withoutSlashes(fields.path ?? "");
-  const reason = left.refusal ?? "the external system has not responded yet";
+  const reason = left.rejection ?? "the external system has not responded yet";
   const wayOut =
     "To discard such leases, although their credentials may remain valid: " +
     commandLine("vault delete", { namespace: request.namespacePath }, `sys/namespaces/${path}`, "force=true");
@@ -238,13 +241,14 @@ async function obstacle(
 function lockable(call: LockCall, action: "lock" | "unlock"): NamespaceRecord {
   return (
     find(call, `sys/namespaces/api-lock/${action}`) ??
-    refuse("namespace not found: the root namespace cannot be locked or unlocked")
+    throwInvalidRequest("namespace not found: the root namespace cannot be locked or unlocked")
   );
 }
 
-function lock(call: LockCall): Reply {
+function lock(call: LockCall): Response {
   const found = lockable(call, "lock");
-  if (found.unlockKeyHash !== undefined) refuse(`namespace ${JSON.stringify(found.path)} is already locked`);
+  if (found.unlockKeyHash !== undefined)
+    throwInvalidRequest(`namespace ${JSON.stringify(found.path)} is already locked`);
   const key = randomBase62(24);
   const unlockKeyHash = hashOfUnlockKey(key);
   call.transaction.write(namespaceRecord, namespaceKey(found.path), { ...found, unlockKeyHash });
@@ -254,9 +258,10 @@ function lock(call: LockCall): Reply {
 /** A root token can leave out the key, so that a lost one locks nobody out. */
 function unlock(call: LockCall): undefined {
   const { unlockKeyHash, ...open } = lockable(call, "unlock");
-  if (unlockKeyHash === undefined) refuse(`namespace ${JSON.stringify(open.path)} is not locked`);
+  if (unlockKeyHash === undefined)
+    throwInvalidRequest(`namespace ${JSON.stringify(open.path)} is not locked`);
   const { unlock_key: key = "" } = call.fields;
   const needsKey = !OMITTED_KEYS.includes(key) || call.caller?.isRoot !== true;
-  if (needsKey && hashOfUnlockKey(key) !== unlockKeyHash) refuse("incorrect unlock key");
+  if (needsKey && hashOfUnlockKey(key) !== unlockKeyHash) throwInvalidRequest("incorrect unlock key");
   call.transaction.write(namespaceRecord, namespaceKey(open.path), open);
 }

@@ -6,12 +6,12 @@ import { keysOfNamespace } from "#storage/key-areas.ts";
 import type { LeftLease, MountLeases } from "../../model/lease.ts";
 import type { JobService } from "../../model/services.ts";
 import { type JobEntry, type JobKind, JobPostponed } from "../../state/job-record.ts";
-import { MOUNTS_GUARD } from "../../state/mount-entry.ts";
+import { MOUNTS_GENERATION_KEY } from "../../state/mount-entry.ts";
 import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { MountRemoval } from "../mount-removal.ts";
 import type { Mounts } from "../mounts.ts";
-import { bumpMountsGuard } from "../write-mount.ts";
+import { bumpMountsGeneration } from "../write-mount.ts";
 import { FIRST_PATHS } from "./first-mounts.ts";
 
 const MOUNTS_AT_ONCE = 20;
@@ -61,12 +61,12 @@ export class NamespaceRemoval implements JobKind<NamespaceRemovalState> {
   ): Promise<NamespaceRemovalState | undefined> {
     const { id, path } = state;
     // No mount may be made there after the last one was found.
-    transaction.requireUnchanged(MOUNTS_GUARD);
+    transaction.requireUnchanged(MOUNTS_GENERATION_KEY);
     if (await this.#disableMounts(transaction, id)) return state;
     if (!(await this.#options.revokeTokens(transaction, id))) return state;
     if (await deleteRecords(transaction, id)) return state;
     transaction.delete(namespaceKey(path));
-    bumpMountsGuard(transaction);
+    bumpMountsGeneration(transaction);
     return undefined;
   }
 

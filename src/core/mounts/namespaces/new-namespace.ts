@@ -1,6 +1,6 @@
 // Writes the records of a new namespace, where its name is valid and its path free.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62, randomUuid } from "#lib/crypto/random-text.ts";
 import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
@@ -46,21 +46,22 @@ function requireName(path: string): void {
   const names = path.slice(0, -1).split("/");
   const name = names.at(-1) ?? "";
   if (!NAME.test(name)) {
-    refuse(
+    throwInvalidRequest(
       `${JSON.stringify(name)} is not a valid namespace name: use up to 128 letters, digits and the ` +
         "characters _ - .",
     );
   }
   if (RESERVED.includes(name.toLowerCase())) {
-    refuse(`"${name}" is a reserved path and cannot be used as a namespace name`);
+    throwInvalidRequest(`"${name}" is a reserved path and cannot be used as a namespace name`);
   }
-  if (names.length > MAX_DEPTH) refuse(`path: namespaces can be at most ${MAX_DEPTH} deep`);
+  if (names.length > MAX_DEPTH) throwInvalidRequest(`path: namespaces can be at most ${MAX_DEPTH} deep`);
 }
 
 /** @returns the id of the namespace above */
 function requireParent(transaction: Transaction, path: string): string {
   if (path === "") return ROOT_NAMESPACE;
   const found = transaction.read(namespaceRecord, namespaceKey(path));
-  if (!found || found.isClosing) return refuse(`parent namespace ${JSON.stringify(path)} does not exist`);
+  if (!found || found.isClosing)
+    return throwInvalidRequest(`parent namespace ${JSON.stringify(path)} does not exist`);
   return found.id;
 }

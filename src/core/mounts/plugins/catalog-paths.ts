@@ -1,9 +1,9 @@
 // sys/plugins/catalog: the engines, auth methods and databases, both built-in and registered.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { EngineNames } from "../../model/engine-catalog.ts";
 import {
   type SystemReadCall,
@@ -28,7 +28,7 @@ export function requireBuiltinVersion(
   if (requestedVersion === undefined || requestedVersion === null || requestedVersion === "") return;
   if (requestedVersion === BUILTIN_VERSION || `v${requestedVersion}` === BUILTIN_VERSION) return;
   const what = kind === "auth" ? "auth" : "secrets";
-  refuse(`cannot select non-builtin version of ${what} plugin ${type}`);
+  throwInvalidRequest(`cannot select non-builtin version of ${what} plugin ${type}`);
 }
 
 type ReadCall = SystemReadCall<typeof REGISTRATION>;
@@ -44,7 +44,7 @@ export function pluginCatalogPaths(
   registry: PluginRegistry,
 ): AnyPath<unknown>[] {
   const builtIn = builtInPlugins(catalog);
-  const find = ({ fields }: ReadCall): Reply | undefined => {
+  const find = ({ fields }: ReadCall): Response | undefined => {
     const { name = "", version = "" } = fields;
     const types = fields.type === undefined ? PLUGIN_TYPES : [pluginType(fields.type)];
     const isOwn = version === "" || version === BUILTIN_VERSION;
@@ -116,7 +116,9 @@ function registrationWrites(registry: PluginRegistry) {
 /** All namespaces share the catalog: no administrator of one may change which programs the cluster runs. */
 function requireRootRights({ request, caller }: WriteCall): void {
   if (request.namespace === ROOT_NAMESPACE || caller?.isRoot) return;
-  refuse("operation only available in the root namespace: its plugins can be mounted in all namespaces");
+  throwInvalidRequest(
+    "operation only available in the root namespace: its plugins can be mounted in all namespaces",
+  );
 }
 
 /** Sorted by type and name. */

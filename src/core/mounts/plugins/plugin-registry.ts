@@ -1,5 +1,5 @@
 // All versions of the registered plugins, and the versions to which some are pinned.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { MountedPlugin } from "../../state/mounted-plugin.ts";
 import {
   PINS_PREFIX,
@@ -62,7 +62,7 @@ export class PluginRegistry {
   require(plugin: PluginId): RegisteredPlugin {
     const { name, version } = plugin;
     const which = version === "" ? name : `${name}, version=${version}`;
-    return this.inUse(plugin) ?? refuse(`plugin not found in the catalog: ${which}`);
+    return this.inUse(plugin) ?? throwInvalidRequest(`plugin not found in the catalog: ${which}`);
   }
 
   /**
@@ -95,7 +95,7 @@ export class PluginRegistry {
 
   async add(transaction: Transaction, plugin: RegisteredPlugin): Promise<void> {
     const { programs } = this.#options;
-    if (!programs.isEnabled) refuse("could not set plugin, plugin directory is not configured");
+    if (!programs.isEnabled) throwInvalidRequest("could not set plugin, plugin directory is not configured");
     await programs.check(plugin);
     transaction.write(pluginRecord, pluginKey(plugin), plugin);
   }
@@ -104,7 +104,7 @@ export class PluginRegistry {
     const key = pluginKey(plugin);
     if (!transaction.has(key)) return;
     if (plugin.version !== "" && this.pinOf(plugin) === plugin.version)
-      refuse("cannot delete a pinned version");
+      throwInvalidRequest("cannot delete a pinned version");
     transaction.delete(key);
   }
 

@@ -1,10 +1,10 @@
 // sys/plugins/reload: reopens mounts, which clears their caches and restarts plugin processes. Terraform
 // calls it after changing the size of transit's cache.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../model/system-path.ts";
 import type { MountEntry } from "../../state/mount-entry.ts";
 import { mountPath } from "../mount-names.ts";
@@ -46,10 +46,11 @@ export function pluginReloadPaths(mounts: Mounts): AnyPath<unknown>[] {
   ];
 }
 
-async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Reply> {
+async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Response> {
   const { plugin = "", mounts: paths = [], scope } = call.fields;
-  if (plugin !== "" && paths.length > 0) refuse("plugin and mounts cannot be set at the same time");
-  if (plugin === "" && paths.length === 0) refuse("plugin or mounts must be provided");
+  if (plugin !== "" && paths.length > 0)
+    throwInvalidRequest("plugin and mounts cannot be set at the same time");
+  if (plugin === "" && paths.length === 0) throwInvalidRequest("plugin or mounts must be provided");
   const entries =
     plugin === ""
       ? paths.map((path) => mountAt(mounts, call, path))
@@ -60,7 +61,7 @@ async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Reply> 
 function mountAt(mounts: Mounts, { request }: SystemWriteCall, path: string): MountEntry {
   const entry = mounts.at(request.namespace, mountPath(path));
   if (entry !== undefined) return entry;
-  refuse(`cannot fetch mount entry on ${JSON.stringify(path)}`);
+  throwInvalidRequest(`cannot fetch mount entry on ${JSON.stringify(path)}`);
 }
 
 async function mountsOf(
@@ -78,8 +79,8 @@ function reload(
   mounts: Mounts,
   { transaction, request }: SystemWriteCall,
   { entries, scope = "" }: { readonly entries: readonly MountEntry[]; readonly scope: string | undefined },
-): Reply {
-  if (scope !== "" && scope !== "global") refuse("reload scope must be omitted or 'global'");
+): Response {
+  if (scope !== "" && scope !== "global") throwInvalidRequest("reload scope must be omitted or 'global'");
   for (const entry of entries) {
     const { plugin } = entry;
     const renewed = plugin ? { ...entry, plugin: { ...plugin, reloadId: request.id } } : entry;

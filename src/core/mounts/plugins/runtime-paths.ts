@@ -1,8 +1,8 @@
 // sys/plugins/runtimes: Vault's clients ask about container runtimes for plugins. There are none.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { systemPath, systemReads } from "../../model/system-path.ts";
 
 const RUNTIME = {
@@ -15,7 +15,7 @@ const RUNTIME = {
   rootless: boolean("Not supported: plugins do not run in containers."),
 };
 
-const noRuntimes = systemReads((): Reply => ({ data: { runtimes: [] } }));
+const noRuntimes = systemReads((): Response => ({ data: { runtimes: [] } }));
 
 export function pluginRuntimePaths(): AnyPath<unknown>[] {
   return [
@@ -32,7 +32,7 @@ export function pluginRuntimePaths(): AnyPath<unknown>[] {
       operations: {
         read: systemReads(() => undefined),
         update: systemReads(() =>
-          refuse("plugins run as child processes of the server and use no container runtime"),
+          throwInvalidRequest("plugins run as child processes of the server and use no container runtime"),
         ),
         delete: systemReads(() => undefined),
       },

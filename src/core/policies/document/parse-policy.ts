@@ -3,12 +3,12 @@
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { parseRule, type ReadRule } from "./parse-rule.ts";
 import type { PathPattern } from "./path-pattern.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
-import { quoted, refusePolicy, refusing } from "./refuse-policy.ts";
+import { quoted, rejecting, rejectPolicy } from "./reject-policy.ts";
 import type { Rule } from "./rule.ts";
 
 export interface ParsedPolicy {
@@ -36,12 +36,12 @@ export async function parsePolicyInSlices(text: string, options: PolicyOptions =
 
 function pathBlocks(text: string): readonly HclBlock[] {
   const reader = new HclReader(parseDocument(text));
-  refusing("name", () => reader.text("name"));
-  const blocks = refusing("path", () => reader.blocks("path", 1));
+  rejecting("name", () => reader.text("name"));
+  const blocks = rejecting("path", () => reader.blocks("path", 1));
   const [unknown] = reader.unread();
   if (unknown) {
     const { name, position } = unknown.keys[0];
-    throw refusePolicy(`invalid key ${quoted(name)}`, position.line);
+    throw rejectPolicy(`invalid key ${quoted(name)}`, position.line);
   }
   if (blocks.length > POLICY_LIMITS.maxRules) {
     throw new VaultError("too_large", `failed to parse policy: more than ${POLICY_LIMITS.maxRules} paths`);
@@ -66,7 +66,7 @@ function parseDocument(text: string): ReturnType<typeof parseHcl> {
     return parseHcl(text, { maxDepth, maxLength });
   } catch (error) {
     if (!(error instanceof HclError)) throw error;
-    refuse(`failed to parse policy: ${error.message}`);
+    throwInvalidRequest(`failed to parse policy: ${error.message}`);
   }
 }
 

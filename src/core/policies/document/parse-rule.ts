@@ -5,7 +5,7 @@ import { toList, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { bitOfWord, bitsOfLegacyWord, type CapabilitySet, DENY, NOTHING, unite } from "../capability-set.ts";
 import { parsePathPattern } from "./path-pattern.ts";
-import { quoted, refusePolicy, refusing } from "./refuse-policy.ts";
+import { quoted, rejecting, rejectPolicy } from "./reject-policy.ts";
 import type { Constraints, ParameterValue, ParameterValues, Rule } from "./rule.ts";
 
 export interface ReadRule {
@@ -17,12 +17,12 @@ export function parseRule(block: HclBlock): ReadRule {
   const path = block.labels[0] ?? "";
   const subject = `path ${quoted(path)}`;
   const read = parsePathPattern(path);
-  if ("fault" in read) throw refusePolicy(`${subject}: ${read.fault}`, block.position.line);
+  if ("fault" in read) throw rejectPolicy(`${subject}: ${read.fault}`, block.position.line);
   const reader = new HclReader(block.object);
   const { capabilities, eventTypes } = readCapabilities(reader, subject);
   const { constraints, warnings } = parseConstraints(reader, subject);
-  refusing(`${subject}: comment`, () => reader.text("comment"));
-  refuseUnknownKeys(reader, subject);
+  rejecting(`${subject}: comment`, () => reader.text("comment"));
+  rejectUnknownKeys(reader, subject);
   const rule = {
     line: block.position.line,
     pattern: read.pattern,
@@ -42,23 +42,23 @@ interface ReadCapabilities {
 function readCapabilities(reader: HclReader, subject: string): ReadCapabilities {
   const { line } = reader.positionOf("capabilities");
   let bits = readLegacyWord(reader, subject);
-  const words = refusing(`${subject}: capabilities`, () => reader.texts("capabilities")) ?? [];
+  const words = rejecting(`${subject}: capabilities`, () => reader.texts("capabilities")) ?? [];
   for (const word of words) {
     const bit = bitOfWord(word);
-    if (bit === undefined) throw refusePolicy(`${subject}: invalid capability ${quoted(word)}`, line);
+    if (bit === undefined) throw rejectPolicy(`${subject}: invalid capability ${quoted(word)}`, line);
     bits = unite(bits, bit);
   }
   const eventTypes =
-    refusing(`${subject}: subscribe_event_types`, () => reader.texts("subscribe_event_types")) ?? [];
+    rejecting(`${subject}: subscribe_event_types`, () => reader.texts("subscribe_event_types")) ?? [];
   return { capabilities: bits, eventTypes };
 }
 
 function readLegacyWord(reader: HclReader, subject: string): CapabilitySet {
-  const word = refusing(`${subject}: policy`, () => reader.text("policy"));
+  const word = rejecting(`${subject}: policy`, () => reader.text("policy"));
   if (word === undefined || word === "") return NOTHING;
   const bits = bitsOfLegacyWord(word);
   if (bits !== undefined) return bits;
-  throw refusePolicy(`${subject}: invalid policy ${quoted(word)}`, reader.positionOf("policy").line);
+  throw rejectPolicy(`${subject}: invalid policy ${quoted(word)}`, reader.positionOf("policy").line);
 }
 
 /** Keys of Vault Enterprise that add requirements: to ignore them would weaken the rule. */
@@ -67,7 +67,7 @@ const REQUIREMENTS: Readonly<Record<string, string>> = {
   mfa_methods: "per-path MFA",
 };
 
-function refuseUnknownKeys(reader: HclReader, subject: string): void {
+function rejectUnknownKeys(reader: HclReader, subject: string): void {
   const [unknown] = reader.unread();
   if (!unknown) return;
   const { name, position } = unknown.keys[0];
@@ -76,7 +76,7 @@ function refuseUnknownKeys(reader: HclReader, subject: string): void {
     requirement === undefined
       ? ""
       : ` (Coffer does not support ${requirement}: remove this key only if the path may be accessible without them)`;
-  throw refusePolicy(`${subject}: invalid key ${quoted(name)}${why}`, position.line);
+  throw rejectPolicy(`${subject}: invalid key ${quoted(name)}${why}`, position.line);
 }
 
 interface ReadConstraints {
@@ -89,8 +89,8 @@ interface ReadConstraints {
 function parseConstraints(reader: HclReader, subject: string): ReadConstraints {
   const of = (key: string): string => `${subject}: ${key}`;
   const parameters = (key: string): ParameterValues =>
-    refusing(of(key), () => readParameters(reader, key, of(key)));
-  const required = refusing(of("required_parameters"), () => reader.texts("required_parameters")) ?? [];
+    rejecting(of(key), () => readParameters(reader, key, of(key)));
+  const required = rejecting(of("required_parameters"), () => reader.texts("required_parameters")) ?? [];
   const constraints: Constraints = {
     allowed: parameters("allowed_parameters"),
     denied: parameters("denied_parameters"),
@@ -98,7 +98,7 @@ function parseConstraints(reader: HclReader, subject: string): ReadConstraints {
     minWrappingTtlSeconds: readTtl(reader, "min_wrapping_ttl", of("min_wrapping_ttl")),
     maxWrappingTtlSeconds: readTtl(reader, "max_wrapping_ttl", of("max_wrapping_ttl")),
   };
-  refuseCrossedTtls(reader, constraints, subject);
+  rejectCrossedTtls(reader, constraints, subject);
   return {
     constraints: isEmpty(constraints) ? undefined : constraints,
     warnings: warningsOf(constraints, subject),
@@ -118,7 +118,7 @@ function readParameters(reader: HclReader, key: string, subject: string): Parame
       const name = item.keys[0].name.toLowerCase();
       const position = item.keys[0].position;
       if (values.has(name))
-        throw refusePolicy(`${subject}: parameter ${quoted(name)} is given twice`, position.line);
+        throw rejectPolicy(`${subject}: parameter ${quoted(name)} is given twice`, position.line);
       values.set(name, readValues(item, `${subject}: parameter ${quoted(name)}`));
     }
   }
@@ -126,7 +126,7 @@ function readParameters(reader: HclReader, key: string, subject: string): Parame
 }
 
 function readValues(item: HclItem, subject: string): ParameterValue[] {
-  return refusing(subject, () => {
+  return rejecting(subject, () => {
     if (item.keys.length > 1) throw unfit(item.value, "must be a list");
     return toList(item.value).values.map(plainValue);
   });
@@ -167,7 +167,7 @@ function plainObject(object: HclObject): ParameterValue {
 function readTtl(reader: HclReader, key: string, subject: string): number {
   const value = reader.value(key);
   if (value === undefined) return 0;
-  return refusing(subject, () => {
+  return rejecting(subject, () => {
     if (value.kind !== "string" && value.kind !== "number") throw unfit(value, "must be a duration");
     const milliseconds = parseDurationMs(value.value);
     if (typeof milliseconds === "string") throw unfit(value, describeDurationFault(milliseconds));
@@ -175,11 +175,11 @@ function readTtl(reader: HclReader, key: string, subject: string): number {
   });
 }
 
-function refuseCrossedTtls(reader: HclReader, constraints: Constraints, subject: string): void {
+function rejectCrossedTtls(reader: HclReader, constraints: Constraints, subject: string): void {
   const { minWrappingTtlSeconds: min, maxWrappingTtlSeconds: max } = constraints;
   if (max === 0 || min <= max) return;
   const { line } = reader.positionOf("max_wrapping_ttl");
-  throw refusePolicy(`${subject}: max_wrapping_ttl cannot be less than min_wrapping_ttl`, line);
+  throw rejectPolicy(`${subject}: max_wrapping_ttl cannot be less than min_wrapping_ttl`, line);
 }
 
 function warningsOf({ allowed, denied }: Constraints, subject: string): string[] {

@@ -50,8 +50,8 @@ function meetsParameters(constraints: Constraints, question: AclQuestion): boole
   for (const [name, parameter] of parameters) {
     const given = { parameter, field: fieldOf(fields, name.toLowerCase()), budget, isPatch };
     const key = currentName(fields, name.toLowerCase());
-    const refused = denied.get(key);
-    if (refused && (refused.length === 0 || isDenied(given, refused))) return false;
+    const rejected = denied.get(key);
+    if (rejected && (rejected.length === 0 || isDenied(given, rejected))) return false;
     const accepted = allowed.get(key);
     const isImplied = startsRecovery && name === SNAPSHOT_PARAMETERS.recover;
     if (accepted === undefined && !isAnyNameAllowed && !isImplied) return false;

@@ -1,6 +1,6 @@
 // What a grant gives at its paths, as the rules of a policy would: for decisions, and for people.
 
-import type { GivenPaths } from "#sdk/logical/giver.ts";
+import type { GivenPaths } from "#sdk/logical/delegator.ts";
 import { type AccessGrant, nameOfGrant } from "../../model/access-grant.ts";
 import { bitsOfWords } from "../capability-set.ts";
 import type { Rule } from "../document/rule.ts";

@@ -1,11 +1,11 @@
 // sys/policies/password: rules for passwords that engines generate.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
 import { newPasswordPolicy, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -55,7 +55,7 @@ export function passwordPolicyPaths(): AnyPath<unknown>[] {
   ];
 }
 
-async function listPolicies({ transaction, request }: SystemReadCall): Promise<Reply | undefined> {
+async function listPolicies({ transaction, request }: SystemReadCall): Promise<Response | undefined> {
   const prefix = passwordPolicyPrefix(request.namespace);
   const names: string[] = [];
   for await (const page of transaction.allKeys(prefix)) {
@@ -64,14 +64,14 @@ async function listPolicies({ transaction, request }: SystemReadCall): Promise<R
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 
-function showPolicy(call: SystemReadCall<typeof policyFields>): Reply {
+function showPolicy(call: SystemReadCall<typeof policyFields>): Response {
   const stored = call.transaction.read(passwordPolicyRecord, keyOf(call));
   if (!stored) absent();
   const { text: policy, entropySource: source } = stored;
   return { data: { policy, ...(source !== undefined && { entropy_source: source }) } };
 }
 
-function generatePassword(call: SystemReadCall<typeof nameFields>): Reply {
+function generatePassword(call: SystemReadCall<typeof nameFields>): Response {
   const stored = call.transaction.read(passwordPolicyRecord, keyOf(call));
   if (!stored) absent();
   return { data: { password: new PasswordMaker(parsePasswordPolicy(stored.text)).make(secureRandom) } };
@@ -80,11 +80,12 @@ function generatePassword(call: SystemReadCall<typeof nameFields>): Reply {
 function savePolicy(call: SystemWriteCall<typeof policyFields>): undefined {
   const { policy = "", entropy_source: source = "" } = call.fields;
   const key = keyOf(call);
-  if (policy === "") refuse("missing policy");
+  if (policy === "") throwInvalidRequest("missing policy");
   if (source !== "" && source !== "platform")
-    refuse('unsupported entropy source: only "platform" is supported');
+    throwInvalidRequest('unsupported entropy source: only "platform" is supported');
   const text =
-    textOrBase64(policy) ?? refuse("invalid password policy: the base64 data does not contain valid UTF-8");
+    textOrBase64(policy) ??
+    throwInvalidRequest("invalid password policy: the base64 data does not contain valid UTF-8");
   // Throws if no password can satisfy the rules.
   new PasswordMaker(newPasswordPolicy(text));
   call.transaction.write(passwordPolicyRecord, key, {
@@ -94,7 +95,7 @@ function savePolicy(call: SystemWriteCall<typeof policyFields>): undefined {
 }
 
 function keyOf({ fields, request }: SystemReadCall<typeof nameFields>): string {
-  if (!fields.name) refuse("missing policy name");
+  if (!fields.name) throwInvalidRequest("missing policy name");
   return passwordPolicyPrefix(request.namespace) + fields.name;
 }
 

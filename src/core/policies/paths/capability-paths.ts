@@ -2,18 +2,18 @@
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { oneError, refuse, VaultError } from "#lib/base/vault-error.ts";
+import { oneError, throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { policyNames, textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { normalizePolicyNames } from "#sdk/logical/policy-names.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { Acl } from "../../model/acl.ts";
 import { aclIn } from "../../model/acl-of-other-namespace.ts";
-import type { PolicyHolder } from "../../model/policy-holder.ts";
+import type { PolicySubject } from "../../model/policy-subject.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { Policies } from "../policies.ts";
@@ -47,7 +47,7 @@ interface RequestedPaths {
 }
 
 export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPath<unknown>[] {
-  const ofHolder: AnswerFor = (...asked) => answerFor(policies, ...asked);
+  const ofHolder: ResponseFor = (...asked) => responseFor(policies, ...asked);
   return [
     systemPath(tokenFields, {
       dataAtTop: true,
@@ -56,7 +56,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
       summary: "Capabilities of the calling token on paths.",
       operations: {
         update: systemReads<typeof tokenFields>(({ acl, fields, request, transaction }) => {
-          if (!fields.explain || !request.token) return acl && answer(acl, { fields, request });
+          if (!fields.explain || !request.token) return acl && respond(acl, { fields, request });
           const holder = tokens.byId(request.token, transaction);
           return andThen(holder, (found) => ofHolder(found, { fields, request }, "invalid token"));
         }),
@@ -67,7 +67,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
       pattern: "capabilities",
       summary: "Capabilities of a token on paths.",
       operations: {
-        update: systemReads<typeof tokenFields>((call): MaybePromise<Reply> => {
+        update: systemReads<typeof tokenFields>((call): MaybePromise<Response> => {
           const { fields, transaction, request } = call;
           requirePaths(fields);
           const given = normalizePolicyNames(fields.policies ?? []);
@@ -80,7 +80,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
             return ofHolder(holder, call, "invalid entity_id");
           }
           if (given.length > 0) return ofHolder({ ...inNamespaceOf(request), policies: given }, call, "");
-          if (!fields.token) refuse(oneError("missing token"));
+          if (!fields.token) throwInvalidRequest(oneError("missing token"));
           const holder = tokens.byId(Secret.ofText(fields.token), transaction);
           return andThen(holder, (found) => ofHolder(found, call, "invalid token"));
         }),
@@ -91,9 +91,9 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
       pattern: "capabilities-accessor",
       summary: "Capabilities of the token with this accessor on paths.",
       operations: {
-        update: systemReads<typeof accessorFields>((call): MaybePromise<Reply> => {
+        update: systemReads<typeof accessorFields>((call): MaybePromise<Response> => {
           const { fields, transaction, request } = call;
-          if (!fields.accessor) refuse("missing accessor");
+          if (!fields.accessor) throwInvalidRequest("missing accessor");
           requirePaths(fields);
           const holder = tokens.byAccessor(request.namespace, fields.accessor, transaction);
           return andThen(holder, (found) => {
@@ -110,7 +110,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
 function requireReadable(
   { requests }: SystemReadCall,
   paths: readonly string[],
-  holder?: PolicyHolder,
+  holder?: PolicySubject,
 ): void {
   const at = holder && {
     namespace: { namespace: holder.namespace, namespacePath: holder.namespacePath ?? "" },
@@ -127,21 +127,25 @@ interface AskedRights {
   readonly request: Request;
 }
 
-type AnswerFor = (holder: PolicyHolder | undefined, asked: AskedRights, missing: string) => Promise<Reply>;
+type ResponseFor = (
+  holder: PolicySubject | undefined,
+  asked: AskedRights,
+  missing: string,
+) => Promise<Response>;
 
 /** What the holder may do, as the namespace of the request sees it. */
-async function answerFor(
+async function responseFor(
   policies: Policies,
-  ...[holder, { fields, request }, missing]: Parameters<AnswerFor>
-): Promise<Reply> {
-  if (!holder) refuse(oneError(missing));
+  ...[holder, { fields, request }, missing]: Parameters<ResponseFor>
+): Promise<Response> {
+  if (!holder) throwInvalidRequest(oneError(missing));
   const { namespacePath: own = "" } = holder;
   const { namespacePath: requested = "" } = request;
   await policies.load(holder);
   const acl = policies.aclOf(holder);
-  const reply = await answer(aclIn(acl, own, requested), { fields, request });
-  if (!fields.explain) return reply;
-  return withReasons(reply, { fields, request }, (path) => {
+  const response = await respond(aclIn(acl, own, requested), { fields, request });
+  if (!fields.explain) return response;
+  return withReasons(response, { fields, request }, (path) => {
     const full = requested + path;
     return full.startsWith(own) ? policies.reasonsFor(holder, full.slice(own.length)) : [];
   });
@@ -149,9 +153,9 @@ async function answerFor(
 
 function requirePaths(fields: RequestedPaths): readonly string[] {
   const paths = fields.paths?.length ? fields.paths : (fields.path ?? []);
-  if (paths.length === 0) refuse("paths must be supplied");
+  if (paths.length === 0) throwInvalidRequest("paths must be supplied");
   if (paths.some((path) => path.length > MAX_PATH_LENGTH))
-    refuse(`paths: a path exceeds the limit of ${MAX_PATH_LENGTH} characters`);
+    throwInvalidRequest(`paths: a path exceeds the limit of ${MAX_PATH_LENGTH} characters`);
   return paths;
 }
 
@@ -173,7 +177,7 @@ async function byPath(
  * One member for each path, its capabilities sorted as in Vault. A request for one path also gets them as
  * `capabilities`.
  */
-async function answer(acl: Acl, asked: AskedRights): Promise<Reply> {
+async function respond(acl: Acl, asked: AskedRights): Promise<Response> {
   const paths = requirePaths(asked.fields);
   const data = await byPath(asked, (path) => acl.capabilities(path).sort());
   const [only] = paths;
@@ -183,29 +187,31 @@ async function answer(acl: Acl, asked: AskedRights): Promise<Reply> {
 
 /** Only on request, since the keys of `data` are paths, and one of them might be called `rules`. */
 async function withReasons(
-  reply: Reply,
+  response: Response,
   asked: AskedRights,
   reasonsOf: (path: string) => Reason[],
-): Promise<Reply> {
+): Promise<Response> {
   let length = 0;
   const rules = await byPath(asked, (path) => {
     const reasons = reasonsOf(path).map((reason) => ({ ...reason }));
     length += JSON.stringify(reasons).length;
     if (length > MAX_EXPLANATION_MIB * 1024 * 1024)
-      refuse(`explain: the rules exceed the limit of ${MAX_EXPLANATION_MIB} MiB: request fewer paths`);
+      throwInvalidRequest(
+        `explain: the rules exceed the limit of ${MAX_EXPLANATION_MIB} MiB: request fewer paths`,
+      );
     return reasons;
   });
-  return { data: { ...reply.data, rules } as JsonObject };
+  return { data: { ...response.data, rules } as JsonObject };
 }
 
 /** `undefined`: there is no such token, or it has expired. */
 export interface TokenLookup {
-  byId(token: Secret, transaction: Transaction): MaybePromise<PolicyHolder | undefined>;
+  byId(token: Secret, transaction: Transaction): MaybePromise<PolicySubject | undefined>;
   byAccessor(
     namespace: string,
     accessor: string,
     transaction: Transaction,
-  ): MaybePromise<PolicyHolder | undefined>;
+  ): MaybePromise<PolicySubject | undefined>;
   /**
    * @param policies of the token, beside the entity's @returns `undefined`: the entity is gone or disabled
    */
@@ -213,12 +219,12 @@ export interface TokenLookup {
     place: Pick<Request, "namespace" | "namespacePath">,
     entityId: string,
     policies: readonly string[],
-  ): PolicyHolder | undefined;
+  ): PolicySubject | undefined;
 }
 
 export function inNamespaceOf({
   namespace,
   namespacePath,
-}: Pick<Request, "namespace" | "namespacePath">): Pick<PolicyHolder, "namespace" | "namespacePath"> {
+}: Pick<Request, "namespace" | "namespacePath">): Pick<PolicySubject, "namespace" | "namespacePath"> {
   return { namespace, namespacePath };
 }

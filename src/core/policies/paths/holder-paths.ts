@@ -3,16 +3,16 @@
 // A holder is shown only if the caller may read its record and everything that its permissions come from.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { Requests } from "../../model/dispatcher.ts";
-import type { PolicyHolder } from "../../model/policy-holder.ts";
-import type { RequestPlace } from "../../model/services.ts";
+import type { PolicySubject } from "../../model/policy-subject.ts";
+import type { NamespaceRef } from "../../model/services.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import { namespacesDownTo } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
@@ -27,7 +27,7 @@ export interface KnownHolder {
   readonly path: string;
   /** API paths of the other records that give it policies: its groups and users. */
   readonly sources: readonly string[];
-  readonly holder: PolicyHolder;
+  readonly holder: PolicySubject;
 }
 
 /** Everything that can have policies: entities, groups, and the users and roles of auth methods. */
@@ -69,13 +69,13 @@ function rulesOfEntity(
   policies: Policies,
   source: HolderSource,
   { fields, transaction, request, requests }: SystemReadCall<typeof entityFields>,
-): Reply {
+): Response {
   const { entity_id: id = "" } = fields;
   const { namespace, namespacePath = "" } = request;
   // First, so that the error does not reveal whether the entity exists.
   if (!requests.check({ operation: "read", path: `identity/entity/id/${id}` }))
     throw permissionDenied("no read on the entity");
-  const known = source.entity(transaction, namespace, id) ?? refuse("invalid entity_id");
+  const known = source.entity(transaction, namespace, id) ?? throwInvalidRequest("invalid entity_id");
   if (!visibility(requests, { namespace, namespacePath })(known))
     throw new VaultError(
       "permission_denied",
@@ -86,7 +86,7 @@ function rulesOfEntity(
 }
 
 /** Whether the caller may read every record that a holder's permissions come from. */
-function visibility(requests: Requests, namespace: Required<RequestPlace>): (known: KnownHolder) => boolean {
+function visibility(requests: Requests, namespace: Required<NamespaceRef>): (known: KnownHolder) => boolean {
   const verdicts = new Map<string, boolean>();
   const check = (path: string): boolean => requests.check({ operation: "read", path, namespace });
   const mayRead = (path: string): boolean => {
@@ -101,9 +101,9 @@ async function findHolders(
   policies: Policies,
   source: HolderSource,
   { fields, transaction, request, requests }: SystemReadCall<typeof whoFields>,
-): Promise<Reply> {
+): Promise<Response> {
   const { path = "", capability = "read" } = fields;
-  if (path === "") refuse("path must be supplied");
+  if (path === "") throwInvalidRequest("path must be supplied");
   const holders: JsonObject[] = [];
   let checked = 0;
   const pause = timeSlices(() => requireAwaited(request));

@@ -1,7 +1,7 @@
 // Computes the new record of a policy from the stored one and the request.
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type Field, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -75,7 +75,7 @@ export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): Promi
 
 /** Changes only the given fields. @throws VaultError invalid_request, too_large */
 export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): Promise<PolicyChange> {
-  if (!stored) refuse("policy not found");
+  if (!stored) throwInvalidRequest("policy not found");
   // A patch is applied to the record that the transaction read, so it needs no `cas`.
   checkVersion(stored, sent.cas, false);
   const kept = sent.expiration === undefined && sent.ttl === undefined ? stored.expiresAtMs : undefined;
@@ -95,15 +95,15 @@ async function changed(
   content: Pick<PolicyRecord, "text" | "casRequired" | "expiresAtMs" | "allowsSlashes">,
 ): Promise<PolicyChange> {
   if (sent.allow_wildcards_in_identity_templates) {
-    refuse(
+    throwInvalidRequest(
       "allow_wildcards_in_identity_templates cannot be true: users could widen a rule by their choice of name",
     );
   }
-  if (content.text === "") refuse("'policy' parameter not supplied or empty");
+  if (content.text === "") throwInvalidRequest("'policy' parameter not supplied or empty");
   const text = decodePolicyText(content.text);
   const { warnings, isTemplated } = await parsePolicyInSlices(text);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
-  if (expiresAtMs !== undefined) refuseEnd(name, expiresAtMs, nowMs);
+  if (expiresAtMs !== undefined) rejectEnd(name, expiresAtMs, nowMs);
   const record = {
     name,
     text,
@@ -119,29 +119,29 @@ async function changed(
 /** @param cas 0 or -1: the policy must not exist */
 function checkVersion(stored: PolicyRecord | undefined, cas: number | undefined, isRequired: boolean): void {
   if (cas === undefined) {
-    if (isRequired) refuse("check-and-set parameter required for this call");
+    if (isRequired) throwInvalidRequest("check-and-set parameter required for this call");
     return;
   }
   if (cas === -1) {
     if (!stored) return;
-    refuse("check-and-set parameter set to -1 on existing entry");
+    throwInvalidRequest("check-and-set parameter set to -1 on existing entry");
   }
   if (cas !== (stored?.version ?? 0)) {
-    refuse("check-and-set parameter did not match the current version");
+    throwInvalidRequest("check-and-set parameter did not match the current version");
   }
 }
 
 function endOf(sent: SentPolicy, nowMs: number): number | undefined {
   if (sent.expiration !== undefined && sent.ttl !== undefined) {
-    refuse("cannot supply both 'expiration' and 'ttl' for policies");
+    throwInvalidRequest("cannot supply both 'expiration' and 'ttl' for policies");
   }
   if (sent.ttl !== undefined) return nowMs + sent.ttl * 1000;
   return sent.expiration === "never" ? undefined : sent.expiration;
 }
 
-function refuseEnd(name: string, expiresAtMs: number, nowMs: number): void {
+function rejectEnd(name: string, expiresAtMs: number, nowMs: number): void {
   if (expiresAtMs <= nowMs) {
-    refuse("refusing to update policy as expiration time has already elapsed");
+    throwInvalidRequest("refusing to update policy as expiration time has already elapsed");
   }
-  if (name === DEFAULT_POLICY) refuse("the default policy cannot expire");
+  if (name === DEFAULT_POLICY) throwInvalidRequest("the default policy cannot expire");
 }

@@ -2,7 +2,7 @@
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -12,7 +12,7 @@ import {
   normalizePolicyName,
   ROOT_POLICY,
 } from "#sdk/logical/policy-names.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../../model/acl.ts";
 import {
   type SystemReadCall,
@@ -79,8 +79,8 @@ function detailedPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
 
 function oldPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
   const list = systemReads(async (call) => {
-    const reply = withKeys(await handlers.names(call, OLD_ROUTE.stem));
-    return reply && { data: { ...reply.data, policies: reply.data.keys } };
+    const response = withKeys(await handlers.names(call, OLD_ROUTE.stem));
+    return response && { data: { ...response.data, policies: response.data.keys } };
   });
   return [
     systemPath({ dataAtTop: true, pattern: "policy", summary, operations: { read: list, list } }),
@@ -109,10 +109,10 @@ async function writeOld(
   const { policy, rules } = call.fields;
   if (policy || typeof rules !== "string" || rules === "")
     return await handlers.write(call, OLD_ROUTE, replacePolicy);
-  const reply = await handlers.write(call, OLD_ROUTE, (input) =>
+  const response = await handlers.write(call, OLD_ROUTE, (input) =>
     replacePolicy({ ...input, sent: { ...input.sent, policy: rules } }),
   );
-  return { warnings: ["'rules' is deprecated, please use 'policy' instead", ...(reply?.warnings ?? [])] };
+  return { warnings: ["'rules' is deprecated, please use 'policy' instead", ...(response?.warnings ?? [])] };
 }
 
 /** `undefined` (404) for an empty list. */
@@ -132,7 +132,7 @@ export function policyPaths(policies: Policies, needs: { tokens: TokenLookup }):
  */
 function policyNameOf(call: SystemReadCall, stem: string, given: string | undefined): string {
   const name = normalizePolicyName(given ?? "");
-  if (name === "") refuse("missing policy name");
+  if (name === "") throwInvalidRequest("missing policy name");
   requireStoredPath(call, stem + name);
   return name;
 }
@@ -146,7 +146,7 @@ function policyFolderOf(call: SystemReadCall, stem: string, given: string | unde
 }
 
 /** A stored policy as the API shows it. @param textKey `policy`, or `rules` under the old path */
-function policyAnswer(record: PolicyRecord, textKey: "policy" | "rules"): JsonObject {
+function policyResponse(record: PolicyRecord, textKey: "policy" | "rules"): JsonObject {
   return {
     name: record.name,
     [textKey]: record.text,
@@ -173,10 +173,10 @@ class PolicyHandlers {
     this.#policies = policies;
   }
 
-  read(call: SystemReadCall, route: PolicyRoute): Reply | undefined {
+  read(call: SystemReadCall, route: PolicyRoute): Response | undefined {
     const name = policyNameOf(call, route.stem, nameIn(call));
     const record = this.#policies.current(call.request.namespace, name);
-    return record && { data: policyAnswer(record, route.textKey) };
+    return record && { data: policyResponse(record, route.textKey) };
   }
 
   /** @returns undefined when there are no warnings */
@@ -184,17 +184,17 @@ class PolicyHandlers {
     call: SystemWriteCall,
     route: PolicyRoute,
     change: (input: WriteInput) => Promise<PolicyChange>,
-  ): Promise<Reply | undefined> {
+  ): Promise<Response | undefined> {
     const given = nameIn(call) ?? "";
     const name = policyNameOf(call, route.stem, given);
-    if (isFixed(name)) refuse(`cannot update "${name}" policy`);
+    if (isFixed(name)) throwInvalidRequest(`cannot update "${name}" policy`);
     const { namespace } = call.request;
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
     const sent = call.request.recovery ? { ...call.fields, cas: stored?.version ?? 0 } : call.fields;
     const { record, warnings } = await change({ name, stored, sent, nowMs: call.nowMs });
     writePolicy(call.transaction, namespace, record);
-    call.announce("policy/write", {
+    call.emitEvent("policy/write", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,
       metadata: { name },
     });
@@ -204,10 +204,10 @@ class PolicyHandlers {
 
   remove(call: SystemWriteCall, route: PolicyRoute): undefined {
     const name = policyNameOf(call, route.stem, nameIn(call));
-    if (name === DEFAULT_POLICY) refuse("cannot delete default policy");
-    if (isFixed(name)) refuse(`cannot delete "${name}" policy`);
+    if (name === DEFAULT_POLICY) throwInvalidRequest("cannot delete default policy");
+    if (isFixed(name)) throwInvalidRequest(`cannot delete "${name}" policy`);
     deletePolicy(call.transaction, call.request.namespace, name);
-    call.announce("policy/delete", {
+    call.emitEvent("policy/delete", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,
       metadata: { name },
     });
@@ -222,14 +222,14 @@ class PolicyHandlers {
     return folder === "" && namespace === ROOT_NAMESPACE ? [...names, ROOT_POLICY] : names;
   }
 
-  async describeAll(call: SystemReadCall, stem: string): Promise<Reply | undefined> {
+  async describeAll(call: SystemReadCall, stem: string): Promise<Response | undefined> {
     const keys = await this.names(call, stem);
     if (keys.length === 0) return undefined;
     const info = Object.create(null);
     for (const name of keys) {
       const record = this.#policies.current(call.request.namespace, name);
       if (record && call.acl?.denies?.(ROUTE.stem + name) !== true)
-        info[name] = policyAnswer(record, "policy");
+        info[name] = policyResponse(record, "policy");
     }
     return { data: { keys, key_info: info } };
   }

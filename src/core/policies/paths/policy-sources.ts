@@ -1,11 +1,11 @@
 // The API paths that a caller must be able to read before a summary may explain a holder's permissions.
-import type { PolicyHolder } from "../../model/policy-holder.ts";
+import type { PolicySubject } from "../../model/policy-subject.ts";
 
 export function policyPath(name: string): string {
   return `sys/policies/acl/${name}`;
 }
 
-export function policySourcesOf({ policies, grants = [] }: PolicyHolder): string[] {
+export function policySourcesOf({ policies, grants = [] }: PolicySubject): string[] {
   const granted = grants.flatMap(({ grant }) => ("policies" in grant.gives ? grant.gives.policies : []));
   return [
     ...[...policies, ...granted].map(policyPath),

@@ -2,7 +2,7 @@
 // envelope. Both need a token, unless the listener allows the classic form without one, as Vault long did.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { GivenKey } from "./share-authority.ts";
 
 export type QuorumForm = "bare" | "enveloped";
@@ -16,7 +16,7 @@ export function givenKey(fields: { key?: string | undefined; nonce?: string | un
   return { key: fields.key ?? "", nonce: fields.nonce ?? "" };
 }
 
-export function replyIn(form: QuorumForm, data: JsonObject, warning?: string): Reply {
+export function responseIn(form: QuorumForm, data: JsonObject, warning?: string): Response {
   if (form === "enveloped") return { data, ...(warning !== undefined && { warnings: [warning] }) };
   return { data: warning === undefined ? data : { ...data, warnings: [warning] }, bare: true };
 }

@@ -1,13 +1,13 @@
 // sys/rekey…, sys/rekey-recovery-key… and their enveloped forms under sys/rotate/.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import { keyBackupKey, keyBackupRecord } from "./new-keys.ts";
-import { GIVEN_KEY, givenKey, type QuorumForm, replyIn } from "./quorum-form.ts";
+import { GIVEN_KEY, givenKey, type QuorumForm, responseIn } from "./quorum-form.ts";
 import type { QuorumPort } from "./quorum-methods.ts";
 import type { RekeyResult, RekeyStatus, RekeyTarget, VerificationStatus } from "./rekey-request.ts";
 
@@ -96,7 +96,7 @@ function initPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
     pattern: `${prefix}/init`,
     summary: "Create new keys with a quorum of the old ones.",
     operations: {
-      read: systemReads(async () => replyIn(form, statusBody(await quorum.rekeyStatus({ target }), form))),
+      read: systemReads(async () => responseIn(form, statusBody(await quorum.rekeyStatus({ target }), form))),
       update: systemReads(async ({ fields }) => {
         const request = {
           shares: fields.secret_shares ?? 0,
@@ -105,7 +105,7 @@ function initPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
           backup: fields.backup ?? false,
           requiresVerification: fields.require_verification ?? false,
         };
-        return replyIn(form, statusBody(await quorum.startRekey({ target, request }), form));
+        return responseIn(form, statusBody(await quorum.startRekey({ target, request }), form));
       }),
       delete: systemReads(async ({ fields }) => {
         await requireNonce(quorum, target, fields.nonce);
@@ -124,7 +124,7 @@ async function requireNonce(
   if (nonce === undefined || nonce === "") return;
   const status = await quorum.rekeyStatus({ target });
   if (status.started && status.nonce !== nonce) {
-    refuse("incorrect nonce supplied; another rekey is in progress");
+    throwInvalidRequest("incorrect nonce supplied; another rekey is in progress");
   }
 }
 
@@ -135,10 +135,10 @@ function updatePath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
     carriesKeys: true,
     summary: "Enter one of the old keys.",
     operations: {
-      update: systemReads(async ({ fields }): Promise<Reply> => {
+      update: systemReads(async ({ fields }): Promise<Response> => {
         const step = await quorum.updateRekey({ target, ...givenKey(fields) });
-        if (step.kind === "progress") return replyIn(form, statusBody(step.status, form));
-        return replyIn(form, resultBody(step.result, form), step.result.warning);
+        if (step.kind === "progress") return responseIn(form, statusBody(step.status, form));
+        return responseIn(form, resultBody(step.result, form), step.result.warning);
       }),
     },
   });
@@ -152,15 +152,15 @@ function verifyPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
     summary: "Enter one of the new keys to verify them.",
     operations: {
       read: systemReads(async () =>
-        replyIn(form, verificationBody(await quorum.verificationStatus({ target }))),
+        responseIn(form, verificationBody(await quorum.verificationStatus({ target }))),
       ),
-      update: systemReads(async ({ fields }): Promise<Reply> => {
+      update: systemReads(async ({ fields }): Promise<Response> => {
         const step = await quorum.verifyRekey({ target, ...givenKey(fields) });
-        if (step.isComplete) return replyIn(form, { nonce: step.nonce, complete: true }, step.warning);
-        return replyIn(form, verificationBody(await quorum.verificationStatus({ target })));
+        if (step.isComplete) return responseIn(form, { nonce: step.nonce, complete: true }, step.warning);
+        return responseIn(form, verificationBody(await quorum.verificationStatus({ target })));
       }),
       delete: systemReads(async () =>
-        replyIn(form, verificationBody(await quorum.cancelVerification({ target }))),
+        responseIn(form, verificationBody(await quorum.cancelVerification({ target }))),
       ),
     },
   });
@@ -177,9 +177,9 @@ function backupPath(
     pattern,
     summary: "The encrypted keys that are stored on the server.",
     operations: {
-      read: systemReads((call): Reply => {
+      read: systemReads((call): Response => {
         const backup = call.transaction.read(keyBackupRecord, key);
-        if (!backup) refuse("no backed-up keys found");
+        if (!backup) throwInvalidRequest("no backed-up keys found");
         return { data: { nonce: backup.nonce, keys: backup.keys, keys_base64: inBase64(backup.keys) } };
       }),
       delete: systemWrites((call) => {

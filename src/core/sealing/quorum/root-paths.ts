@@ -3,14 +3,14 @@ import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import type { WriteOrigin } from "../../state/write-note.ts";
 import { readPgpKey } from "../share-delivery.ts";
-import { GIVEN_KEY, givenKey, type QuorumForm, replyIn } from "./quorum-form.ts";
+import { GIVEN_KEY, givenKey, type QuorumForm, responseIn } from "./quorum-form.ts";
 import type { QuorumPort } from "./quorum-methods.ts";
 import { ROOT_TOKEN_BYTES, type RootEnvelope, type RootStatus } from "./root-attempts.ts";
 
@@ -55,11 +55,11 @@ function attemptPath({ quorum }: RootPathDependencies, pattern: string, form: Qu
     carriesKeys: true,
     summary: "Create a root token with a quorum of keys.",
     operations: {
-      read: systemReads(async () => replyIn(form, statusBody(await quorum.rootStatus(), form))),
+      read: systemReads(async () => responseIn(form, statusBody(await quorum.rootStatus(), form))),
       update: systemReads(async (call) => {
         const { otp = "", pgp_key: pgpKey = "" } = call.fields;
         const started = await quorum.startRoot({ otp, pgpKey });
-        return replyIn(form, { ...statusBody(started.status, form), otp: started.otp });
+        return responseIn(form, { ...statusBody(started.status, form), otp: started.otp });
       }),
       delete: systemReads((): MaybePromise<undefined> => quorum.cancelRoot().then(() => undefined)),
     },
@@ -82,12 +82,12 @@ async function update(
   { quorum, issueRootToken }: RootPathDependencies,
   call: SystemReadCall<typeof GIVEN_KEY>,
   form: QuorumForm,
-): Promise<Reply> {
+): Promise<Response> {
   const { status, envelope } = await quorum.updateRoot(givenKey(call.fields));
   const token = envelope && (await issueRootToken(call.transaction.note?.origin));
   const encoded = token && envelope ? await enclose(token, envelope) : "";
   token?.wipe();
-  return replyIn(form, updateBody(status, encoded, form));
+  return responseIn(form, updateBody(status, encoded, form));
 }
 
 async function enclose(token: Secret, envelope: RootEnvelope): Promise<string> {
@@ -127,17 +127,19 @@ function updateBody(status: RootStatus, encoded: string, form: QuorumForm): Json
 }
 
 function decode({ encoded_token: encoded = "", otp = "" }: DecodeCall["fields"]): string {
-  if (encoded === "" || otp === "") refuse("provided 'encoded_token' or 'otp' is empty");
+  if (encoded === "" || otp === "") throwInvalidRequest("provided 'encoded_token' or 'otp' is empty");
   const bare = encoded.replace(/(?<!=)=+$/, "");
   const bytes = decodeBase64(bare + "=".repeat((4 - (bare.length % 4)) % 4));
-  if (!bytes) refuse("error decoding base64'd token: illegal base64 data");
+  if (!bytes) throwInvalidRequest("error decoding base64'd token: illegal base64 data");
   const pad = utf8(otp);
   if (pad.length !== bytes.length) {
-    refuse(`error xoring token: length of byte slices is not equivalent: ${bytes.length} != ${pad.length}`);
+    throwInvalidRequest(
+      `error xoring token: length of byte slices is not equivalent: ${bytes.length} != ${pad.length}`,
+    );
   }
   try {
     return utf8Text(bytes.map((byte, at) => byte ^ (pad[at] ?? 0)));
   } catch {
-    refuse("wrong one-time password for this token");
+    throwInvalidRequest("wrong one-time password for this token");
   }
 }

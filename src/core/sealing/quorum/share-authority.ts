@@ -1,7 +1,7 @@
 // Verifies key shares on an unsealed node, against the root key or the stored recovery key.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyText } from "#seals/key-text.ts";
@@ -29,14 +29,15 @@ export class ShareAuthority {
 
   get config(): SealConfig {
     const stored = this.#dependencies.store.get(SEAL_CONFIG_KEY);
-    if (!stored) refuse("Vault is not initialized");
+    if (!stored) throwInvalidRequest("Vault is not initialized");
     return sealConfigRecord.decode(stored.value);
   }
 
   /** The number of keys needed. @throws VaultError invalid_request when no such keys exist */
   get required(): number {
     const { threshold } = this.config;
-    if (threshold < 1) refuse("this cluster has no recovery keys: it was initialized without them");
+    if (threshold < 1)
+      throwInvalidRequest("this cluster has no recovery keys: it was initialized without them");
     return threshold;
   }
 
@@ -45,7 +46,7 @@ export class ShareAuthority {
   }
 
   /** Takes ownership of the shares. @returns why they are not valid; `undefined`: they are */
-  async refusal(shares: readonly Secret[]): Promise<string | undefined> {
+  async rejection(shares: readonly Secret[]): Promise<string | undefined> {
     const key = joinShares(shares);
     if (!(key instanceof Secret)) return key.reason;
     try {
@@ -100,13 +101,15 @@ export class QuorumProgress {
   enter(share: Secret, nonce: string, threshold: number): Secret[] | undefined {
     if (nonce !== this.nonce) {
       share.wipe();
-      refuse(`incorrect nonce supplied; nonce for this ${this.#what} operation is "${this.nonce}"`);
+      throwInvalidRequest(
+        `incorrect nonce supplied; nonce for this ${this.#what} operation is "${this.nonce}"`,
+      );
     }
     const before = this.entered;
     const shares = this.#shares.enter(share, threshold);
     if (shares || this.entered > before) return shares;
     // Vault uses "generation" for every such operation.
-    refuse("given key has already been provided during this generation operation");
+    throwInvalidRequest("given key has already been provided during this generation operation");
   }
 
   reset(): void {
@@ -121,6 +124,6 @@ export class QuorumProgress {
 }
 
 export function readGivenKey(text: string): Secret {
-  if (text === "") refuse("'key' must be specified in request body as JSON");
+  if (text === "") throwInvalidRequest("'key' must be specified in request body as JSON");
   return decodeKeyText(text);
 }

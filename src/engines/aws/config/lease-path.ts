@@ -1,12 +1,12 @@
 // aws/config/lease: how long users live.
 import { describeDurationFault, formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsMount } from "../aws-mount.ts";
 
 const leaseRecord = jsonRecord<LeaseTerms>("aws-lease", 1);
@@ -21,7 +21,7 @@ export const leasePath = definePath<AwsMount>()(fields, {
   pattern: "config/lease",
   takesBounds: true,
   summary: "Lease settings for the IAM users of all roles.",
-  exists: (_mount, { settings }) => settings.has(LEASE_KEY),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(LEASE_KEY),
   operations: {
     read: reads(showLease, { summary: "Read the lease settings." }),
     update: writes(saveLease, { summary: "Set the lease settings." }),
@@ -29,25 +29,25 @@ export const leasePath = definePath<AwsMount>()(fields, {
 });
 
 /** Those of the mount, unless config/lease says more. */
-export function leaseTerms(settings: ReadView): LeaseTerms {
-  return settings.read(leaseRecord, LEASE_KEY) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
+export function leaseTerms(cachedStorage: ReadStorageView): LeaseTerms {
+  return cachedStorage.read(leaseRecord, LEASE_KEY) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
 }
 
-function showLease(_mount: AwsMount, { settings }: ReadCall<typeof fields>): Reply | undefined {
-  const terms = settings.read(leaseRecord, LEASE_KEY);
+function showLease(_mount: AwsMount, { cachedStorage }: ReadCall<typeof fields>): Response | undefined {
+  const terms = cachedStorage.read(leaseRecord, LEASE_KEY);
   if (!terms) return undefined;
   const shown = (seconds: number) => formatDuration(seconds * 1000);
   return { data: { lease: shown(terms.ttlSeconds), lease_max: shown(terms.maxTtlSeconds) } };
 }
 
-function saveLease(_mount: AwsMount, { settings, fields: sent }: WriteCall<typeof fields>): undefined {
+function saveLease(_mount: AwsMount, { cachedStorage, fields: sent }: WriteCall<typeof fields>): undefined {
   const [ttlSeconds, maxTtlSeconds] = (["lease", "lease_max"] as const).map((name) => {
     const given = sent[name] ?? "";
-    if (given === "") refuse(`'${name}' is a required parameter`);
+    if (given === "") throwInvalidRequest(`'${name}' is a required parameter`);
     const seconds = parseDurationSeconds(given);
     return typeof seconds === "number"
       ? seconds
-      : refuse(`Invalid ${name}: it ${describeDurationFault(seconds)}`);
+      : throwInvalidRequest(`Invalid ${name}: it ${describeDurationFault(seconds)}`);
   }) as [number, number];
-  settings.write(leaseRecord, LEASE_KEY, { ttlSeconds, maxTtlSeconds });
+  cachedStorage.write(leaseRecord, LEASE_KEY, { ttlSeconds, maxTtlSeconds });
 }

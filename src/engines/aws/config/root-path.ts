@@ -3,12 +3,12 @@
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { describeRole, withRoleFields } from "#integrations/clouds/aws/role-identity.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { describeWholeRotation, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import {
   AWS,
@@ -27,7 +27,7 @@ export const rootPath = definePath<AwsMount>()(fields, {
   pattern: "config/root",
   takesBounds: true,
   summary: "Connection to AWS.",
-  exists: (_mount, { settings }) => settings.has(ROOT_KEY),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(ROOT_KEY),
   operations: {
     read: reads(showRoot, { summary: "Read the configuration, without the secret." }),
     update: writes(saveRoot, {
@@ -36,8 +36,11 @@ export const rootPath = definePath<AwsMount>()(fields, {
   },
 });
 
-function showRoot(_mount: AwsMount, { settings, credentials }: ReadCall<RootFields>): Reply | undefined {
-  const root = readRoot(settings);
+function showRoot(
+  _mount: AwsMount,
+  { cachedStorage, credentials }: ReadCall<RootFields>,
+): Response | undefined {
+  const root = readRoot(cachedStorage);
   if (!root) return undefined;
   const { username_template, disable_automated_rotation, max_retries, ...own } = rootSettings.describe(root);
   return {
@@ -57,10 +60,10 @@ function showRoot(_mount: AwsMount, { settings, credentials }: ReadCall<RootFiel
 
 function saveRoot(
   mount: AwsMount,
-  { settings, credentials, fields: sent, warn }: WriteCall<RootFields>,
+  { cachedStorage, credentials, fields: sent, warn }: WriteCall<RootFields>,
 ): undefined {
-  const root = changed(readRoot(settings) ?? NEW_ROOT, sent);
-  settings.write(rootRecord, ROOT_KEY, root);
+  const root = changed(readRoot(cachedStorage) ?? NEW_ROOT, sent);
+  cachedStorage.write(rootRecord, ROOT_KEY, root);
   if (root.identity) return useIdentity({ credentials }, sent);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   const { access_key: id = current?.id ?? "" } = sent;
@@ -72,9 +75,9 @@ function saveRoot(
     const value = secretOf({ current: { id, secret, madeAtMs: mount.context.wallMs() } });
     credentials.put(ROOT, ROOT, { connection: AWS, value });
   } else if (id === "") credentials.delete(ROOT, ROOT);
-  else if (id !== current?.id) refuse("secret_key is required with access_key");
+  else if (id !== current?.id) throwInvalidRequest("secret_key is required with access_key");
   if (id) credentials.reschedule(ROOT, ROOT);
-  credentials.retryRefused(AWS);
+  credentials.retryRejected(AWS);
 }
 
 /** A key that was there is given up. @throws VaultError invalid_request when the request has one */
@@ -82,13 +85,13 @@ function useIdentity(
   { credentials }: Pick<WriteCall<RootFields>, "credentials">,
   { access_key: id, secret_key: secret }: FieldValues<RootFields>,
 ): undefined {
-  if (id || secret) refuse("only one of 'access_key' or 'identity_token_audience' can be set");
+  if (id || secret) throwInvalidRequest("only one of 'access_key' or 'identity_token_audience' can be set");
   credentials.delete(ROOT, ROOT);
-  credentials.retryRefused(AWS);
+  credentials.retryRejected(AWS);
 }
 
 function changed(before: RootRecord, sent: FieldValues<RootFields>): RootRecord {
-  if (sent.rotation_policy) refuse("rotation_policy: use rotation_period or rotation_schedule");
+  if (sent.rotation_policy) throwInvalidRequest("rotation_policy: use rotation_period or rotation_schedule");
   requireAddresses(sent);
   return {
     ...rootSettings.after(before, sent),
@@ -102,7 +105,7 @@ function fallbacks(before: RootRecord, sent: FieldValues<RootFields>): RootRecor
   const endpoints = sent.sts_fallback_endpoints ?? before.stsFallbacks.map(({ endpoint }) => endpoint);
   const regions = sent.sts_fallback_regions ?? before.stsFallbacks.map(({ region }) => region);
   if (endpoints.length !== regions.length)
-    refuse("fallback endpoints and fallback regions must be the same length");
+    throwInvalidRequest("fallback endpoints and fallback regions must be the same length");
   return endpoints.map((endpoint, at) => ({ endpoint, region: regions[at] ?? "" }));
 }
 
@@ -115,6 +118,6 @@ function requireAddresses({
   for (const [name, addresses] of Object.entries(sent)) {
     const given = [addresses ?? []].flat().filter((address) => address !== "");
     if (!given.every((address) => isWebAddress(addressOf(address))))
-      refuse(`${name}: expected an http or https URL`);
+      throwInvalidRequest(`${name}: expected an http or https URL`);
   }
 }

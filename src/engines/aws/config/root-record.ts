@@ -5,7 +5,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** As Vault names users: at most 64 characters, sessions of GetFederationToken 32. */
 export const DEFAULT_NAMES =
@@ -56,6 +56,6 @@ export const ROOT_KEY = "config/root";
 /** The name of the queue for calls of AWS. */
 export const AWS = "aws";
 
-export function readRoot(settings: ReadView): RootRecord | undefined {
-  return settings.read(rootRecord, ROOT_KEY);
+export function readRoot(cachedStorage: ReadStorageView): RootRecord | undefined {
+  return cachedStorage.read(rootRecord, ROOT_KEY);
 }

@@ -1,11 +1,11 @@
 // aws/creds/:name and aws/sts/:name make credentials for each request.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import { leaseTerms } from "../config/lease-path.ts";
 import { AWS, DEFAULT_NAMES, readRoot } from "../config/root-record.ts";
@@ -32,26 +32,26 @@ const makeUser = makesSecret<
   NewUser
 >(iamUser, {
   async prepare(mount, call) {
-    const { settings, fields: sent } = call;
+    const { cachedStorage, fields: sent } = call;
     const role = requireRole(call);
     const username = await nameOf(mount, call, "IAM User");
     return {
       connection: AWS,
       account: username,
-      ...leaseTerms(settings),
+      ...leaseTerms(cachedStorage),
       renewable: true,
       internal: { username },
       plan: { role, roleName: sent.name ?? "" },
     };
   },
-  settle(_mount, { accessKey, secretKey, isAccepted }, { warn }): Reply {
+  commitOutcome(_mount, { accessKey, secretKey, isAccepted }, { warn }): Response {
     if (!isAccepted) warn("AWS does not accept the new key yet: this may take a few seconds");
     return { data: { access_key: accessKey, secret_key: secretKey, session_token: null } };
   },
 });
 
-const makeSession = queriesOutside<AwsMount, CredsFields, Session>({
-  async ask(mount, call, act) {
+const makeSession = queriesExternal<AwsMount, CredsFields, Session>({
+  async ask(mount, call, externalCall) {
     const { name = "", ttl, mfa_code: mfaCode = "", role_session_name: wanted } = call.fields;
     const role = requireRole(call);
     const type = typeFor(role, call);
@@ -67,10 +67,10 @@ const makeSession = queriesOutside<AwsMount, CredsFields, Session>({
         mfaCode,
         seconds: Math.min(ttl ?? (role.defaultTtlSeconds || DEFAULT_SECONDS), maxSeconds),
       },
-      act,
+      externalCall,
     );
   },
-  settle: (_mount, data) => ({
+  commitOutcome: (_mount, data) => ({
     data: { ...data },
     secret: {
       kind: session.name,
@@ -87,7 +87,7 @@ const operation: OperationDeclaration<AwsMount, CredsFields> = {
     "Generate credentials. Users are deleted when their lease expires or is revoked; sessions expire on " +
     "their own.",
   writes: true,
-  isOutside: true,
+  isExternal: true,
   run(mount, call) {
     const isUser = typeFor(requireRole(call), call) === "iam_user";
     return (isUser ? makeUser : makeSession).run(mount, call);
@@ -102,8 +102,10 @@ export const credsPaths = ["creds", "sts"].map((folder) =>
   }),
 );
 
-function requireRole({ settings, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
-  return storedRoles.find(settings, name) ?? refuse(`Role ${JSON.stringify(name)} not found`);
+function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
+  return (
+    storedRoles.find(cachedStorage, name) ?? throwInvalidRequest(`Role ${JSON.stringify(name)} not found`)
+  );
 }
 
 /** Old roles may mean two types: the path decides, and may not be changed for more rights. */
@@ -113,7 +115,7 @@ function typeFor({ types, isOld }: RoleRecord, { request }: ReadCall<CredsFields
   const type = types.length > 1 ? (isForUsers ? "iam_user" : "federation_token") : first;
   if (isOld && isForUsers !== (type === "iam_user")) {
     const place = isForUsers ? "creds" : "sts";
-    refuse(
+    throwInvalidRequest(
       `attempted to retrieve ${type} credentials through the ${place} path; this is not allowed for legacy roles`,
     );
   }
@@ -124,22 +126,22 @@ function roleArnOf({ roleArns }: RoleRecord, wanted: string, name: string): stri
   const [only] = roleArns;
   if (wanted === "") {
     if (only === undefined || roleArns.length > 1)
-      refuse("did not supply a role_arn parameter and unable to determine one");
+      throwInvalidRequest("did not supply a role_arn parameter and unable to determine one");
     return only;
   }
   if (roleArns.includes(wanted)) return wanted;
-  return refuse(`role_arn not in allowed role arns for Vault role ${JSON.stringify(name)}`);
+  return throwInvalidRequest(`role_arn not in allowed role arns for Vault role ${JSON.stringify(name)}`);
 }
 
 async function nameOf(
   { context }: AwsMount,
-  { settings, fields: { name = "" }, caller }: ReadCall<CredsFields> | WriteCall<CredsFields>,
+  { cachedStorage, fields: { name = "" }, caller }: ReadCall<CredsFields> | WriteCall<CredsFields>,
   Type: "STS" | "IAM User",
 ): Promise<string> {
-  const template = readRoot(settings)?.usernameTemplate ?? DEFAULT_NAMES;
+  const template = readRoot(cachedStorage)?.usernameTemplate ?? DEFAULT_NAMES;
   const facts = { Type, DisplayName: asName(caller?.displayName ?? ""), PolicyName: asName(name) };
   const rendered = await renderName(template, facts, context.wallMs());
-  return rendered || refuse("username_template: the resulting name is empty");
+  return rendered || throwInvalidRequest("username_template: the resulting name is empty");
 }
 
 /** Names at AWS have these letters only. */

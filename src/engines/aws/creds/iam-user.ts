@@ -3,14 +3,14 @@
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { type AwsClient, createKey, isAbsent, keyWorks } from "#integrations/clouds/aws-user-keys.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
-import { asInvalid, explained } from "#integrations/clouds/refused-call.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { AwsClients, AwsMount } from "../aws-mount.ts";
 import { leaseTerms } from "../config/lease-path.ts";
 import { AWS } from "../config/root-record.ts";
@@ -35,27 +35,35 @@ export interface NewUser {
 /** As the usual template gives them. */
 const MADE_NAME = /^vault-.*-\d{10}-[a-z0-9]{1,20}$/i;
 
-export const iamUser = defineOutsideSecret<AwsMount>()({
+export const iamUser = defineExternalSecret<AwsMount>()({
   name: "access_keys",
-  terms: (_mount, _facts: UserFacts, settings) => leaseTerms(settings),
-  async create(mount, { internal, plan }: { internal: UserFacts; plan: UserPlan }, act): Promise<NewUser> {
-    const clients = mount.clients(act);
+  terms: (_mount, _facts: UserFacts, cachedStorage) => leaseTerms(cachedStorage),
+  async create(
+    mount,
+    { internal, plan }: { internal: UserFacts; plan: UserPlan },
+    externalCall,
+  ): Promise<NewUser> {
+    const clients = mount.clients(externalCall);
     const { username } = internal;
     await createUser(clients.iam, username, plan.role);
     const iam: AwsClient = (query) =>
-      eventually({ context: mount.context, act, isEarly: isUnknownUser }, () => clients.iam(query));
+      eventually({ context: mount.context, externalCall, isEarly: isUnknownUser }, () => clients.iam(query));
     return await afterFirstStep(async () => {
       await grant(iam, username, plan);
       const { id, secret } = await createKey({ iam }, username);
       const key = { id, secret, madeAtMs: 0 };
-      return { accessKey: id, secretKey: secret, isAccepted: await isSoonAccepted(mount, clients, key, act) };
+      return {
+        accessKey: id,
+        secretKey: secret,
+        isAccepted: await isSoonAccepted(mount, clients, key, externalCall),
+      };
     });
   },
-  exists: (mount, { username }, act) => hasUser(mount.clients(act).iam, username),
+  exists: (mount, { username }, externalCall) => hasUser(mount.clients(externalCall).iam, username),
   listing: {
     connections: () => [AWS],
-    async names(mount, _connection, act) {
-      const { iam } = mount.clients(act);
+    async names(mount, _connection, externalCall) {
+      const { iam } = mount.clients(externalCall);
       const users = await explained(
         "ListUsers",
         listAws((Marker) =>
@@ -65,8 +73,8 @@ export const iamUser = defineOutsideSecret<AwsMount>()({
       return users.map((user) => xmlText(user, "UserName") ?? "").filter((name) => MADE_NAME.test(name));
     },
   },
-  async revoke(mount, { username }, act) {
-    const { iam } = mount.clients(act);
+  async revoke(mount, { username }, externalCall) {
+    const { iam } = mount.clients(externalCall);
     try {
       await explained("Error deleting IAM user", deleteUser(iam, username));
       return undefined;
@@ -78,8 +86,8 @@ export const iamUser = defineOutsideSecret<AwsMount>()({
 });
 
 /** Not a policy or a group that does not exist. */
-function isUnknownUser(refusal: ServiceRefusal): boolean {
-  return isAbsent(refusal) && /\buser with name\b/i.test(refusal.message);
+function isUnknownUser(rejection: ServiceRejection): boolean {
+  return isAbsent(rejection) && /\buser with name\b/i.test(rejection.message);
 }
 
 const ASK_AGAIN_MS = 1000;
@@ -105,8 +113,8 @@ async function createUser(
     );
   } catch (error) {
     const { cause, message } = error as Error;
-    const isTaken = cause instanceof ServiceRefusal && cause.code === "EntityAlreadyExists";
-    throw isTaken ? new RefusedAct("taken", message, { cause }) : asInvalid(error);
+    const isTaken = cause instanceof ServiceRejection && cause.code === "EntityAlreadyExists";
+    throw isTaken ? new RejectedCallError("taken", message, { cause }) : asInvalid(error);
   }
 }
 
@@ -128,18 +136,18 @@ async function isSoonAccepted(
   { context }: AwsMount,
   clients: AwsClients,
   key: Parameters<typeof keyWorks>[1],
-  act: Act,
+  externalCall: ExternalCall,
 ): Promise<boolean> {
-  const untilMs = Math.max(act.remainingMs() - ACCEPTANCE_MS, ACCEPTANCE_MS / 2);
+  const untilMs = Math.max(externalCall.remainingMs() - ACCEPTANCE_MS, ACCEPTANCE_MS / 2);
   try {
     for (;;) {
       if (await keyWorks(clients, key)) return true;
-      if (act.remainingMs() < untilMs) return false;
-      await context.pause(ASK_AGAIN_MS, act.signal);
+      if (externalCall.remainingMs() < untilMs) return false;
+      await context.pause(ASK_AGAIN_MS, externalCall.signal);
     }
   } catch (error) {
     // The key is good, whether STS can be asked or not.
-    if (act.signal.aborted || !(error instanceof OutsideError || error instanceof ServiceRefusal))
+    if (externalCall.signal.aborted || !(error instanceof EgressError || error instanceof ServiceRejection))
       throw error;
     return false;
   }
@@ -163,7 +171,7 @@ const BELONGINGS = [
   { list: "ListGroupsForUser", take: "RemoveUserFromGroup", by: "GroupName" },
 ];
 
-/** @throws ServiceRefusal that he is absent, only when IAM does not know the user himself */
+/** @throws ServiceRejection that he is absent, only when IAM does not know the user himself */
 async function deleteUser(iam: AwsClient, UserName: string): Promise<void> {
   for (const { list, take, by } of BELONGINGS) {
     const members = await listAws((Marker) =>

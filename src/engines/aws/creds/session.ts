@@ -3,10 +3,10 @@
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { stsCredentials } from "#integrations/clouds/aws/sts-credentials.ts";
 import type { AwsClient } from "#integrations/clouds/aws-user-keys.ts";
-import { explained, explainedToSender } from "#integrations/clouds/refused-call.ts";
+import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import type { CredentialType, RoleRecord } from "../roles/role.ts";
@@ -31,8 +31,12 @@ export interface Session {
   readonly ttl: number;
 }
 
-export async function openSession(mount: AwsMount, request: SessionRequest, act: Act): Promise<Session> {
-  const { sts, iam } = mount.clients(act);
+export async function openSession(
+  mount: AwsMount,
+  request: SessionRequest,
+  externalCall: ExternalCall,
+): Promise<Session> {
+  const { sts, iam } = mount.clients(externalCall);
   const { type, role, roleArn, name, mfaCode, seconds } = request;
   const DurationSeconds = String(seconds);
   const ask = (what: string, action: string, parameters: Record<string, string>) =>
@@ -59,7 +63,7 @@ export async function openSession(mount: AwsMount, request: SessionRequest, act:
   if (type === "federation_token") {
     // It would have all rights of the engine itself.
     if (!document && arns.length === 0) {
-      refuse(
+      throwInvalidRequest(
         "must specify at least one of policy_arns or policy_document with federation_token credential_type",
       );
     }

@@ -1,12 +1,12 @@
 // aws/roles/:name: what the credentials of a role may do.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { AwsMount } from "../aws-mount.ts";
 
 const CREDENTIAL_TYPES = ["iam_user", "assumed_role", "federation_token", "session_token"] as const;
@@ -65,35 +65,40 @@ export function requireConsistent(role: RoleRecord): void {
   const { types } = role;
   const is = (...wanted: readonly CredentialType[]) => types.some((type) => wanted.includes(type));
   const only = (isGiven: unknown, name: string, type: CredentialType) => {
-    if (isGiven && !is(type)) refuse(`cannot supply ${name} when credential_type isn't ${type}`);
+    if (isGiven && !is(type)) throwInvalidRequest(`cannot supply ${name} when credential_type isn't ${type}`);
   };
-  if (types.length === 0) refuse("did not supply credential_type");
+  if (types.length === 0) throwInvalidRequest("did not supply credential_type");
   only(role.roleArns.length, "role_arns", "assumed_role");
   only(role.externalId, "external_id", "assumed_role");
   only(Object.keys(role.sessionTags).length, "session_tags", "assumed_role");
   only(role.boundaryArn, "permissions_boundary_arn", "iam_user");
-  if (role.userPath && !is("iam_user")) refuse("user_path parameter only valid for iam_user credential type");
+  if (role.userPath && !is("iam_user"))
+    throwInvalidRequest("user_path parameter only valid for iam_user credential type");
   if (role.userPath && !USER_PATH.test(role.userPath))
-    refuse("user_path must begin and end with a slash, such as /teams/web/, and have 512 characters at most");
+    throwInvalidRequest(
+      "user_path must begin and end with a slash, such as /teams/web/, and have 512 characters at most",
+    );
   if (role.boundaryArn && !ARN.test(role.boundaryArn))
-    refuse("invalid permissions_boundary_arn parameter: no ARN");
+    throwInvalidRequest("invalid permissions_boundary_arn parameter: no ARN");
   if (is("session_token") && (role.policyArns.length > 0 || role.policyDocument))
-    refuse("cannot supply a policy or role when using credential_type session_token");
+    throwInvalidRequest("cannot supply a policy or role when using credential_type session_token");
   const times = { default_sts_ttl: role.defaultTtlSeconds, max_sts_ttl: role.maxTtlSeconds };
   for (const [name, seconds] of Object.entries(times)) {
     if (seconds > 0 && !is("assumed_role", "federation_token", "session_token")) {
-      refuse(
+      throwInvalidRequest(
         `${name} parameter only valid for assumed_role, federation_token, and session_token credential types`,
       );
     }
   }
   if (role.maxTtlSeconds > 0 && role.defaultTtlSeconds > role.maxTtlSeconds)
-    refuse('"default_sts_ttl" value must be less than or equal to "max_sts_ttl" value');
+    throwInvalidRequest('"default_sts_ttl" value must be less than or equal to "max_sts_ttl" value');
 }
 
 function typesIn(given: string): readonly CredentialType[] {
   const type = CREDENTIAL_TYPES.find((one) => one === given);
-  return [type ?? refuse(`unrecognized credential type: not one of ${CREDENTIAL_TYPES.join(", ")}`)];
+  return [
+    type ?? throwInvalidRequest(`unrecognized credential type: not one of ${CREDENTIAL_TYPES.join(", ")}`),
+  ];
 }
 
 /** Policies have a limit of characters, and blanks count. */
@@ -106,7 +111,7 @@ export function compact(document: string): string {
     // Refused below.
   }
   if (typeof value !== "object" || value === null)
-    refuse("cannot parse policy document: expected a JSON object");
+    throwInvalidRequest("cannot parse policy document: expected a JSON object");
   return JSON.stringify(value);
 }
 
@@ -124,15 +129,15 @@ export const rolePaths = defineRoles<AwsMount>()({
 
 function saveRole(
   _mount: AwsMount,
-  { settings, fields: sent, warn }: WriteCall<RoleFields>,
-): Reply | undefined {
+  { cachedStorage, fields: sent, warn }: WriteCall<RoleFields>,
+): Response | undefined {
   const { name = "" } = sent;
   const isOld = Boolean(sent.arn || sent.policy);
   const role = isOld
     ? oldRole(sent)
-    : { ...roleSettings.after(storedRoles.find(settings, name) ?? NEW_ROLE, sent), isOld };
+    : { ...roleSettings.after(storedRoles.find(cachedStorage, name) ?? NEW_ROLE, sent), isOld };
   requireConsistent(role);
-  storedRoles.write(settings, name, role);
+  storedRoles.write(cachedStorage, name, role);
   if (!isOld) return undefined;
   warn("Detected use of legacy role or policy parameter. Please upgrade to use the new parameters.");
   return {};
@@ -141,14 +146,16 @@ function saveRole(
 function oldRole({ name: _, arn = "", policy = "", ...others }: FieldValues<RoleFields>): RoleRecord {
   const [other] = Object.keys(others);
   if (other === "credential_type")
-    refuse("cannot supply deprecated role or policy parameters with an explicit credential_type");
-  if (other) refuse(`cannot supply deprecated role or policy parameters with ${other}`);
-  if (arn && policy) refuse("only one of policy or arn should be provided");
+    throwInvalidRequest(
+      "cannot supply deprecated role or policy parameters with an explicit credential_type",
+    );
+  if (other) throwInvalidRequest(`cannot supply deprecated role or policy parameters with ${other}`);
+  if (arn && policy) throwInvalidRequest("only one of policy or arn should be provided");
   const role = { ...NEW_ROLE, isOld: true };
   if (policy) return { ...role, types: ["iam_user", "federation_token"], policyDocument: compact(policy) };
   if (/^arn:[^:]+:iam:[^:]*:[^:]*:role\//.test(arn))
     return { ...role, types: ["assumed_role"], roleArns: [arn] };
   if (/^arn:[^:]+:iam:[^:]*:[^:]*:policy\//.test(arn))
     return { ...role, types: ["iam_user"], policyArns: [arn] };
-  return refuse("arn: expected the ARN of a policy or a role");
+  return throwInvalidRequest("arn: expected the ARN of a policy or a role");
 }

@@ -1,11 +1,11 @@
 // broker/approvals/:id, where people allow or deny what programs want to do.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { isMadeBy } from "#sdk/framework/made-by.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { services } from "../services/service.ts";
 import { APPROVAL_FOLDER, type Approval, findApproval, writeApproval } from "./approval.ts";
@@ -36,9 +36,9 @@ export const approvalPaths = [
   }),
 ];
 
-async function listApprovals(_mount: BrokerMount, call: ReadCall<typeof listFields>): Promise<Reply> {
+async function listApprovals(_mount: BrokerMount, call: ReadCall<typeof listFields>): Promise<Response> {
   const { storage, nowMs } = call;
-  const others = call.otherPaths();
+  const others = call.subRequests();
   const infos = (await storage.list(APPROVAL_FOLDER, call.fields)).flatMap((id) => {
     const approval = findApproval(storage, id, nowMs);
     return approval && !others.denies(call.request.path + id) ? [[id, describe(approval)] as const] : [];
@@ -59,19 +59,19 @@ function describe({ program, use, askedMs, untilMs, decision }: Approval) {
 }
 
 function decide(_mount: BrokerMount, call: WriteCall<typeof fields>): undefined {
-  const { storage, settings, nowMs, fields: given } = call;
+  const { storage, cachedStorage, nowMs, fields: given } = call;
   const { id = "", decision } = given;
-  if (decision !== "allow" && decision !== "deny") refuse("decision: expected allow or deny");
+  if (decision !== "allow" && decision !== "deny") throwInvalidRequest("decision: expected allow or deny");
   const approval = findApproval(storage, id, nowMs);
   if (!approval) throw new VaultError("not_found", "approval request not found or expired");
-  const own = call.otherPaths();
+  const own = call.subRequests();
   const { accessor } = approval.program;
   if (isMadeBy(own, (caller) => caller.accessor === accessor))
     throw new VaultError("permission_denied", "an application cannot decide its own requests", {
       cause: "the token is the application's, or was created by it",
     });
-  const ttlSeconds = given.ttl ?? services.find(settings, approval.use.service)?.approvalTtlSeconds ?? 0;
-  if (ttlSeconds < 0) refuse("ttl must not be negative");
+  const ttlSeconds = given.ttl ?? services.find(cachedStorage, approval.use.service)?.approvalTtlSeconds ?? 0;
+  if (ttlSeconds < 0) throwInvalidRequest("ttl must not be negative");
   const isOnce = ttlSeconds === 0;
   // The one request may come as late as its question.
   const untilMs = isOnce ? approval.untilMs : nowMs + ttlSeconds * 1000;

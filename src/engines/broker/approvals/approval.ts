@@ -3,7 +3,7 @@
 import { encodeHex } from "#lib/base/bytes.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Program, Use } from "../use/use.ts";
 
 export interface Approval {
@@ -37,11 +37,12 @@ export function approvalId(
   return encodeHex(sha256(JSON.stringify([accessor, service, source, host, method, path]))).slice(0, 32);
 }
 
-export function findApproval(storage: ReadView, id: string, nowMs: number): Approval | undefined {
+export function findApproval(storage: ReadStorageView, id: string, nowMs: number): Approval | undefined {
   const found = storage.read(approvalRecord, APPROVAL_FOLDER + id);
   return found && found.untilMs > nowMs ? found : undefined;
 }
 
-export const writeApproval = (storage: View, id: string, approval: Approval): void =>
+export const writeApproval = (storage: StorageView, id: string, approval: Approval): void =>
   storage.write(approvalRecord, APPROVAL_FOLDER + id, approval);
-export const deleteApproval = (storage: View, id: string): void => storage.delete(APPROVAL_FOLDER + id);
+export const deleteApproval = (storage: StorageView, id: string): void =>
+  storage.delete(APPROVAL_FOLDER + id);

@@ -1,5 +1,5 @@
 // Creates the approval request for a use, once, and returns the decision.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import type { Program, Use } from "../use/use.ts";
@@ -21,7 +21,7 @@ type Standing = "allowed" | "allowed once" | { readonly asked: string };
 /** @throws VaultError permission_denied if an approver denied it */
 export async function standingOf(
   { commitPart }: Pick<BrokerMount, "commitPart">,
-  { storage, nowMs, announce, request }: Pick<WriteCall, "storage" | "nowMs" | "announce" | "request">,
+  { storage, nowMs, emitEvent, request }: Pick<WriteCall, "storage" | "nowMs" | "emitEvent" | "request">,
   { program, use, source }: { readonly program: Program; readonly use: Use; readonly source: string },
 ): Promise<Standing> {
   const id = approvalId(program, use, source);
@@ -29,15 +29,16 @@ export async function standingOf(
   const known = (stored?.decision?.usedBy ?? request.id) === request.id ? stored : undefined;
   if (!known) {
     const waiting = await storage.list(APPROVAL_FOLDER, { limit: MAX_APPROVALS });
-    if (waiting.length >= MAX_APPROVALS) refuse(`the mount already has ${MAX_APPROVALS} approval requests`);
+    if (waiting.length >= MAX_APPROVALS)
+      throwInvalidRequest(`the mount already has ${MAX_APPROVALS} approval requests`);
     const pending = waiting.filter((other) => {
       const approval = findApproval(storage, other, nowMs);
       return approval?.program.accessor === program.accessor && !approval.decision;
     });
     if (pending.length >= MAX_PENDING)
-      refuse(`the application already has ${MAX_PENDING} pending approval requests`);
+      throwInvalidRequest(`the application already has ${MAX_PENDING} pending approval requests`);
     writeApproval(storage, id, { program, use, askedMs: nowMs, untilMs: nowMs + QUESTION_MS });
-    announce("broker/approval-asked", { dataPath: `approvals/${id}`, metadata: { service: use.service } });
+    emitEvent("broker/approval-asked", { dataPath: `approvals/${id}`, metadata: { service: use.service } });
   }
   if (!known?.decision) return { asked: id };
   const { decision } = known;

@@ -1,11 +1,11 @@
 // The certificates with which a proxy answers for hosts of services, and the authority that programs trust.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type AuthorityFiles, issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { services } from "../services/service.ts";
 import { isHostOf } from "../use/use.ts";
@@ -16,11 +16,11 @@ const authorityRecord = jsonRecord<AuthorityFiles>("broker-authority", 1);
 const KEY = "authority";
 
 /** It is made when it is first needed. */
-async function authorityOf(settings: View): Promise<AuthorityFiles> {
-  const known = settings.read(authorityRecord, KEY);
+async function authorityOf(cachedStorage: StorageView): Promise<AuthorityFiles> {
+  const known = cachedStorage.read(authorityRecord, KEY);
   if (known) return known;
   const made = await makeAuthority("Coffer broker");
-  settings.write(authorityRecord, KEY, made);
+  cachedStorage.write(authorityRecord, KEY, made);
   return made;
 }
 
@@ -42,8 +42,8 @@ export const certificatePaths = [
     pattern: "ca",
     summary: "The CA certificate that applications trust for the hosts of services.",
     operations: {
-      read: writes(async (_mount, { settings }) => ({
-        data: { certificate: (await authorityOf(settings)).certificatePem },
+      read: writes(async (_mount, { cachedStorage }) => ({
+        data: { certificate: (await authorityOf(cachedStorage)).certificatePem },
       })),
     },
   }),
@@ -54,15 +54,15 @@ export const certificatePaths = [
   }),
 ];
 
-async function makeCertificate(_mount: BrokerMount, call: WriteCall<typeof fields>): Promise<Reply> {
-  const { settings } = call;
+async function makeCertificate(_mount: BrokerMount, call: WriteCall<typeof fields>): Promise<Response> {
+  const { cachedStorage } = call;
   const host = (call.fields.host ?? "").toLowerCase();
-  const isKnown = (await services.list(settings)).some((name) => {
-    const { hosts = [] } = services.find(settings, name) ?? {};
+  const isKnown = (await services.list(cachedStorage)).some((name) => {
+    const { hosts = [] } = services.find(cachedStorage, name) ?? {};
     return isHostOf({ hosts: hosts.map((one) => one.replace(/:\d+$/, "")) }, host);
   });
-  if (!isKnown) refuse("host does not match any service");
-  const authority = await authorityOf(settings);
+  if (!isKnown) throwInvalidRequest("host does not match any service");
+  const authority = await authorityOf(cachedStorage);
   const { certificatePem, keyPem } = await certificateFor(authority, host);
   return {
     data: {

@@ -1,12 +1,12 @@
 // broker/proxy/session and fetch: the proxy shows the token of the program that it serves. Both tokens must
 // allow the use, and neither gets a credential by itself.
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
 import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";
-import type { EntitlingUpdate, OtherPaths } from "#sdk/logical/other-paths.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { EntitlingUpdate, SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { describeService, requireService, type Service } from "../services/service.ts";
 import { type Credential, credentialIn, isStored, requireFields } from "../use/credential.ts";
@@ -39,10 +39,10 @@ export const programPaths = [
   }),
 ];
 
-async function describeSession(mount: BrokerMount, call: ReadCall<typeof sessionFields>): Promise<Reply> {
+async function describeSession(mount: BrokerMount, call: ReadCall<typeof sessionFields>): Promise<Response> {
   const program = await programIn(call);
   const { accessor, name } = programOf(program.caller);
-  const services = await usableServices(mount, call.settings, program);
+  const services = await usableServices(mount, call.cachedStorage, program);
   return {
     data: {
       accessor,
@@ -54,19 +54,19 @@ async function describeSession(mount: BrokerMount, call: ReadCall<typeof session
 }
 
 /** It makes one read itself and writes nothing, so it runs once: each use of the program's token counts. */
-async function fetchCredential(mount: BrokerMount, call: Call): Promise<Reply> {
+async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response> {
   const { name = "", host = "", method = "", path = "" } = call.fields;
   const program = await programIn(call);
   if (call.fields.has_override) requireUnrestricted(program, usePathOf(mount, name), host);
   const use = { path: usePathOf(mount, name), parameters: new Map(Object.entries({ host, method, path })) };
-  const answer = await program.update(use.path, use.parameters).catch((error) => {
+  const result = await program.update(use.path, use.parameters).catch((error) => {
     throw aboutProgram(error);
   });
-  const { approval, ttl } = answer?.data ?? {};
+  const { approval, ttl } = result?.data ?? {};
   if (approval !== undefined)
-    throw refusal(`the request waits for approval ${approval}: an approver must allow it`);
-  const service = requireService(call.settings, name);
-  const lent = await asAuthor(program, service, use);
+    throw rejection(`the request waits for approval ${approval}: an approver must allow it`);
+  const service = requireService(call.cachedStorage, name);
+  const lent = await asDelegator(program, service, use);
   if (isStored(lent, service)) {
     const fields = fieldsIn(lent, service.source, await lent.read(service.source));
     return { data: { ...credentialIn(requireFields(fields), service), ttl } };
@@ -75,54 +75,57 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Reply> {
 }
 
 /** An override can turn a request into any other, so the application's policies must allow them all. */
-function requireUnrestricted(program: OtherPaths, usePath: string, host: string): void {
+function requireUnrestricted(program: SubRequests, usePath: string, host: string): void {
   const anyRequest = new Map(Object.entries({ host, method: ANY_VALUE, path: ANY_VALUE }));
   if (!program.may("update", usePath, anyRequest))
-    throw refusal("the application's policies do not allow a request that overrides its method or path");
+    throw rejection("the application's policies do not allow a request that overrides its method or path");
 }
 
 async function credentialMadeFor(
-  program: OtherPaths,
+  program: SubRequests,
   service: Service,
   { mount, call, use }: { readonly mount: BrokerMount; readonly call: Call; readonly use: EntitlingUpdate },
 ): Promise<Credential> {
   const { accessor, hasCountedUses } = program.caller;
   // The use has changed the token, with which the credential is to end.
-  const paths = await asAuthor(hasCountedUses ? await programIn(call) : program, service, use);
+  const paths = await asDelegator(hasCountedUses ? await programIn(call) : program, service, use);
   const key = `${accessor}/${call.fields.name}`;
   try {
     return await lentCredential({ mount, request: call.request, paths, key }, service);
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "permission_denied") throw error;
-    throw refusal("the application or the author of the service lost access during the request", error.cause);
+    throw rejection(
+      "the application or the author of the service lost access during the request",
+      error.cause,
+    );
   }
 }
 
 /** @throws VaultError permission_denied */
-async function programIn(call: ReadCall<typeof sessionFields>): Promise<OtherPaths> {
+async function programIn(call: ReadCall<typeof sessionFields>): Promise<SubRequests> {
   const { token, address = "" } = call.fields;
   if (!token || token.length === 0 || address === "")
-    refuse("the application's token and address are required");
+    throwInvalidRequest("the application's token and address are required");
   try {
-    return await call.otherPathsOf({ token, address });
+    return await call.subRequestsOf({ token, address });
   } catch (error) {
     throw aboutProgram(error);
   }
 }
 
 /** @throws VaultError permission_denied */
-async function asAuthor(
-  program: OtherPaths,
+async function asDelegator(
+  program: SubRequests,
   { author, source }: Service,
   use: EntitlingUpdate,
-): Promise<OtherPaths> {
+): Promise<SubRequests> {
   try {
     const lent = await program.onBehalfOf(author, use);
     if (lent.may("read", source)) return lent;
   } catch (error) {
     if (!(error instanceof VaultError)) throw error;
   }
-  throw refusal(
+  throw rejection(
     "the author of the service may no longer read its source, or a policy of the client denies it",
   );
 }
@@ -133,11 +136,13 @@ async function asAuthor(
 function aboutProgram(error: unknown): unknown {
   if (!(error instanceof VaultError) || error.code !== "permission_denied") return error;
   const { message, cause } = error;
-  if (message.includes(INVALID_TOKEN)) return refusal("the application's token is not valid here", cause);
+  if (message.includes(INVALID_TOKEN)) return rejection("the application's token is not valid here", cause);
   const isPlain = isPlainDenial(message) || message.includes(PERMISSION_DENIED);
-  return isPlain ? refusal("the application's policies do not allow this use of the service", cause) : error;
+  return isPlain
+    ? rejection("the application's policies do not allow this use of the service", cause)
+    : error;
 }
 
-function refusal(message: string, cause: unknown = message): VaultError {
+function rejection(message: string, cause: unknown = message): VaultError {
   return new VaultError("permission_denied", message, { cause });
 }

@@ -1,7 +1,7 @@
 // broker/proxy/uses: for proxies of version 0.1.0, which cache credentials and report their uses afterward.
 // Each use becomes a separate request, so that it gets its own audit entry.
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { integer, json, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
@@ -39,8 +39,9 @@ const MEMBERS = ["accessor", "host", "method", "path", "status", "time"] as cons
 /** It reads and writes nothing itself, so it runs once. */
 async function reportAll({ path }: BrokerMount, call: ReadCall<typeof listFields>): Promise<undefined> {
   const list = call.fields.uses?.parse();
-  if (!Array.isArray(list) || list.length > MAX_USES) refuse(`uses: expected a list of at most ${MAX_USES}`);
-  const others = call.otherPaths();
+  if (!Array.isArray(list) || list.length > MAX_USES)
+    throwInvalidRequest(`uses: expected a list of at most ${MAX_USES}`);
+  const others = call.subRequests();
   for (const use of list.map(useIn)) {
     const members = MEMBERS.flatMap((name) => (use[name] === undefined ? [] : [[name, use[name]] as const]));
     await others.update(`${path}proxy/uses/${use.service}`, new Map(members));
@@ -52,12 +53,12 @@ function useIn(given: unknown): Readonly<Record<string, string>> {
     typeof given === "object" && given && !(given instanceof RawJson) ? given : {},
   );
   const texts = Object.fromEntries(members.map(([name, value]) => [name, String(value)]));
-  if (!/^[^/]+$/.test(texts.service ?? "")) refuse("uses: each use needs a service");
+  if (!/^[^/]+$/.test(texts.service ?? "")) throwInvalidRequest("uses: each use needs a service");
   return texts;
 }
 
 function reportOne(_mount: BrokerMount, { storage, fields }: WriteCall<typeof useFields>): undefined {
   const { name: service = "", accessor = "", host = "", method = "", path = "", status = 0 } = fields;
-  if (!/^[\w.-]+$/.test(accessor)) refuse("accessor is required");
+  if (!/^[\w.-]+$/.test(accessor)) throwInvalidRequest("accessor is required");
   noteUse(storage, { accessor, name: "", entityId: "" }, { service, host, method, path, status });
 }

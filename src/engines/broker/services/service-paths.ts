@@ -1,5 +1,5 @@
 // broker/services/:name, and what is known of services without any setting
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -31,7 +31,7 @@ export const servicePaths = [
   namesPath<BrokerMount>({
     pattern: "services",
     summary: "Names of all services.",
-    list: ({ settings, fields }) => services.list(settings, fields),
+    list: ({ cachedStorage, fields }) => services.list(cachedStorage, fields),
   }),
   definePath<BrokerMount>()(serviceFields, {
     pattern: "services/:name",
@@ -39,15 +39,15 @@ export const servicePaths = [
     summary: "An API that applications use without seeing its credential.",
     description:
       "Tokens with update on `use/NAME` can send requests to the service through a proxy, which inserts the credential. Writing a service requires read access to its source, and the service works only while its last writer keeps that access.",
-    exists: (_mount, call) => services.has(call.settings, nameOf(call)),
-    storedSource: (_mount, call) => services.find(call.settings, nameOf(call))?.source,
+    exists: (_mount, call) => services.has(call.cachedStorage, nameOf(call)),
+    storedSource: (_mount, call) => services.find(call.cachedStorage, nameOf(call))?.source,
     operations: {
       read: reads((_mount, call) => {
-        const service = services.find(call.settings, nameOf(call));
+        const service = services.find(call.cachedStorage, nameOf(call));
         return service && { data: { ...serviceSettings.describe(service), author: service.author.name } };
       }),
       update: writes(saveService, { summary: "Create a service, or update the given settings." }),
-      delete: writes((_mount, call) => void services.delete(call.settings, nameOf(call)), {
+      delete: writes((_mount, call) => void services.delete(call.cachedStorage, nameOf(call)), {
         summary: "Delete a service. Dynamic credentials are revoked with the tokens of their applications.",
       }),
     },
@@ -62,14 +62,14 @@ const ANYWHERE_IN_PATH =
   "Applications can put the credential anywhere in a path, where the API might store it. To prevent this, set place_format to a path prefix such as /hooks/{credential}/";
 
 async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFields>): Promise<undefined> {
-  const { settings, fields: sent } = call;
-  const before: Settings = services.find(settings, nameOf(call)) ?? serviceSettings.first;
+  const { cachedStorage, fields: sent } = call;
+  const before: Settings = services.find(cachedStorage, nameOf(call)) ?? serviceSettings.first;
   const service = serviceSettings.after(withTemplate(before, sent.template), sent);
   requireBounded(sent);
   requireWhole(service);
-  const others = call.otherPaths();
+  const others = call.subRequests();
   if (NO_SOURCES.includes(others.mountOf(service.source)?.type ?? ""))
-    refuse(
+    throwInvalidRequest(
       "source: cubbyhole/, identity/, sys/ and auth/token/ cannot be sources, since they depend on the caller",
     );
   const credential = await storedCredential(others, service);
@@ -84,7 +84,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   const placeholder = service.placeholder || placeholderOf(start?.start, length);
   if (!others.outlivesToken({ gives: { paths: [service.source], capabilities: ["read"] } }))
     call.warn(TOKEN_BOUND);
-  services.write(settings, nameOf(call), { ...service, placeholder, author: others.giver() });
+  services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
 }
 
 /** A template that is new to the service takes the place of what was set. */
@@ -103,11 +103,11 @@ const MAX_LENGTHS = { hosts: 261, methods: 20, paths: 8192, approve: 8192, allow
 function requireBounded(sent: Call["fields"]): void {
   for (const [field, longest] of Object.entries(MAX_LENGTHS)) {
     const rules = sent[field as keyof typeof MAX_LENGTHS] ?? [];
-    if (rules.length > MAX_RULES) refuse(`${field}: at most ${MAX_RULES} entries`);
+    if (rules.length > MAX_RULES) throwInvalidRequest(`${field}: at most ${MAX_RULES} entries`);
     if (rules.some((rule) => rule.length > longest))
-      refuse(`${field}: an entry has at most ${longest} characters`);
+      throwInvalidRequest(`${field}: an entry has at most ${longest} characters`);
     if (rules.join("").length > MAX_TOTAL_LENGTH)
-      refuse(`${field}: at most ${MAX_TOTAL_LENGTH} characters in total`);
+      throwInvalidRequest(`${field}: at most ${MAX_TOTAL_LENGTH} characters in total`);
   }
 }
 
@@ -115,10 +115,10 @@ function requireBounded(sent: Call["fields"]): void {
 const ODD_PARTS: readonly string[] = ["", ".", ".."];
 
 function requireWhole({ hosts, source, place, placeName }: Settings): void {
-  if (hosts.length === 0) refuse("hosts is required");
-  if (source === "") refuse("source is required: the path of the credential");
+  if (hosts.length === 0) throwInvalidRequest("hosts is required");
+  if (source === "") throwInvalidRequest("source is required: the path of the credential");
   if (source.split("/").some((part) => ODD_PARTS.includes(part)))
-    refuse("source: expected a path with its mount, such as secret/data/github");
+    throwInvalidRequest("source: expected a path with its mount, such as secret/data/github");
   if (place === "query" && placeName === "")
-    refuse("place_name is required: the name of the query parameter");
+    throwInvalidRequest("place_name is required: the name of the query parameter");
 }

@@ -2,14 +2,14 @@
 // and where it is kept.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pathProblem } from "#lib/base/request-pattern.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { Delegator } from "#sdk/logical/delegator.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
-import type { Giver } from "#sdk/logical/giver.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
 
 const HOST = /^(\*\.[a-z0-9-]+\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?$/;
@@ -24,7 +24,10 @@ export const serviceFields = {
   template: setting(
     "template",
     text("Template that supplies default settings, such as github. `LIST templates` lists them."),
-    { take: (name) => (name === "" || Object.hasOwn(TEMPLATES, name) ? name : refuse("template: unknown")) },
+    {
+      take: (name) =>
+        name === "" || Object.hasOwn(TEMPLATES, name) ? name : throwInvalidRequest("template: unknown"),
+    },
   ),
   hosts: setting(
     "hosts",
@@ -60,7 +63,9 @@ export const serviceFields = {
     {
       first: "header" as Place,
       take: (place) =>
-        PLACES.includes(place || "header") ? ((place || "header") as Place) : refuse("place: unknown"),
+        PLACES.includes(place || "header")
+          ? ((place || "header") as Place)
+          : throwInvalidRequest("place: unknown"),
     },
   ),
   place_name: setting("placeName", text("Name of the header or query parameter. Default: Authorization.")),
@@ -73,7 +78,7 @@ export const serviceFields = {
       take: (format) =>
         format === "" || format.includes(CREDENTIAL)
           ? format
-          : refuse(`place_format must contain ${CREDENTIAL}`),
+          : throwInvalidRequest(`place_format must contain ${CREDENTIAL}`),
     },
   ),
   username: setting("username", text("Username for Basic authentication.")),
@@ -84,7 +89,9 @@ export const serviceFields = {
     ),
     {
       take: (given) =>
-        /^[\x21-\x7e]*$/.test(given) ? given : refuse("placeholder: expected printable ASCII without spaces"),
+        /^[\x21-\x7e]*$/.test(given)
+          ? given
+          : throwInvalidRequest("placeholder: expected printable ASCII without spaces"),
     },
   ),
   variables: setting(
@@ -120,14 +127,14 @@ export const serviceSettings = settingsOf(serviceFields);
 export type Settings = SettingsOf<typeof serviceFields>;
 export interface Service extends Settings {
   /** Who has written it last. */
-  readonly author: Giver;
+  readonly author: Delegator;
 }
 
 export const services = serviceSettings.storedIn<Service>("service/", "broker-service");
 
 /** @throws VaultError not_found */
-export function requireService(settings: ReadView, name: string): Service {
-  const service = services.find(settings, name);
+export function requireService(cachedStorage: ReadStorageView, name: string): Service {
+  const service = services.find(cachedStorage, name);
   if (!service) throw new VaultError("not_found", "service not found");
   return service;
 }
@@ -144,7 +151,9 @@ export function describeService(service: Service): JsonObject {
 function requirePathRule(rule: string): string {
   // Rules are decoded, so these characters stand for their escapes.
   const problem = pathProblem(rule.replace(/[#?]/g, encodeURIComponent));
-  return problem === undefined ? rule : refuse(`paths: a path ${problem}; expected paths such as /repos/*`);
+  return problem === undefined
+    ? rule
+    : throwInvalidRequest(`paths: a path ${problem}; expected paths such as /repos/*`);
 }
 
 /** Stored as given, since `parseCidrs` drops a prefix of full length. */
@@ -156,13 +165,14 @@ function requireNetworks(networks: readonly string[]): readonly string[] {
 /** A rule that can never match would let requests pass without approval. */
 function requireApprovalRule(rule: string): string {
   const [, path] = /^(?:(?:\*|[\w-]+) +)?(\/\S*)$/.exec(rule) ?? [];
-  if (path === undefined) refuse("approve: expected one method and a path, such as POST /merges");
+  if (path === undefined)
+    throwInvalidRequest("approve: expected one method and a path, such as POST /merges");
   const segments = path.replace(/\*$/, "").split("/");
   if (segments.some((segment) => segment !== "*" && segment.includes("*")) || path.endsWith("**"))
-    refuse("approve: * must be a whole path segment, or the last character");
+    throwInvalidRequest("approve: * must be a whole path segment, or the last character");
   return rule;
 }
 
-function allMatch(texts: readonly string[], form: RegExp, refusal: string): readonly string[] {
-  return texts.every((one) => form.test(one)) ? texts : refuse(refusal);
+function allMatch(texts: readonly string[], form: RegExp, rejection: string): readonly string[] {
+  return texts.every((one) => form.test(one)) ? texts : throwInvalidRequest(rejection);
 }

@@ -1,10 +1,10 @@
 // The credential of a service: what it is among the fields of its source, and how long it is used.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn, type SecretFields } from "#sdk/framework/secret-fields.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Settings } from "../services/service.ts";
 
 /** As the proxy gets it: `credential`, or the parts of a key of AWS. */
@@ -13,7 +13,7 @@ export type Credential = JsonObject;
 type Sourced = Pick<Settings, "source" | "sourceField" | "place">;
 
 /** Whether it lies there. Otherwise each read makes a new one. */
-export function isStored(others: Pick<OtherPaths, "mountOf">, { source }: Sourced): boolean {
+export function isStored(others: Pick<SubRequests, "mountOf">, { source }: Sourced): boolean {
   return isKvType(others.mountOf(source)?.type);
 }
 
@@ -22,7 +22,7 @@ export function isStored(others: Pick<OtherPaths, "mountOf">, { source }: Source
  * yet
  */
 export async function storedCredential(
-  others: OtherPaths,
+  others: SubRequests,
   service: Sourced,
 ): Promise<{ readonly text: string } | "nothing" | undefined> {
   if (!others.mountOf(service.source)) return "nothing";
@@ -38,10 +38,10 @@ export function credentialIn(fields: SecretFields, { sourceField, place }: Sourc
   if (place === "aws") return keyOfAws(fields);
   const names = Object.keys(fields);
   const name = sourceField || (names.length === 1 ? names[0] : undefined);
-  if (name === undefined) refuse("source_field is required: the source has multiple fields");
+  if (name === undefined) throwInvalidRequest("source_field is required: the source has multiple fields");
   const value = Object.hasOwn(fields, name) ? fields[name] : undefined;
   if (typeof value !== "string" || withoutLineEnd(value) === "")
-    refuse("source_field does not name a non-empty string in the source");
+    throwInvalidRequest("source_field does not name a non-empty string in the source");
   return { credential: withoutLineEnd(value) };
 }
 
@@ -52,7 +52,7 @@ function withoutLineEnd(value: string): string {
 
 function keyOfAws({ access_key, secret_key, session_token }: SecretFields): Credential {
   if (typeof access_key !== "string" || typeof secret_key !== "string")
-    refuse("the source has no access_key and secret_key");
+    throwInvalidRequest("the source has no access_key and secret_key");
   return {
     access_key: withoutLineEnd(access_key),
     secret_key: withoutLineEnd(secret_key),

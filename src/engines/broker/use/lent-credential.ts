@@ -4,10 +4,10 @@
 
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
-import type { Obtained, OtherPaths } from "#sdk/logical/other-paths.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
+import type { Obtained, SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import type { Service } from "../services/service.ts";
 import { type Credential, credentialIn, requireFields } from "./credential.ts";
@@ -25,7 +25,7 @@ interface Lent {
 const lentRecord = jsonRecord<Lent>("broker-lent", 1);
 export const LENT_FOLDER = "lent/";
 
-export function findLent(storage: ReadView, key: string, nowMs: number): Lent | undefined {
+export function findLent(storage: ReadStorageView, key: string, nowMs: number): Lent | undefined {
   const found = storage.read(lentRecord, LENT_FOLDER + key);
   return found && found.untilMs > nowMs ? found : undefined;
 }
@@ -38,7 +38,7 @@ export interface Borrower {
   readonly mount: BrokerMount;
   readonly request: Pick<Request, "remainingMs">;
   /** Of the program, as the author of the service may read. */
-  readonly paths: OtherPaths;
+  readonly paths: SubRequests;
   /** Names the program and the service. */
   readonly key: string;
 }
@@ -79,14 +79,14 @@ async function claim(
 
 async function make({ mount, key, paths }: Borrower, service: Service): Promise<Credential> {
   const { source, sourceField } = service;
-  const change = (work: (storage: View, nowMs: number) => void) =>
+  const change = (work: (storage: StorageView, nowMs: number) => void) =>
     mount.commitPart(({ storage, nowMs }) => work(storage, nowMs));
   const withdraw = () => change((storage) => storage.delete(LENT_FOLDER + key));
   let obtained: Obtained;
   let credential: Credential;
   try {
     obtained = await paths.obtain(source);
-    credential = credentialIn(requireFields(fieldsIn(paths, source, obtained.reply)), service);
+    credential = credentialIn(requireFields(fieldsIn(paths, source, obtained.response)), service);
   } catch (error) {
     await withdraw();
     throw error;

@@ -1,6 +1,7 @@
 // Which services somebody may use: those whose `use/NAME` his policies let him update.
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { type Service, services } from "../services/service.ts";
 
@@ -8,12 +9,14 @@ export const usePathOf = ({ path }: BrokerMount, service: string): string => `${
 
 export async function usableServices(
   mount: BrokerMount,
-  settings: ReadView,
-  his: Pick<OtherPaths, "may">,
+  cachedStorage: ReadStorageView,
+  his: Pick<SubRequests, "may">,
 ): Promise<[name: string, service: Service][]> {
-  const names = (await services.list(settings)).filter((name) => his.may("update", usePathOf(mount, name)));
+  const names = (await services.list(cachedStorage)).filter((name) =>
+    his.may("update", usePathOf(mount, name)),
+  );
   return names.flatMap((name) => {
-    const service = services.find(settings, name);
+    const service = services.find(cachedStorage, name);
     return service ? [[name, service] as [string, Service]] : [];
   });
 }

@@ -1,11 +1,11 @@
 // broker/use/:name, on which a policy says who may use a service. It decides and never answers with a
 // credential.
 import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { standingOf } from "../approvals/ask.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { requireService } from "../services/service.ts";
@@ -50,7 +50,7 @@ export const usePaths = [
     summary: "The services that the caller may use, with their placeholders.",
     operations: {
       read: reads(async (mount, call) => {
-        const services = await usableServices(mount, call.settings, call.otherPaths());
+        const services = await usableServices(mount, call.cachedStorage, call.subRequests());
         const shown = services.map(([name, { hosts, place, placeholder, variables }]) => [
           name,
           { hosts, placeholder, variables, place },
@@ -66,14 +66,15 @@ export const usePaths = [
   }),
 ];
 
-async function decideUse(mount: BrokerMount, call: WriteCall<typeof useFields>): Promise<Reply> {
-  const { caller, fields, settings, storage, nowMs } = call;
+async function decideUse(mount: BrokerMount, call: WriteCall<typeof useFields>): Promise<Response> {
+  const { caller, fields, cachedStorage, storage, nowMs } = call;
   const { name: service = "", host = "", method: given = "", path = "" } = fields;
   const program = programOf(caller);
   const use = { service, host, method: given.toUpperCase(), path };
-  if (host === "" || given === "" || path === "") refuse("host, method and path are required");
-  if (!/^[\w-]{1,32}$/.test(given)) refuse("method must be an HTTP method of at most 32 characters");
-  const wanted = requireService(settings, service);
+  if (host === "" || given === "" || path === "") throwInvalidRequest("host, method and path are required");
+  if (!/^[\w-]{1,32}$/.test(given))
+    throwInvalidRequest("method must be an HTTP method of at most 32 characters");
+  const wanted = requireService(cachedStorage, service);
   requireAllowedUse(wanted, use);
   const standing = namesRequest(wanted.approve, use)
     ? await standingOf(mount, call, { program, use, source: wanted.source })

@@ -1,7 +1,7 @@
 // One use of a service by a program, and whether the service allows it.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { Caller } from "#sdk/logical/request.ts";
 import type { Settings } from "../services/service.ts";
 
@@ -31,7 +31,7 @@ const REMEMBERED_SECONDS = 10;
 export function programOf(caller: Caller | undefined): Program {
   if (!caller) throw permissionDenied("no token");
   if (caller.tokenType === "batch")
-    refuse(
+    throwInvalidRequest(
       "a batch token has no accessor for tracking and revoking its uses: give the application a service token",
     );
   const { accessor, displayName: name, entityId } = caller;
@@ -45,12 +45,12 @@ export function rememberedSeconds({ expiresAtMs }: Caller, nowMs: number): numbe
 
 /** @throws VaultError permission_denied */
 export function requireAllowedUse(service: Settings, use: Use): void {
-  if (!isHostOf(service, use.host)) throw refusal("the service does not allow this host");
+  if (!isHostOf(service, use.host)) throw rejection("the service does not allow this host");
   const path = pathToCheck(service, use.path);
   const problem = pathProblem(path);
-  if (problem !== undefined) throw refusal(`the path ${problem}`);
+  if (problem !== undefined) throw rejection(`the path ${problem}`);
   if (!allowsRequest(service, { ...use, path }))
-    throw refusal("the service does not allow this method and path");
+    throw rejection("the service does not allow this method and path");
 }
 
 const MAX_HOST_LENGTH = 253;
@@ -64,6 +64,6 @@ export function isHostOf({ hosts }: Pick<Settings, "hosts">, given: string): boo
   return host !== "" && hosts.some((pattern) => matchesHost(pattern, { host, port: Number(port) }));
 }
 
-function refusal(reason: string): VaultError {
+function rejection(reason: string): VaultError {
   return new VaultError("permission_denied", reason, { cause: reason });
 }

@@ -3,8 +3,8 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Program, Use } from "./use.ts";
 
 interface Used extends Use {
@@ -25,7 +25,7 @@ const TRUNCATED = `The list is truncated to ${MAX_SHOWN} entries. The audit log 
 const dayOf = (ms: number) => `${new Date(ms).toISOString().slice(0, 10)}/`;
 
 export function noteUse(
-  storage: View,
+  storage: StorageView,
   program: Program,
   { status = 0, ...use }: Use & { status?: number },
 ): void {
@@ -38,7 +38,7 @@ export function noteUse(
 }
 
 /** The newest days first, and of each day the newest. */
-export async function listUses(storage: ReadView): Promise<Reply> {
+export async function listUses(storage: ReadStorageView): Promise<Response> {
   const shown: JsonObject[] = [];
   for (const day of (await storage.list(FOLDER)).reverse()) {
     const keys = await storage.scan(FOLDER + day, { after: "", limit: MAX_SHOWN + 1 - shown.length });

@@ -4,32 +4,32 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
-import type { Grantee, OtherPaths } from "#sdk/logical/other-paths.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import type { ClientCredential, SubRequests } from "#sdk/logical/sub-requests.ts";
 import { accessKeysOf, applications } from "../applications/application.ts";
 import { findDefinition, findPublic, findSpelling } from "../namespaces/definition.ts";
 import type { ConfigMount } from "../place.ts";
 
-type ClientCall = Pick<ReadCall, "request" | "settings" | "otherPathsOf">;
+type ClientCall = Pick<ReadCall, "request" | "cachedStorage" | "subRequestsOf">;
 
 /** @returns undefined when nobody may ask so */
-async function granteeOf(
+async function credentialOf(
   { path, namespacePath, wallMs }: ConfigMount,
-  { request, settings }: ClientCall,
+  { request, cachedStorage }: ClientCall,
   application: string,
-): Promise<Grantee | undefined> {
+): Promise<ClientCredential | undefined> {
   const signed = signedRequest(request, { folder: `/v1/${namespacePath}${path}apollo`, wallMs: wallMs() });
-  const names = signed ? await accessKeysOf(application).list(settings) : [];
-  let found: Grantee | undefined;
+  const names = signed ? await accessKeysOf(application).list(cachedStorage) : [];
+  let found: ClientCredential | undefined;
   for (const name of names) {
-    const key = accessKeysOf(application).find(settings, name);
+    const key = accessKeysOf(application).find(cachedStorage, name);
     if (key && !key.isDisabled && signed?.isSignedWith(key.secret))
       found = { name: `apollo-${application}-${name}`, policies: key.policies };
   }
-  const { anonymousPolicies: policies = [] } = applications.find(settings, application) ?? {};
+  const { anonymousPolicies: policies = [] } = applications.find(cachedStorage, application) ?? {};
   // Anybody could leave a wrong signature out, so it takes nothing away.
   return found ?? (policies.length > 0 ? { name: `apollo-${application}`, policies } : undefined);
 }
@@ -39,28 +39,29 @@ export async function forClient(
   mount: ConfigMount,
   call: ClientCall,
   application: string,
-  answer: (paths: OtherPaths) => Promise<Reply | undefined>,
-): Promise<Reply> {
-  const grantee = await granteeOf(mount, call, application);
-  if (!grantee)
-    return refusal(
+  respond: (paths: SubRequests) => Promise<Response | undefined>,
+): Promise<Response> {
+  const credential = await credentialOf(mount, call, application);
+  if (!credential)
+    return rejection(
       401,
       "the request is not signed by an access key of the application, or its time is wrong",
     );
   try {
     return (
-      (await answer(await call.otherPathsOf(grantee))) ?? refusal(404, "nothing has been released there")
+      (await respond(await call.subRequestsOf(credential))) ??
+      rejection(404, "nothing has been released there")
     );
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "permission_denied") throw error;
-    return refusal(
+    return rejection(
       401,
       error.message.includes("${secret:") ? error.message : "the policies of the access key do not allow it",
     );
   }
 }
 
-function refusal(status: number, message: string): Reply {
+function rejection(status: number, message: string): Response {
   return {
     status,
     raw: { contentType: "application/json", body: utf8(`${JSON.stringify({ status, message })}\n`) },
@@ -75,10 +76,10 @@ export function withoutProperties(name: string): string {
 }
 
 /** The name as it is stored; that of the client, if there is no such namespace. */
-export function storedName(settings: ReadView, application: string, given: string): string {
+export function storedName(cachedStorage: ReadStorageView, application: string, given: string): string {
   const name = withoutProperties(given);
-  if (findDefinition(settings, { application, name })) return name;
-  return findSpelling(settings, { application, name }) ?? findPublic(settings, name)?.name ?? name;
+  if (findDefinition(cachedStorage, { application, name })) return name;
+  return findSpelling(cachedStorage, { application, name }) ?? findPublic(cachedStorage, name)?.name ?? name;
 }
 
 /** Names in lower case. */

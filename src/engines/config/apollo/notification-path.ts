@@ -1,18 +1,24 @@
 // <mount>/apollo/notifications/v2: long polling. A client tells which changes it knows, and waits.
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import { clustersFor } from "../effective/layers.ts";
 import { dataPathOf } from "../effective/resolve.ts";
 import { DEFAULT_CLUSTER, type Definition, lineageOf } from "../namespaces/definition.ts";
 import type { ConfigMount } from "../place.ts";
 import { findHead, type Head } from "../releases/stored-release.ts";
 import { forClient, SIGNATURE_HEADERS, storedName, withoutProperties } from "./client.ts";
-import { DEFERRED, type NodesWanted, type Notification, type Poll, type Watched } from "./deferred-answer.ts";
+import {
+  DEFERRED,
+  type NodesWanted,
+  type Notification,
+  type Poll,
+  type Watched,
+} from "./deferred-response.ts";
 
 const fields = {
   appId: text("Name of the application."),
@@ -33,12 +39,12 @@ export const notificationPath = definePath<ConfigMount>()(fields, {
   summary: "Long-poll for settings changes (Apollo client API).",
   operations: {
     read: reads((mount, call) =>
-      forClient(mount, call, call.fields.appId ?? "", async (paths) => answer(mount, call, paths)),
+      forClient(mount, call, call.fields.appId ?? "", async (paths) => respond(mount, call, paths)),
     ),
   },
 });
 
-function answer(mount: ConfigMount, call: Call, paths: OtherPaths): Reply {
+function respond(mount: ConfigMount, call: Call, paths: SubRequests): Response {
   const news: Notification[] = [];
   const watched: Record<string, Watched> = {};
   const known: Record<string, number> = {};
@@ -70,11 +76,11 @@ function answer(mount: ConfigMount, call: Call, paths: OtherPaths): Reply {
 function knownTo({ notifications = "" }: Call["fields"]): ReadonlyMap<string, number> {
   const known = new Map<string, number>();
   for (const { namespaceName: name, notificationId: id } of listIn(notifications)) {
-    if (typeof name !== "string" || !Number.isSafeInteger(id)) refuseForm();
+    if (typeof name !== "string" || !Number.isSafeInteger(id)) rejectForm();
     if (name !== "") known.set(withoutProperties(name), id as number);
   }
-  if (known.size === 0) refuseForm();
-  if (known.size > MAX_NAMESPACES) refuse(`notifications: at most ${MAX_NAMESPACES} namespaces`);
+  if (known.size === 0) rejectForm();
+  if (known.size > MAX_NAMESPACES) throwInvalidRequest(`notifications: at most ${MAX_NAMESPACES} namespaces`);
   return known;
 }
 
@@ -85,11 +91,13 @@ function listIn(json: string): readonly Partial<Record<"namespaceName" | "notifi
   } catch {
     // Refused like all that is no such list.
   }
-  return refuseForm();
+  return rejectForm();
 }
 
-function refuseForm(): never {
-  refuse('notifications: expected a list such as [{"namespaceName": "application", "notificationId": -1}]');
+function rejectForm(): never {
+  throwInvalidRequest(
+    'notifications: expected a list such as [{"namespaceName": "application", "notificationId": -1}]',
+  );
 }
 
 interface NamespaceState {
@@ -102,14 +110,14 @@ interface NamespaceState {
 /** @returns undefined when the client may not read it */
 function stateOf(
   { path: mountPath }: ConfigMount,
-  { settings, fields: { appId = "", cluster = "", dataCenter = "" } }: Call,
+  { cachedStorage, fields: { appId = "", cluster = "", dataCenter = "" } }: Call,
   given: string,
-  others: OtherPaths,
+  others: SubRequests,
 ): NamespaceState | undefined {
-  const name = storedName(settings, appId, given);
+  const name = storedName(cachedStorage, appId, given);
   const mayRead = (one: string) => others.may("read", `${mountPath}data/${appId}/${one}/${name}`);
   if (!mayRead(cluster)) return undefined;
-  const lineage = lineageOf(settings, { application: appId, name });
+  const lineage = lineageOf(cachedStorage, { application: appId, name });
   const clusters = clustersFor(cluster, dataCenter !== "" && mayRead(dataCenter) ? dataCenter : "");
   const details: Record<string, number> = {};
   const paths = new Map<string, number | undefined>();
@@ -118,7 +126,7 @@ function stateOf(
     for (const one of clusters) paths.set(`${mountPath}data/${appId}/${one}/${name}`, 0);
   for (const definition of lineage) {
     for (const one of clusters) {
-      const head = findHead(settings, { definition, cluster: one });
+      const head = findHead(cachedStorage, { definition, cluster: one });
       const last = lastOf(definition, one, head);
       paths.set(`${mountPath}data/${definition.application}/${one}/${definition.name}`, last);
       if (head) details[`${definition.application}+${one}+${definition.name}`] = last;

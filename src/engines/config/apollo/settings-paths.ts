@@ -3,10 +3,10 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { writeProperties } from "#lib/base/properties.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import { CONTENT, type Format } from "../namespaces/format.ts";
 import { type ConfigMount, placeFields } from "../place.ts";
 import { forClient, SIGNATURE_HEADERS, storedName } from "./client.ts";
@@ -40,7 +40,7 @@ const TYPES: Readonly<Record<Format, string>> = {
   xml: "application/xml",
 };
 
-type Write = (settings: Settings, call: Call) => Reply;
+type Write = (settings: Settings, call: Call) => Response;
 
 const FORMS: readonly (readonly [folder: string, summary: string, write: Write])[] = [
   ["configs", "Settings for Apollo's clients.", configOf],
@@ -68,20 +68,20 @@ export const settingsPaths = FORMS.map(([folder, summary, write]) =>
 
 async function readSettings(
   { path }: ConfigMount,
-  { settings, fields: given }: Call,
-  paths: OtherPaths,
+  { cachedStorage, fields: given }: Call,
+  paths: SubRequests,
 ): Promise<Settings | undefined> {
   const { application = "", cluster = "", namespace = "", ip, label, dataCenter } = given;
   const parameters = Object.entries({ ip, label, data_center: dataCenter }).filter(([, value]) => value);
-  const name = storedName(settings, application, namespace);
-  const reply = await paths.read(
+  const name = storedName(cachedStorage, application, namespace);
+  const response = await paths.read(
     `${path}data/${application}/${cluster}/${name}`,
     new Map(parameters as [string, Parameter][]),
   );
-  return reply?.data as unknown as Settings | undefined;
+  return response?.data as unknown as Settings | undefined;
 }
 
-function configOf({ data, metadata }: Settings, { fields: given }: Call): Reply {
+function configOf({ data, metadata }: Settings, { fields: given }: Call): Response {
   const { application, cluster, namespace, releaseKey } = given;
   if (releaseKey === metadata.key) return { status: 304 };
   const own = metadata.releases.find((release) => release.application === application);
@@ -95,10 +95,10 @@ function configOf({ data, metadata }: Settings, { fields: given }: Call): Reply 
   return file("json", JSON.stringify(config));
 }
 
-function rawOf({ data, metadata: { format } }: Settings): Reply {
+function rawOf({ data, metadata: { format } }: Settings): Response {
   return file(format, format === "properties" ? writeProperties(data) : (data[CONTENT] ?? ""));
 }
 
-function file(format: Format, content: string): Reply {
+function file(format: Format, content: string): Response {
   return { raw: { contentType: `${TYPES[format]};charset=UTF-8`, body: utf8(content) } };
 }

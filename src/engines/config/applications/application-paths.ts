@@ -1,13 +1,13 @@
 // <mount>/apps: applications.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { givenPolicies } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { forgetClusters, listDefinitions } from "../namespaces/definition.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
 import { accessKeysOf, applications, MAX_KEYS, requireApplication } from "./application.ts";
@@ -26,14 +26,17 @@ export const applicationPaths = [
     pattern: "apps",
     summary: "Names of all applications.",
     operations: {
-      list: reads(async (_mount, { settings }) => ({ data: { keys: await applications.list(settings) } })),
+      list: reads(async (_mount, { cachedStorage }) => ({
+        data: { keys: await applications.list(cachedStorage) },
+      })),
     },
   }),
   definePath<ConfigMount>()(fields, {
     pattern: "apps/:application",
     takesBounds: true,
     summary: "An application.",
-    exists: (_mount, { settings, fields: { application = "" } }) => applications.has(settings, application),
+    exists: (_mount, { cachedStorage, fields: { application = "" } }) =>
+      applications.has(cachedStorage, application),
     operations: {
       read: reads(readApplication, { summary: "Read an application." }),
       update: writes(changeApplication, { summary: "Create an application, or change the given settings." }),
@@ -44,8 +47,8 @@ export const applicationPaths = [
   }),
 ];
 
-function readApplication(_mount: ConfigMount, call: ReadCall<typeof fields>): Reply | undefined {
-  const application = applications.find(call.settings, call.fields.application ?? "");
+function readApplication(_mount: ConfigMount, call: ReadCall<typeof fields>): Response | undefined {
+  const application = applications.find(call.cachedStorage, call.fields.application ?? "");
   if (!application) return undefined;
   return {
     data: {
@@ -58,33 +61,33 @@ function readApplication(_mount: ConfigMount, call: ReadCall<typeof fields>): Re
 }
 
 function changeApplication(_mount: ConfigMount, call: WriteCall<typeof fields>): undefined {
-  const { settings, nowMs } = call;
+  const { cachedStorage, nowMs } = call;
   const { application = "", description, anonymous_policies: policies } = call.fields;
-  const before = applications.find(settings, application);
-  applications.write(settings, requireName("application", application), {
+  const before = applications.find(cachedStorage, application);
+  applications.write(cachedStorage, requireName("application", application), {
     description: requireComment("description", description ?? before?.description ?? ""),
     anonymousPolicies: policies ? grantablePolicies(policies) : (before?.anonymousPolicies ?? []),
     createdMs: before?.createdMs ?? nowMs,
     updatedMs: nowMs,
   });
-  call.announce("config/application-write");
+  call.emitEvent("config/application-write");
 }
 
 async function removeApplication(_mount: ConfigMount, call: WriteCall<typeof fields>): Promise<undefined> {
-  const { settings } = call;
+  const { cachedStorage } = call;
   const { application = "" } = call.fields;
-  if (!applications.find(settings, application)) return;
-  const [namespace] = await listDefinitions(settings, application, 1);
+  if (!applications.find(cachedStorage, application)) return;
+  const [namespace] = await listDefinitions(cachedStorage, application, 1);
   if (namespace !== undefined) {
-    refuse(
+    throwInvalidRequest(
       `the application still has namespaces, such as ${namespace}: delete namespaces/${application}/… first`,
     );
   }
   const keys = accessKeysOf(application);
-  for (const name of await keys.list(settings)) keys.delete(settings, name);
-  await forgetClusters(settings, application);
-  applications.delete(settings, application);
-  call.announce("config/application-delete");
+  for (const name of await keys.list(cachedStorage)) keys.delete(cachedStorage, name);
+  await forgetClusters(cachedStorage, application);
+  applications.delete(cachedStorage, application);
+  call.emitEvent("config/application-delete");
 }
 
 // <mount>/access-keys/:application: keys with which Apollo clients sign their requests.
@@ -111,7 +114,7 @@ export const accessKeyPaths = [
     summary: "Names of an application's access keys.",
     operations: {
       list: reads(async (_mount, call) => ({
-        data: { keys: await accessKeysOf(call.fields.application ?? "").list(call.settings) },
+        data: { keys: await accessKeysOf(call.fields.application ?? "").list(call.cachedStorage) },
       })),
     },
   }),
@@ -127,15 +130,15 @@ export const accessKeyPaths = [
       read: reads(readAccessKey, { summary: "Read a key without its secret." }),
       update: writes(changeAccessKey, { summary: "Create a key, or change the given settings." }),
       delete: writes((_mount, call) => {
-        accessKeysOf(call.fields.application ?? "").delete(call.settings, call.fields.key ?? "");
-        call.announce("config/access-key-delete");
+        accessKeysOf(call.fields.application ?? "").delete(call.cachedStorage, call.fields.key ?? "");
+        call.emitEvent("config/access-key-delete");
       }),
     },
   }),
 ];
 
-function keyOf({ settings, fields: { application = "", key = "" } }: Call) {
-  return accessKeysOf(application).find(settings, key);
+function keyOf({ cachedStorage, fields: { application = "", key = "" } }: Call) {
+  return accessKeysOf(application).find(cachedStorage, key);
 }
 
 /** Disabling a key gives nobody access, and must stay possible when the key has leaked. */
@@ -143,7 +146,7 @@ function onlyDisables({ fields: { disabled, secret } }: Call): boolean {
   return disabled === true && !secret;
 }
 
-function readAccessKey(_mount: ConfigMount, call: Call): Reply | undefined {
+function readAccessKey(_mount: ConfigMount, call: Call): Response | undefined {
   const key = keyOf(call);
   if (!key) return undefined;
   const { policies, isDisabled, createdMs } = key;
@@ -153,24 +156,24 @@ function readAccessKey(_mount: ConfigMount, call: Call): Reply | undefined {
 async function changeAccessKey(
   _mount: ConfigMount,
   call: WriteCall<typeof keyFields>,
-): Promise<Reply | undefined> {
-  const { settings, nowMs } = call;
+): Promise<Response | undefined> {
+  const { cachedStorage, nowMs } = call;
   const { application = "", key: name = "", policies, disabled, secret = "" } = call.fields;
-  requireApplication(settings, application);
+  requireApplication(cachedStorage, application);
   requireName("key", name);
   if (secret !== "" && (secret.length < LEAST_SECRET_LETTERS || secret.length > MAX_SECRET_LETTERS))
-    refuse(`secret: expected ${LEAST_SECRET_LETTERS} to ${MAX_SECRET_LETTERS} characters`);
-  const before = accessKeysOf(application).find(settings, name);
-  if (!before && (await accessKeysOf(application).list(settings)).length >= MAX_KEYS)
-    refuse(`an application has at most ${MAX_KEYS} access keys: delete one that no client uses`);
+    throwInvalidRequest(`secret: expected ${LEAST_SECRET_LETTERS} to ${MAX_SECRET_LETTERS} characters`);
+  const before = accessKeysOf(application).find(cachedStorage, name);
+  if (!before && (await accessKeysOf(application).list(cachedStorage)).length >= MAX_KEYS)
+    throwInvalidRequest(`an application has at most ${MAX_KEYS} access keys: delete one that no client uses`);
   const after = {
     secret: secret || before?.secret || randomUuid(),
     policies: policies ? grantablePolicies(policies) : (before?.policies ?? []),
     isDisabled: disabled ?? before?.isDisabled ?? false,
     createdMs: before?.createdMs ?? nowMs,
   };
-  accessKeysOf(application).write(settings, name, after);
-  call.announce("config/access-key-write");
+  accessKeysOf(application).write(cachedStorage, name, after);
+  call.emitEvent("config/access-key-write");
   if (before) return undefined;
   if (after.policies.length === 0) call.warn("the key has no policies yet: its clients cannot read anything");
   return { data: { key: name, secret: after.secret, policies: after.policies } };

@@ -2,7 +2,7 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface Application {
   readonly description: string;
@@ -17,8 +17,8 @@ export const applications = new StoredFolder(
   jsonRecord<Application>("config-application", 1),
 );
 
-export function requireApplication(settings: ReadView, name: string): Application {
-  const application = applications.find(settings, name);
+export function requireApplication(cachedStorage: ReadStorageView, name: string): Application {
+  const application = applications.find(cachedStorage, name);
   if (application) return application;
   throw new VaultError("not_found", `there is no application ${name}: write apps/${name} first`);
 }

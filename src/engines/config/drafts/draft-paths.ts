@@ -1,10 +1,10 @@
 // <mount>/draft/…: the settings of a namespace as they are being edited, together and one by one.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { CONTENT, formatOf } from "../namespaces/format.ts";
 import {
   type ConfigMount,
@@ -30,8 +30,8 @@ type Fields = typeof fields;
 export const draftPath = definePath<ConfigMount>()(fields, {
   pattern: "draft/:application/:cluster/:namespace",
   summary: "The draft settings. Applications receive them once they are released.",
-  exists: (_mount, { settings, storage, fields: given }) => {
-    const place = findPlace(settings, given);
+  exists: (_mount, { cachedStorage, storage, fields: given }) => {
+    const place = findPlace(cachedStorage, given);
     return place !== undefined && readDraft(storage, place).revision > 0;
   },
   operations: {
@@ -44,13 +44,13 @@ export const draftPath = definePath<ConfigMount>()(fields, {
 
 function showDraft(
   _mount: ConfigMount,
-  { settings, storage, fields: given }: ReadCall<Fields>,
-): Reply | undefined {
-  const place = findPlace(settings, given);
+  { cachedStorage, storage, fields: given }: ReadCall<Fields>,
+): Response | undefined {
+  const place = findPlace(cachedStorage, given);
   if (!place) return undefined;
   const draft = readDraft(storage, place);
   if (draft.revision === 0) return undefined;
-  const released = activeItems(storage, place, findHead(settings, place));
+  const released = activeItems(storage, place, findHead(cachedStorage, place));
   const { added, changed, removed } = compareItems(released, draft.items);
   const pending = {
     added: Object.keys(added),
@@ -72,14 +72,14 @@ function describeRevision({ revision, changedMs, changedBy }: Draft): JsonObject
   return { revision, changed_time: formatRfc3339(changedMs), changed_by: changedBy };
 }
 
-async function replaceDraft(_mount: ConfigMount, call: WriteCall<Fields>): Promise<Reply> {
-  const place = requirePlace(call.settings, call.fields);
+async function replaceDraft(_mount: ConfigMount, call: WriteCall<Fields>): Promise<Response> {
+  const place = requirePlace(call.cachedStorage, call.fields);
   const items = withChanges([], changesIn(call.fields, place));
   return change(call, place, () => items);
 }
 
-async function patchDraft(_mount: ConfigMount, call: WriteCall<Fields>): Promise<Reply> {
-  const place = requirePlace(call.settings, call.fields);
+async function patchDraft(_mount: ConfigMount, call: WriteCall<Fields>): Promise<Response> {
+  const place = requirePlace(call.cachedStorage, call.fields);
   const changes = changesIn(call.fields, place);
   return change(call, place, (items) => withChanges(items, changes));
 }
@@ -90,9 +90,11 @@ function changesIn(
 ): ItemChanges {
   const isProperties = formatOf(namespace) === "properties";
   if (content !== undefined && (isProperties || items))
-    refuse(isProperties ? "content: this namespace has items" : "content: cannot be combined with items");
+    throwInvalidRequest(
+      isProperties ? "content: this namespace has items" : "content: cannot be combined with items",
+    );
   if (content !== undefined) return new Map([[CONTENT, content]]);
-  if (!items && !comments) refuse(isProperties ? "items are missing" : "content is missing");
+  if (!items && !comments) throwInvalidRequest(isProperties ? "items are missing" : "content is missing");
   return items ?? new Map();
 }
 
@@ -100,7 +102,7 @@ async function change(
   call: WriteCall<Fields>,
   place: Place,
   itemsOf: (before: readonly Item[]) => readonly Item[],
-): Promise<Reply> {
+): Promise<Response> {
   const { comments, cas } = call.fields;
   const items = (before: readonly Item[]) => withComments(itemsOf(before), comments);
   return { data: describeRevision(await changeDraft(call, place, { items, cas })) };
@@ -116,10 +118,10 @@ function withComments(items: readonly Item[], comments: ItemChanges = new Map())
 }
 
 async function discardDraft(_mount: ConfigMount, call: WriteCall<Fields>): Promise<undefined> {
-  const { settings, storage, fields: given } = call;
-  const place = findPlace(settings, given);
+  const { cachedStorage, storage, fields: given } = call;
+  const place = findPlace(cachedStorage, given);
   if (!place || readDraft(storage, place).revision === 0) return;
-  const released = activeItems(storage, place, findHead(settings, place));
+  const released = activeItems(storage, place, findHead(cachedStorage, place));
   await changeDraft(call, place, { items: () => released, cas: given.cas });
 }
 
@@ -140,7 +142,7 @@ export const itemPaths = [
     summary: "Names of a draft's items.",
     operations: {
       list: reads(async (_mount, call) => {
-        const place = findPlace(call.settings, call.fields);
+        const place = findPlace(call.cachedStorage, call.fields);
         const items = place ? readDraft(call.storage, place).items : [];
         return { data: { keys: items.map(({ key }) => key) } };
       }),
@@ -159,19 +161,19 @@ export const itemPaths = [
   }),
 ];
 
-function findItem({ settings, storage, fields: given }: Call): Item | undefined {
-  const place = findPlace(settings, given);
+function findItem({ cachedStorage, storage, fields: given }: Call): Item | undefined {
+  const place = findPlace(cachedStorage, given);
   return place && readDraft(storage, place).items.find(({ key }) => key === given.item);
 }
 
-function readItem(_mount: ConfigMount, call: Call): Reply | undefined {
+function readItem(_mount: ConfigMount, call: Call): Response | undefined {
   const item = findItem(call);
   return item && { data: { value: item.value, comment: item.comment ?? "" } };
 }
 
 async function writeItem(_mount: ConfigMount, call: WriteCall<typeof itemFields>): Promise<undefined> {
   const { item: key = "", value, comment, cas } = call.fields;
-  const place = requirePlace(call.settings, call.fields);
+  const place = requirePlace(call.cachedStorage, call.fields);
   if (comment !== undefined) requireComment("comment", comment);
   await changeDraft(call, place, {
     cas,
@@ -179,7 +181,7 @@ async function writeItem(_mount: ConfigMount, call: WriteCall<typeof itemFields>
       const at = before.findIndex((item) => item.key === key);
       const known = before[at];
       const text = value ?? known?.value;
-      if (text === undefined) refuse("value is missing");
+      if (text === undefined) throwInvalidRequest("value is missing");
       const note = comment ?? known?.comment;
       const item: Item = { key, value: text, ...(note && { comment: note }) };
       return known ? before.with(at, item) : [...before, item];
@@ -190,6 +192,6 @@ async function writeItem(_mount: ConfigMount, call: WriteCall<typeof itemFields>
 async function deleteItem(_mount: ConfigMount, call: WriteCall<typeof itemFields>): Promise<undefined> {
   const { item = "", cas } = call.fields;
   if (!findItem(call)) return;
-  const place = requirePlace(call.settings, call.fields);
+  const place = requirePlace(call.cachedStorage, call.fields);
   await changeDraft(call, place, { cas, items: (before) => before.filter(({ key }) => key !== item) });
 }

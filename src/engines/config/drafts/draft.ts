@@ -1,9 +1,9 @@
 // The settings of a namespace as people edit them, in one cluster. Readers get them with the next release.
 // The draft stays then, as the place where the next change begins.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { contentFolder, noteCluster } from "../namespaces/definition.ts";
 import { formatOf } from "../namespaces/format.ts";
 import { type Place, pathOf, requireName } from "../place.ts";
@@ -25,11 +25,11 @@ type DraftPlace = Pick<Place, "definition" | "cluster">;
 
 const keyOf = ({ definition, cluster }: DraftPlace) => `${contentFolder(definition.id)}${cluster}/draft`;
 
-export function readDraft(storage: ReadView, place: DraftPlace): Draft {
+export function readDraft(storage: ReadStorageView, place: DraftPlace): Draft {
   return storage.read(draftRecord, keyOf(place)) ?? NOTHING;
 }
 
-export function writeDraft(storage: View, place: DraftPlace, draft: Draft): void {
+export function writeDraft(storage: StorageView, place: DraftPlace, draft: Draft): void {
   storage.write(draftRecord, keyOf(place), draft);
 }
 
@@ -39,16 +39,16 @@ export interface DraftChange {
   readonly cas?: number | undefined;
 }
 
-type DraftCall = Pick<WriteCall, "storage" | "settings" | "nowMs" | "caller" | "announce">;
+type DraftCall = Pick<WriteCall, "storage" | "cachedStorage" | "nowMs" | "caller" | "emitEvent">;
 
 export async function changeDraft(call: DraftCall, place: Place, change: DraftChange): Promise<Draft> {
-  const { storage, settings, nowMs, caller, announce } = call;
+  const { storage, cachedStorage, nowMs, caller, emitEvent } = call;
   const before = readDraft(storage, place);
   if (change.cas !== undefined && change.cas !== before.revision)
-    refuse(`cas: the draft is at revision ${before.revision}: another user has changed it`);
+    throwInvalidRequest(`cas: the draft is at revision ${before.revision}: another user has changed it`);
   const items = change.items(before.items);
   await requireItems(formatOf(place.namespace), items);
-  await noteCluster(settings, place.application, requireName("cluster", place.cluster));
+  await noteCluster(cachedStorage, place.application, requireName("cluster", place.cluster));
   const draft = {
     items,
     revision: before.revision + 1,
@@ -56,6 +56,6 @@ export async function changeDraft(call: DraftCall, place: Place, change: DraftCh
     changedBy: caller?.displayName ?? "",
   };
   writeDraft(storage, place, draft);
-  announce("config/draft-write", { dataPath: `draft/${pathOf(place)}` });
+  emitEvent("config/draft-write", { dataPath: `draft/${pathOf(place)}` });
   return draft;
 }

@@ -1,7 +1,7 @@
 // The items of a namespace, in the order in which people wrote them. Without properties: one item, its text.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { CONTENT, type Format, requireFormat } from "../namespaces/format.ts";
@@ -21,21 +21,24 @@ const UNUSABLE = /[\u0000-\u001f\u007f]|^\s|\s$/u;
 
 /** @throws VaultError invalid_request naming the limit, never a value */
 export async function requireItems(format: Format, items: readonly Item[]): Promise<void> {
-  if (items.length > MAX_ITEMS) refuse(`items: at most ${MAX_ITEMS} in a namespace`);
+  if (items.length > MAX_ITEMS) throwInvalidRequest(`items: at most ${MAX_ITEMS} in a namespace`);
   let bytes = 0;
   for (const { key, value, comment = "" } of items) {
-    if (key === "") refuse("items: a name is empty");
-    if (key.length > MAX_KEY_LETTERS) refuse(`items: a name has at most ${MAX_KEY_LETTERS} characters`);
+    if (key === "") throwInvalidRequest("items: a name is empty");
+    if (key.length > MAX_KEY_LETTERS)
+      throwInvalidRequest(`items: a name has at most ${MAX_KEY_LETTERS} characters`);
     if (UNUSABLE.test(key))
-      refuse("items: a name contains control characters, or leading or trailing whitespace");
+      throwInvalidRequest("items: a name contains control characters, or leading or trailing whitespace");
     bytes += Buffer.byteLength(key) + Buffer.byteLength(value) + Buffer.byteLength(comment);
   }
   if (bytes > MAX_BYTES)
-    refuse(`items: a namespace has at most ${MAX_BYTES / 1024} KiB, and these have more`);
+    throwInvalidRequest(`items: a namespace has at most ${MAX_BYTES / 1024} KiB, and these have more`);
   if (format === "properties") return;
   const [content] = items;
   if (items.length > 1 || (content && content.key !== CONTENT))
-    refuse(`items: a namespace of the format ${format} has one item, ${CONTENT}, with its whole text`);
+    throwInvalidRequest(
+      `items: a namespace of the format ${format} has one item, ${CONTENT}, with its whole text`,
+    );
   if (content) await requireFormat(format, content.value);
 }
 

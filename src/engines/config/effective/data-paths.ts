@@ -5,10 +5,10 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import { applications } from "../applications/application.ts";
 import { type Item, valuesOf } from "../drafts/item.ts";
 import { DEFAULT_CLUSTER, listClusters, listDefinitions } from "../namespaces/definition.ts";
@@ -38,8 +38,8 @@ export const dataPaths = [
     pattern: "data",
     summary: "Names of all applications.",
     operations: {
-      list: reads(async (_mount, { settings }) => ({
-        data: { keys: folders(await applications.list(settings)) },
+      list: reads(async (_mount, { cachedStorage }) => ({
+        data: { keys: folders(await applications.list(cachedStorage)) },
       })),
     },
   }),
@@ -48,7 +48,7 @@ export const dataPaths = [
     summary: "Names of an application's clusters.",
     operations: {
       list: reads(async (_mount, call) => ({
-        data: { keys: folders(await listClusters(call.settings, call.fields.application ?? "")) },
+        data: { keys: folders(await listClusters(call.cachedStorage, call.fields.application ?? "")) },
       })),
     },
   }),
@@ -57,7 +57,7 @@ export const dataPaths = [
     summary: "Names of an application's namespaces.",
     operations: {
       list: reads(async (_mount, call) => ({
-        data: { keys: await listDefinitions(call.settings, call.fields.application ?? "") },
+        data: { keys: await listDefinitions(call.cachedStorage, call.fields.application ?? "") },
       })),
     },
   }),
@@ -73,11 +73,11 @@ function folders(names: readonly string[]): string[] {
   return names.map((name) => `${name}/`);
 }
 
-async function readData(_mount: ConfigMount, call: Call): Promise<Reply | undefined> {
-  const { settings, storage, fields: given, request } = call;
+async function readData(_mount: ConfigMount, call: Call): Promise<Response | undefined> {
+  const { cachedStorage, storage, fields: given, request } = call;
   const place = namesIn(given);
   const [first, ...others] =
-    layersOf(settings, place, {
+    layersOf(cachedStorage, place, {
       address: given.ip || request.connection.remoteAddress,
       label: given.label ?? "",
       dataCenter: given.data_center ?? "",
@@ -88,7 +88,7 @@ async function readData(_mount: ConfigMount, call: Call): Promise<Reply | undefi
   const fallback = layers.find(({ cluster }) => cluster !== place.cluster && cluster !== DEFAULT_CLUSTER);
   if (fallback) requireReadable(call, "data_center", { ...place, cluster: fallback.cluster });
   for (const layer of layers) if (pathOf(layer) !== pathOf(place)) requireNotDenied(call, layer);
-  const paths = given.resolve === false ? undefined : () => call.otherPaths();
+  const paths = given.resolve === false ? undefined : () => call.subRequests();
   const effective = await effectiveOf(storage, layers, paths);
   return {
     data: {
@@ -127,9 +127,9 @@ interface Effective {
  * @throws VaultError that names a reference which the reader may not follow
  */
 async function effectiveOf(
-  storage: ReadView,
+  storage: ReadStorageView,
   layers: readonly [Layer, ...Layer[]],
-  paths: (() => OtherPaths) | undefined,
+  paths: (() => SubRequests) | undefined,
 ): Promise<Effective> {
   const [first] = layers;
   const format = formatOf(first.namespace);

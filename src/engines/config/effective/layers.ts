@@ -1,7 +1,7 @@
 // The releases that make up what a reader gets, in the order in which they apply: inherited ones and its own.
 
 import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { DEFAULT_CLUSTER, type Definition, lineageOf } from "../namespaces/definition.ts";
 import type { PlaceNames } from "../place.ts";
 import { type ActiveRelease, findHead, type Head } from "../releases/stored-release.ts";
@@ -21,15 +21,15 @@ export interface Layer extends PlaceNames {
 
 /** @returns none when nothing was released; `undefined`: there is no such namespace */
 export function layersOf(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   { application, cluster, namespace }: PlaceNames,
   instance: Instance,
 ): readonly Layer[] | undefined {
-  const lineage = lineageOf(settings, { application, name: namespace });
+  const lineage = lineageOf(cachedStorage, { application, name: namespace });
   if (lineage.length === 0) return undefined;
   return lineage.flatMap((definition) => {
     const layers = clustersFor(cluster, instance.dataCenter).flatMap((name) =>
-      layerIn(settings, definition, name, instance),
+      layerIn(cachedStorage, definition, name, instance),
     );
     return definition.mergesClusters ? layers : layers.slice(0, 1);
   });
@@ -41,12 +41,12 @@ export function clustersFor(cluster: string, dataCenter: string): readonly strin
 }
 
 function layerIn(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   definition: Definition,
   cluster: string,
   instance: Instance,
 ): readonly Layer[] {
-  const head = findHead(settings, { definition, cluster });
+  const head = findHead(cachedStorage, { definition, cluster });
   const release = head && releaseFor(head, instance);
   if (!release) return [];
   return [

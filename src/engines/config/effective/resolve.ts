@@ -1,9 +1,9 @@
 // Puts secrets in the places of their references, each read by a request of its own with the reader's rights.
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn, isVersioned, type SecretFields } from "#sdk/framework/secret-fields.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
-import type { OtherPaths } from "#sdk/logical/other-paths.ts";
+import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Item } from "../drafts/item.ts";
 import type { Format } from "../namespaces/format.ts";
 import { insertedSize, type Reference, referencesIn, withSecrets } from "./reference.ts";
@@ -22,7 +22,7 @@ export interface Resolved {
 export async function resolveSecrets(
   items: readonly Item[],
   format: Format,
-  paths: () => OtherPaths,
+  paths: () => SubRequests,
 ): Promise<Resolved> {
   const references = items.flatMap(({ value }) => referencesIn(value));
   if (references.length === 0) return { items, secrets: [] };
@@ -38,10 +38,11 @@ export async function resolveSecrets(
 async function readSecrets(
   references: readonly Reference[],
   format: Format,
-  others: OtherPaths,
+  others: SubRequests,
 ): Promise<ReadonlyMap<string, string>> {
   const byPath = Map.groupBy(references, ({ path }) => path);
-  if (byPath.size > MAX_SECRETS) refuse(`the settings refer to more than ${MAX_SECRETS} secrets`);
+  if (byPath.size > MAX_SECRETS)
+    throwInvalidRequest(`the settings refer to more than ${MAX_SECRETS} secrets`);
   const found = new Map<string, string>();
   const pause = timeSlices();
   let size = 0;
@@ -52,7 +53,9 @@ async function readSecrets(
       const secret = secretIn(fields, field, text);
       size += insertedSize(secret, format);
       if (size > MAX_INSERTED_MIB * 1024 * 1024)
-        refuse(`${text}: the resolved secret references exceed the limit of ${MAX_INSERTED_MIB} MiB`);
+        throwInvalidRequest(
+          `${text}: the resolved secret references exceed the limit of ${MAX_INSERTED_MIB} MiB`,
+        );
       found.set(text, secret);
     }
   }
@@ -62,11 +65,11 @@ async function readSecrets(
 function secretIn(fields: SecretFields | undefined, field: string, text: string): string {
   const value = fields && Object.hasOwn(fields, field) ? fields[field] : undefined;
   if (value === undefined || value === null)
-    refuse(`${text}: there is no such ${fields ? "field" : "secret"}`);
+    throwInvalidRequest(`${text}: there is no such ${fields ? "field" : "secret"}`);
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-async function fieldsAt(others: OtherPaths, path: string, text: string): Promise<SecretFields | undefined> {
+async function fieldsAt(others: SubRequests, path: string, text: string): Promise<SecretFields | undefined> {
   try {
     return fieldsIn(others, path, await others.read(dataPathOf(others, path)));
   } catch (error) {
@@ -87,7 +90,7 @@ async function fieldsAt(others: OtherPaths, path: string, text: string): Promise
 }
 
 /** A secret of kv version 2 is named as on the command line, without `data/`; with it is right too. */
-export function dataPathOf(others: Pick<OtherPaths, "mountOf">, path: string): string {
+export function dataPathOf(others: Pick<SubRequests, "mountOf">, path: string): string {
   const mount = others.mountOf(path);
   if (!mount || !isVersioned(others, path)) return path;
   const name = path.slice(mount.path.length);

@@ -1,7 +1,7 @@
 // What a namespace is, in all clusters of its application: who may inherit it, and what it inherits.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 /**
  * No two names differ by case alone, in an application or among public ones: Apollo clients write any case.
@@ -36,59 +36,59 @@ const spellingKey = ({ application, name }: NamespaceName) => `spelling/${applic
 const publicKey = (name: string) => `public/${name.toLowerCase()}`;
 const heirsOf = ({ application, name }: NamespaceName) => `heir/${application}/${name}/`;
 
-export function findDefinition(settings: ReadView, name: NamespaceName): Definition | undefined {
-  return settings.read(definitionRecord, keyOf(name));
+export function findDefinition(cachedStorage: ReadStorageView, name: NamespaceName): Definition | undefined {
+  return cachedStorage.read(definitionRecord, keyOf(name));
 }
 
-export function requireDefinition(settings: ReadView, name: NamespaceName): Definition {
-  const found = findDefinition(settings, name);
+export function requireDefinition(cachedStorage: ReadStorageView, name: NamespaceName): Definition {
+  const found = findDefinition(cachedStorage, name);
   if (found) return found;
   const path = `namespaces/${name.application}/${name.name}`;
   throw new VaultError("not_found", `there is no such namespace: write ${path} first`);
 }
 
 /** The public namespace of that name, in any case. */
-export function findPublic(settings: ReadView, name: string): Definition | undefined {
-  const found = settings.read(nameRecord, publicKey(name));
-  return found && findDefinition(settings, found);
+export function findPublic(cachedStorage: ReadStorageView, name: string): Definition | undefined {
+  const found = cachedStorage.read(nameRecord, publicKey(name));
+  return found && findDefinition(cachedStorage, found);
 }
 
 /** The name as the application's namespace was made, for one that a client has written in another case. */
-export function findSpelling(settings: ReadView, name: NamespaceName): string | undefined {
-  return settings.read(nameRecord, spellingKey(name))?.name;
+export function findSpelling(cachedStorage: ReadStorageView, name: NamespaceName): string | undefined {
+  return cachedStorage.read(nameRecord, spellingKey(name))?.name;
 }
 
 /** The namespace itself, then what it inherits. None: neither it nor a public one of that name exists. */
-export function lineageOf(settings: ReadView, name: NamespaceName): readonly Definition[] {
+export function lineageOf(cachedStorage: ReadStorageView, name: NamespaceName): readonly Definition[] {
   const lineage: Definition[] = [];
-  let next = findDefinition(settings, name) ?? findPublic(settings, name.name);
+  let next = findDefinition(cachedStorage, name) ?? findPublic(cachedStorage, name.name);
   while (next && lineage.length < MAX_LEVELS) {
     lineage.push(next);
-    next = next.inherits && findDefinition(settings, next.inherits);
+    next = next.inherits && findDefinition(cachedStorage, next.inherits);
   }
   return lineage;
 }
 
-export function writeDefinition(settings: View, definition: Definition): void {
+export function writeDefinition(cachedStorage: StorageView, definition: Definition): void {
   const { application, name } = definition;
-  const before = findDefinition(settings, definition);
-  if (before) unlink(settings, before);
-  settings.write(definitionRecord, keyOf(definition), definition);
-  settings.write(nameRecord, spellingKey(definition), { application, name });
-  if (definition.isPublic) settings.write(nameRecord, publicKey(name), { application, name });
+  const before = findDefinition(cachedStorage, definition);
+  if (before) unlink(cachedStorage, before);
+  cachedStorage.write(definitionRecord, keyOf(definition), definition);
+  cachedStorage.write(nameRecord, spellingKey(definition), { application, name });
+  if (definition.isPublic) cachedStorage.write(nameRecord, publicKey(name), { application, name });
   if (definition.inherits)
-    settings.write(nameRecord, heirKey(definition.inherits, definition), { application, name });
+    cachedStorage.write(nameRecord, heirKey(definition.inherits, definition), { application, name });
 }
 
-export function deleteDefinition(settings: View, definition: Definition): void {
-  unlink(settings, definition);
-  settings.delete(spellingKey(definition));
-  settings.delete(keyOf(definition));
+export function deleteDefinition(cachedStorage: StorageView, definition: Definition): void {
+  unlink(cachedStorage, definition);
+  cachedStorage.delete(spellingKey(definition));
+  cachedStorage.delete(keyOf(definition));
 }
 
-function unlink(settings: View, { isPublic, inherits, ...name }: Definition): void {
-  if (isPublic) settings.delete(publicKey(name.name));
-  if (inherits) settings.delete(heirKey(inherits, name));
+function unlink(cachedStorage: StorageView, { isPublic, inherits, ...name }: Definition): void {
+  if (isPublic) cachedStorage.delete(publicKey(name.name));
+  if (inherits) cachedStorage.delete(heirKey(inherits, name));
 }
 
 function heirKey(parent: NamespaceName, { application, name }: NamespaceName): string {
@@ -96,17 +96,23 @@ function heirKey(parent: NamespaceName, { application, name }: NamespaceName): s
 }
 
 /** One of the namespaces that inherit it, such as `shop/db`. */
-export async function findHeir(settings: ReadView, parent: NamespaceName): Promise<string | undefined> {
-  const [heir] = await settings.scan(heirsOf(parent), { after: "", limit: 1 });
+export async function findHeir(
+  cachedStorage: ReadStorageView,
+  parent: NamespaceName,
+): Promise<string | undefined> {
+  const [heir] = await cachedStorage.scan(heirsOf(parent), { after: "", limit: 1 });
   return heir;
 }
 
 const HEIRS_AT_ONCE = 1000;
 
-async function heirsIn(settings: ReadView, parent: NamespaceName): Promise<NamespaceName[]> {
+async function heirsIn(cachedStorage: ReadStorageView, parent: NamespaceName): Promise<NamespaceName[]> {
   const heirs: string[] = [];
   for (;;) {
-    const page = await settings.scan(heirsOf(parent), { after: heirs.at(-1) ?? "", limit: HEIRS_AT_ONCE });
+    const page = await cachedStorage.scan(heirsOf(parent), {
+      after: heirs.at(-1) ?? "",
+      limit: HEIRS_AT_ONCE,
+    });
     heirs.push(...page);
     if (page.length < HEIRS_AT_ONCE) break;
   }
@@ -117,11 +123,11 @@ async function heirsIn(settings: ReadView, parent: NamespaceName): Promise<Names
 }
 
 /** How many levels of namespaces inherit this one, each the one before; at most MAX_LEVELS. */
-export async function levelsOfHeirs(settings: ReadView, name: NamespaceName): Promise<number> {
+export async function levelsOfHeirs(cachedStorage: ReadStorageView, name: NamespaceName): Promise<number> {
   let generation: readonly NamespaceName[] = [name];
   for (let levels = 0; levels < MAX_LEVELS; levels++) {
     const heirs: NamespaceName[] = [];
-    for (const parent of generation) heirs.push(...(await heirsIn(settings, parent)));
+    for (const parent of generation) heirs.push(...(await heirsIn(cachedStorage, parent)));
     if (heirs.length === 0) return levels;
     generation = heirs;
   }
@@ -129,8 +135,12 @@ export async function levelsOfHeirs(settings: ReadView, name: NamespaceName): Pr
 }
 
 /** @param limit 0: all */
-export function listDefinitions(settings: ReadView, application: string, limit = 0): Promise<string[]> {
-  return settings.list(`namespace/${application}/`, { limit });
+export function listDefinitions(
+  cachedStorage: ReadStorageView,
+  application: string,
+  limit = 0,
+): Promise<string[]> {
+  return cachedStorage.list(`namespace/${application}/`, { limit });
 }
 
 /** What it holds is for all clusters that have nothing of their own. */
@@ -146,21 +156,26 @@ const folderOf = (application: string) => `cluster/${application}/`;
  * The clusters of an application: each has content of its own, such as that of a data centre or an
  * environment. The first content that is written there makes it.
  */
-export function listClusters(settings: ReadView, application: string): Promise<string[]> {
-  return settings.list(folderOf(application));
+export function listClusters(cachedStorage: ReadStorageView, application: string): Promise<string[]> {
+  return cachedStorage.list(folderOf(application));
 }
 
 /** @throws VaultError invalid_request when there are too many */
-export async function noteCluster(settings: View, application: string, cluster: string): Promise<void> {
+export async function noteCluster(
+  cachedStorage: StorageView,
+  application: string,
+  cluster: string,
+): Promise<void> {
   const key = folderOf(application) + cluster;
-  if (settings.read(clusterRecord, key)) return;
-  if ((await listClusters(settings, application)).length >= MAX_CLUSTERS)
-    refuse(`an application has at most ${MAX_CLUSTERS} clusters`);
-  settings.write(clusterRecord, key, {});
+  if (cachedStorage.read(clusterRecord, key)) return;
+  if ((await listClusters(cachedStorage, application)).length >= MAX_CLUSTERS)
+    throwInvalidRequest(`an application has at most ${MAX_CLUSTERS} clusters`);
+  cachedStorage.write(clusterRecord, key, {});
 }
 
-export async function forgetClusters(settings: View, application: string): Promise<void> {
-  for (const name of await listClusters(settings, application)) settings.delete(folderOf(application) + name);
+export async function forgetClusters(cachedStorage: StorageView, application: string): Promise<void> {
+  for (const name of await listClusters(cachedStorage, application))
+    cachedStorage.delete(folderOf(application) + name);
 }
 
 // The content of a deleted namespace goes part by part: a long history exceeds an entry of the log.
@@ -173,12 +188,12 @@ export function contentFolder(id: string): string {
   return `content/${id}/`;
 }
 
-export function removeContent(storage: View, id: string): void {
+export function removeContent(storage: StorageView, id: string): void {
   storage.write(removedRecord, FOLDER + id, {});
 }
 
 /** @returns undefined when nothing is left */
-export async function removeSome(storage: View): Promise<string | undefined> {
+export async function removeSome(storage: StorageView): Promise<string | undefined> {
   const [id] = await storage.list(FOLDER, { limit: 1 });
   if (id === undefined) return undefined;
   const folder = contentFolder(id);

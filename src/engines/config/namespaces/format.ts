@@ -1,6 +1,6 @@
 // The format of a namespace's content. Its name says it, as for Apollo's clients: `application` holds
 // properties, `routes.yaml` YAML. The parsers are loaded with the first content that needs them.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { parseYamlDocuments, requireYamlSize } from "#sdk/framework/parse-yaml.ts";
 
 export type Format = "properties" | "json" | "yaml" | "toml" | "xml" | "text";
@@ -26,7 +26,7 @@ export function formatOf(name: string): Format {
 export async function requireFormat(format: Format, text: string): Promise<void> {
   if (format === "yaml") await requireYamlSize(CONTENT, text);
   const mistake = await findMistake(format, text);
-  if (mistake !== undefined) refuse(`content: not valid ${format.toUpperCase()}${mistake}`);
+  if (mistake !== undefined) throwInvalidRequest(`content: not valid ${format.toUpperCase()}${mistake}`);
 }
 
 /** @returns its place, as far as the parser tells it */

@@ -1,9 +1,9 @@
 // <mount>/namespaces/:application: the namespaces of an application, without their content.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireApplication } from "../applications/application.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
 import { announceChange, deleteHeads, nextNotification } from "../releases/stored-release.ts";
@@ -53,14 +53,14 @@ export const namespacePaths = [
     summary: "Names of an application's namespaces.",
     operations: {
       list: reads(async (_mount, call) => ({
-        data: { keys: await listDefinitions(call.settings, call.fields.application ?? "") },
+        data: { keys: await listDefinitions(call.cachedStorage, call.fields.application ?? "") },
       })),
     },
   }),
   definePath<ConfigMount>()(fields, {
     pattern: "namespaces/:application/:namespace",
     summary: "A namespace: a set of settings that are released together.",
-    exists: (_mount, call) => findDefinition(call.settings, nameOf(call)) !== undefined,
+    exists: (_mount, call) => findDefinition(call.cachedStorage, nameOf(call)) !== undefined,
     operations: {
       read: reads(readNamespace, { summary: "Read the settings of a namespace." }),
       update: writes(changeNamespace, { summary: "Create a namespace, or change the given settings." }),
@@ -77,8 +77,8 @@ function nameOf({
   return { application, name: namespace };
 }
 
-function readNamespace(_mount: ConfigMount, call: ReadCall<Fields>): Reply | undefined {
-  const found = findDefinition(call.settings, nameOf(call));
+function readNamespace(_mount: ConfigMount, call: ReadCall<Fields>): Response | undefined {
+  const found = findDefinition(call.cachedStorage, nameOf(call));
   if (!found) return undefined;
   const { application, name, inherits } = found;
   return {
@@ -89,7 +89,7 @@ function readNamespace(_mount: ConfigMount, call: ReadCall<Fields>): Reply | und
       inherits_from: inherits?.application ?? "",
       merge_clusters: found.mergesClusters,
       description: found.description,
-      levels: lineageOf(call.settings, { application, name }).length,
+      levels: lineageOf(call.cachedStorage, { application, name }).length,
       created_time: formatRfc3339(found.createdMs),
       updated_time: formatRfc3339(found.updatedMs),
     },
@@ -98,19 +98,19 @@ function readNamespace(_mount: ConfigMount, call: ReadCall<Fields>): Reply | und
 
 type ChangeCall = Pick<
   WriteCall<Fields>,
-  "settings" | "storage" | "nowMs" | "announce" | "fields" | "request" | "otherPaths"
+  "cachedStorage" | "storage" | "nowMs" | "emitEvent" | "fields" | "request" | "subRequests"
 >;
 
 export async function changeNamespace(mount: ConfigMount, call: ChangeCall): Promise<undefined> {
-  const { settings, storage, nowMs } = call;
+  const { cachedStorage, storage, nowMs } = call;
   const { description, public: isPublic, merge_clusters: mergesClusters } = call.fields;
   const name = nameOf(call);
-  requireApplication(settings, name.application);
-  const stored = findDefinition(settings, name);
+  requireApplication(cachedStorage, name.application);
+  const stored = findDefinition(cachedStorage, name);
   if (isPublic && stored && !stored.isPublic) await requireExposable(call, "public", stored);
   const before = stored ?? (await newDefinition(mount, call, name));
   const inherits = await parentOf(call, before);
-  await requireFewLevels(settings, before, inherits);
+  await requireFewLevels(cachedStorage, before, inherits);
   const after: Definition = {
     ...before,
     isPublic: isPublic ?? before.isPublic,
@@ -122,23 +122,23 @@ export async function changeNamespace(mount: ConfigMount, call: ChangeCall): Pro
   const { inherits: _, ...plain } = after;
   const changed = inherits ? { ...plain, inherits } : plain;
   await requirePublicity(call, before, changed);
-  writeDefinition(settings, changed);
+  writeDefinition(cachedStorage, changed);
   const place = { application: name.application, cluster: DEFAULT_CLUSTER, namespace: name.name };
   announceChange(call, "config/namespace-write", { ...place, notification: changed.notification });
 }
 
 async function newDefinition(
   { random }: ConfigMount,
-  { settings, nowMs }: ChangeCall,
+  { cachedStorage, nowMs }: ChangeCall,
   name: NamespaceName,
 ): Promise<Definition> {
   requireName("namespace", name.name);
   if (name.name.toLowerCase().endsWith(".properties"))
-    refuse("a namespace with properties has no extension: omit .properties, as in Apollo");
-  const similar = findSpelling(settings, name);
-  if (similar !== undefined) refuse(`${similar} exists, and differs only in case`);
-  if ((await listDefinitions(settings, name.application, MAX_NAMESPACES)).length >= MAX_NAMESPACES)
-    refuse(`an application has at most ${MAX_NAMESPACES} namespaces`);
+    throwInvalidRequest("a namespace with properties has no extension: omit .properties, as in Apollo");
+  const similar = findSpelling(cachedStorage, name);
+  if (similar !== undefined) throwInvalidRequest(`${similar} exists, and differs only in case`);
+  if ((await listDefinitions(cachedStorage, name.application, MAX_NAMESPACES)).length >= MAX_NAMESPACES)
+    throwInvalidRequest(`an application has at most ${MAX_NAMESPACES} namespaces`);
   const id = random.bytes(ID_BYTES).toHex();
   const times = { createdMs: nowMs, updatedMs: nowMs, notification: 0 };
   return { ...name, id, isPublic: false, mergesClusters: false, description: "", ...times };
@@ -149,20 +149,21 @@ async function newDefinition(
  * name, as in Apollo.
  */
 async function parentOf(call: ChangeCall, before: Definition): Promise<NamespaceName | undefined> {
-  const { settings, fields } = call;
+  const { cachedStorage, fields } = call;
   const { inherits } = fields;
   const { application } = before;
   if (inherits === "") return undefined;
   if (inherits === undefined) {
-    if (findDefinition(settings, before) || fields.public) return before.inherits;
-    return shortName(findPublic(settings, before.name));
+    if (findDefinition(cachedStorage, before) || fields.public) return before.inherits;
+    return shortName(findPublic(cachedStorage, before.name));
   }
   const own =
-    inherits === before.name ? undefined : findDefinition(settings, { application, name: inherits });
-  const parent = own ?? findPublic(settings, inherits);
-  if (!parent) refuse("inherits: neither this application nor a public one has a namespace of that name");
-  const isCircle = lineageOf(settings, parent).some(({ id }) => id === before.id);
-  if (isCircle) refuse("inherits: the namespaces would inherit each other");
+    inherits === before.name ? undefined : findDefinition(cachedStorage, { application, name: inherits });
+  const parent = own ?? findPublic(cachedStorage, inherits);
+  if (!parent)
+    throwInvalidRequest("inherits: neither this application nor a public one has a namespace of that name");
+  const isCircle = lineageOf(cachedStorage, parent).some(({ id }) => id === before.id);
+  if (isCircle) throwInvalidRequest("inherits: the namespaces would inherit each other");
   if (!parent.isPublic && !isParentOf(before, parent)) await requireExposable(call, "inherits", parent);
   return shortName(parent);
 }
@@ -176,23 +177,23 @@ async function requireExposable(
   field: "inherits" | "public",
   exposed: NamespaceName,
 ): Promise<void> {
-  const { settings } = call;
+  const { cachedStorage } = call;
   const { application, name: namespace } = exposed;
   // The wildcard stands for the clusters that are created later.
-  for (const cluster of [DEFAULT_CLUSTER, ...(await listClusters(settings, application)), "+"])
+  for (const cluster of [DEFAULT_CLUSTER, ...(await listClusters(cachedStorage, application)), "+"])
     requireReadable(call, field, { application, cluster, namespace });
 }
 
 /** Also for the namespaces that inherit this one: a read would leave out their last levels. */
 async function requireFewLevels(
-  settings: ReadCall["settings"],
+  cachedStorage: ReadCall["cachedStorage"],
   before: Definition,
   parent: NamespaceName | undefined,
 ): Promise<void> {
   if (!parent || isParentOf(before, parent)) return;
-  const levels = lineageOf(settings, parent).length + 1 + (await levelsOfHeirs(settings, before));
+  const levels = lineageOf(cachedStorage, parent).length + 1 + (await levelsOfHeirs(cachedStorage, before));
   if (levels > MAX_LEVELS)
-    refuse(`inherits: at most ${MAX_LEVELS} levels, with the namespaces that inherit this one`);
+    throwInvalidRequest(`inherits: at most ${MAX_LEVELS} levels, with the namespaces that inherit this one`);
 }
 
 function isParentOf({ inherits }: Definition, { application, name }: NamespaceName): boolean {
@@ -204,27 +205,28 @@ function shortName(definition: Definition | undefined): NamespaceName | undefine
 }
 
 async function requirePublicity(
-  { settings }: ChangeCall,
+  { cachedStorage }: ChangeCall,
   before: Definition,
   { isPublic, name, id }: Definition,
 ): Promise<void> {
-  if (before.isPublic && !isPublic) await requireNoHeirs(settings, before);
-  const other = isPublic ? findPublic(settings, name) : undefined;
-  if (other && other.id !== id) refuse(`public: ${other.application} has a public namespace of that name`);
+  if (before.isPublic && !isPublic) await requireNoHeirs(cachedStorage, before);
+  const other = isPublic ? findPublic(cachedStorage, name) : undefined;
+  if (other && other.id !== id)
+    throwInvalidRequest(`public: ${other.application} has a public namespace of that name`);
 }
 
-async function requireNoHeirs(settings: ReadCall["settings"], name: NamespaceName): Promise<void> {
-  const heir = await findHeir(settings, name);
-  if (heir !== undefined) refuse(`${heir} inherits this namespace: change that first`);
+async function requireNoHeirs(cachedStorage: ReadCall["cachedStorage"], name: NamespaceName): Promise<void> {
+  const heir = await findHeir(cachedStorage, name);
+  if (heir !== undefined) throwInvalidRequest(`${heir} inherits this namespace: change that first`);
 }
 
 async function removeNamespace(_mount: ConfigMount, call: WriteCall<Fields>): Promise<undefined> {
-  const { settings, storage } = call;
-  const found = findDefinition(settings, nameOf(call));
+  const { cachedStorage, storage } = call;
+  const found = findDefinition(cachedStorage, nameOf(call));
   if (!found) return;
-  await requireNoHeirs(settings, found);
-  deleteDefinition(settings, found);
-  await deleteHeads(settings, found.id);
+  await requireNoHeirs(cachedStorage, found);
+  deleteDefinition(cachedStorage, found);
+  await deleteHeads(cachedStorage, found.id);
   removeContent(storage, found.id);
-  call.announce("config/namespace-delete");
+  call.emitEvent("config/namespace-delete");
 }

@@ -2,7 +2,7 @@
 
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { Item } from "../drafts/item.ts";
 import { referencesIn } from "../effective/reference.ts";
 import { type ConfigMount, findPlace, type Place, pathOf, placeFields, requireComment } from "../place.ts";
@@ -31,7 +31,7 @@ export interface NewRelease extends Pick<Release, "kind" | "before"> {
   readonly labels?: readonly string[];
 }
 
-export type PublishCall = Pick<WriteCall, "settings" | "storage" | "nowMs" | "caller" | "announce">;
+export type PublishCall = Pick<WriteCall, "cachedStorage" | "storage" | "nowMs" | "caller" | "emitEvent">;
 
 const SALT_BYTES = 16;
 
@@ -40,8 +40,8 @@ export function emptyHead({ random }: ConfigMount): Head {
 }
 
 export function publish(mount: ConfigMount, call: PublishCall, place: Place, made: NewRelease): Release {
-  const { settings, storage, nowMs, caller } = call;
-  const head = findHead(settings, place) ?? emptyHead(mount);
+  const { cachedStorage, storage, nowMs, caller } = call;
+  const head = findHead(cachedStorage, place) ?? emptyHead(mount);
   const number = head.last + 1;
   const release: Release = {
     number,
@@ -79,7 +79,7 @@ function withRelease({ canary: _, ...head }: Head, release: Release, items: read
 /** @param head with what readers get from now on */
 export function activate(call: PublishCall, place: Place, head: Head): void {
   const notification = nextNotification(call.storage);
-  writeHead(call.settings, place, { ...head, notification });
+  writeHead(call.cachedStorage, place, { ...head, notification });
   const { application, cluster, namespace } = place;
   const release = head.canary?.release ?? head.active?.release ?? 0;
   announceChange(call, "config/release", { application, cluster, namespace, notification, release });
@@ -107,18 +107,18 @@ export const canaryPath = definePath<ConfigMount>()(placeFields, {
 
 function showCanary(
   _mount: ConfigMount,
-  { settings, storage, fields }: ReadCall<typeof placeFields>,
-): Reply | undefined {
-  const place = findPlace(settings, fields);
-  const head = place && findHead(settings, place);
+  { cachedStorage, storage, fields }: ReadCall<typeof placeFields>,
+): Response | undefined {
+  const place = findPlace(cachedStorage, fields);
+  const head = place && findHead(cachedStorage, place);
   if (!place || !head?.canary) return undefined;
   const release = findRelease(storage, place, head.canary.release);
   return release && { data: describeRelease(release, head) };
 }
 
 function endCanary(_mount: ConfigMount, call: WriteCall<typeof placeFields>): undefined {
-  const place = findPlace(call.settings, call.fields);
-  const present = place && findHead(call.settings, place);
+  const place = findPlace(call.cachedStorage, call.fields);
+  const present = place && findHead(call.cachedStorage, place);
   if (!place || !present?.canary) return;
   const { canary: _, ...head } = present;
   activate(call, place, head);

@@ -1,10 +1,10 @@
 // <mount>/releases/:application/:cluster/:namespace: releases a draft, and tells who released what and when.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { readDraft, writeDraft } from "../drafts/draft.ts";
 import { areSame, compareItems, type Item, valuesOf } from "../drafts/item.ts";
 import { type ConfigMount, findPlace, type Place, placeFields, requirePlace } from "../place.ts";
@@ -59,46 +59,46 @@ export const releasePaths = [
   }),
 ];
 
-function newestFirst({ settings, storage, fields: given }: ReadCall<Fields>): readonly Release[] {
+function newestFirst({ cachedStorage, storage, fields: given }: ReadCall<Fields>): readonly Release[] {
   const { limit = STANDARD_SHOWN, older_than: olderThan = 0 } = given;
-  if (limit < 1 || limit > MAX_SHOWN) refuse(`limit: expected a number from 1 to ${MAX_SHOWN}`);
-  const place = findPlace(settings, given);
-  const last = (place && findHead(settings, place)?.last) ?? 0;
+  if (limit < 1 || limit > MAX_SHOWN) throwInvalidRequest(`limit: expected a number from 1 to ${MAX_SHOWN}`);
+  const place = findPlace(cachedStorage, given);
+  const last = (place && findHead(cachedStorage, place)?.last) ?? 0;
   const newest = olderThan > 0 ? Math.min(last, olderThan - 1) : last;
   const numbers = Array.from({ length: Math.min(limit, newest) }, (_, at) => newest - at);
   return place ? numbers.flatMap((number) => findRelease(storage, place, number) ?? []) : [];
 }
 
-function showReleases(_mount: ConfigMount, call: ReadCall<Fields>): Reply | undefined {
-  const place = findPlace(call.settings, call.fields);
-  const head = place && findHead(call.settings, place);
+function showReleases(_mount: ConfigMount, call: ReadCall<Fields>): Response | undefined {
+  const place = findPlace(call.cachedStorage, call.fields);
+  const head = place && findHead(call.cachedStorage, place);
   if (!head) return undefined;
   return { data: { releases: newestFirst(call).map((one) => describeRelease(one, head)) } };
 }
 
 function showRelease(
   _mount: ConfigMount,
-  { settings, storage, fields: given }: ReadCall<typeof releaseFields>,
-): Reply | undefined {
-  const place = findPlace(settings, given);
+  { cachedStorage, storage, fields: given }: ReadCall<typeof releaseFields>,
+): Response | undefined {
+  const place = findPlace(cachedStorage, given);
   const found = place && findRelease(storage, place, given.number ?? 0);
   if (!found) return undefined;
   const items = valuesOf(readItems(storage, place, found.content));
-  return { data: { ...describeRelease(found, findHead(settings, place)), items } };
+  return { data: { ...describeRelease(found, findHead(cachedStorage, place)), items } };
 }
 
-function release(mount: ConfigMount, call: WriteCall<Fields>): Reply {
-  const { settings, storage, fields: given, warn } = call;
-  const place = requirePlace(settings, given);
-  const head = findHead(settings, place);
+function release(mount: ConfigMount, call: WriteCall<Fields>): Response {
+  const { cachedStorage, storage, fields: given, warn } = call;
+  const place = requirePlace(cachedStorage, given);
+  const head = findHead(cachedStorage, place);
   const { items, content } = chosen(call, place);
   const addresses = parseCidrs("addresses", given.addresses ?? []);
   const labels = given.labels ?? [];
-  if (labels.length > MAX_LABELS) refuse(`labels: at most ${MAX_LABELS}`);
+  if (labels.length > MAX_LABELS) throwInvalidRequest(`labels: at most ${MAX_LABELS}`);
   const isCanary = addresses.length > 0 || labels.length > 0;
   // An empty list names no instance, and must not release to all of them.
   if (!isCanary && (given.addresses ?? given.labels))
-    refuse("addresses, labels: specify at least one instance, or omit both");
+    throwInvalidRequest("addresses, labels: specify at least one instance, or omit both");
   if (!isCanary && isReleased(call, place, head, items)) {
     warn("nothing has changed since the last release: no release was created");
     const last = findRelease(storage, place, head?.active?.release ?? 0);
@@ -117,7 +117,7 @@ function release(mount: ConfigMount, call: WriteCall<Fields>): Reply {
     addresses,
     labels,
   });
-  return { data: describeRelease(made, findHead(settings, place)) };
+  return { data: describeRelease(made, findHead(cachedStorage, place)) };
 }
 
 function isReleased(
@@ -155,14 +155,14 @@ export const rollbackPath = definePath<ConfigMount>()(rollbackFields, {
   operations: { update: writes(rollBack) },
 });
 
-function rollBack(mount: ConfigMount, call: Call): Reply {
-  const { settings, storage, fields: given } = call;
-  const place = requirePlace(settings, given);
-  const head = findHead(settings, place);
-  if (!head?.active) refuse("nothing was released yet");
+function rollBack(mount: ConfigMount, call: Call): Response {
+  const { cachedStorage, storage, fields: given } = call;
+  const place = requirePlace(cachedStorage, given);
+  const head = findHead(cachedStorage, place);
+  if (!head?.active) throwInvalidRequest("nothing was released yet");
   const present = findRelease(storage, place, head.active.release);
   const to = given.to ?? present?.before ?? 0;
-  if (to === 0) refuse("there is no earlier release");
+  if (to === 0) throwInvalidRequest("there is no earlier release");
   const target = findRelease(storage, place, to);
   if (!target) throw new VaultError("not_found", "to: there is no release of that number");
   const items = readItems(storage, place, target.content);
@@ -176,7 +176,7 @@ function rollBack(mount: ConfigMount, call: Call): Reply {
     content: target.content,
     comment,
   } as const;
-  return { data: describeRelease(publish(mount, call, place, release), findHead(settings, place)) };
+  return { data: describeRelease(publish(mount, call, place, release), findHead(cachedStorage, place)) };
 }
 
 /** Otherwise the next release would bring back what was just taken away. */
@@ -205,11 +205,11 @@ export const diffPath = definePath<ConfigMount>()(diffFields, {
   operations: { read: reads(compare) },
 });
 
-function compare(_mount: ConfigMount, call: DiffCall): Reply | undefined {
-  const { settings, storage, fields: given } = call;
-  const place = findPlace(settings, given);
+function compare(_mount: ConfigMount, call: DiffCall): Response | undefined {
+  const { cachedStorage, storage, fields: given } = call;
+  const place = findPlace(cachedStorage, given);
   if (!place) return undefined;
-  const from = given.from ?? findHead(settings, place)?.active?.release ?? 0;
+  const from = given.from ?? findHead(cachedStorage, place)?.active?.release ?? 0;
   const before = from === 0 ? [] : itemsOf(call, place, from);
   const after = given.to === undefined ? readDraft(storage, place).items : itemsOf(call, place, given.to);
   return { data: { from, to: given.to ?? "draft", ...compareItems(before, after) } };

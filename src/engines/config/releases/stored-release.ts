@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Item } from "../drafts/item.ts";
 import { contentFolder } from "../namespaces/definition.ts";
 import { type Place, type PlaceNames, pathOf } from "../place.ts";
@@ -36,21 +36,25 @@ type ReleasePlace = Pick<Place, "definition" | "cluster">;
 
 const folderOf = ({ definition, cluster }: ReleasePlace) => `${contentFolder(definition.id)}${cluster}/`;
 
-export function findRelease(storage: ReadView, place: ReleasePlace, number: number): Release | undefined {
+export function findRelease(
+  storage: ReadStorageView,
+  place: ReleasePlace,
+  number: number,
+): Release | undefined {
   return storage.read(releaseRecord, `${folderOf(place)}release/${number}`);
 }
 
-export function writeRelease(storage: View, place: ReleasePlace, release: Release): void {
+export function writeRelease(storage: StorageView, place: ReleasePlace, release: Release): void {
   storage.write(releaseRecord, `${folderOf(place)}release/${release.number}`, release);
 }
 
 /** @param content number of the release that has stored them */
-export function readItems(storage: ReadView, place: ReleasePlace, content: number): readonly Item[] {
+export function readItems(storage: ReadStorageView, place: ReleasePlace, content: number): readonly Item[] {
   return storage.read(itemsRecord, `${folderOf(place)}items/${content}`) ?? [];
 }
 
 export function writeItems(
-  storage: View,
+  storage: StorageView,
   place: ReleasePlace,
   content: number,
   items: readonly Item[],
@@ -59,7 +63,11 @@ export function writeItems(
 }
 
 /** What all instances get that have no release of their own. */
-export function activeItems(storage: ReadView, place: ReleasePlace, head: Head | undefined): readonly Item[] {
+export function activeItems(
+  storage: ReadStorageView,
+  place: ReleasePlace,
+  head: Head | undefined,
+): readonly Item[] {
   return head?.active ? readItems(storage, place, head.active.content) : [];
 }
 
@@ -116,23 +124,27 @@ const headFolderOf = (id: string) => `head/${id}/`;
 
 type HeadPlace = Pick<Place, "definition" | "cluster">;
 
-export function findHead(settings: ReadView, { definition, cluster }: HeadPlace): Head | undefined {
-  return settings.read(headRecord, headFolderOf(definition.id) + cluster);
+export function findHead(
+  cachedStorage: ReadStorageView,
+  { definition, cluster }: HeadPlace,
+): Head | undefined {
+  return cachedStorage.read(headRecord, headFolderOf(definition.id) + cluster);
 }
 
-export function writeHead(settings: View, { definition, cluster }: HeadPlace, head: Head): void {
-  settings.write(headRecord, headFolderOf(definition.id) + cluster, head);
+export function writeHead(cachedStorage: StorageView, { definition, cluster }: HeadPlace, head: Head): void {
+  cachedStorage.write(headRecord, headFolderOf(definition.id) + cluster, head);
 }
 
-export async function deleteHeads(settings: View, id: string): Promise<void> {
-  for (const cluster of await settings.list(headFolderOf(id))) settings.delete(headFolderOf(id) + cluster);
+export async function deleteHeads(cachedStorage: StorageView, id: string): Promise<void> {
+  for (const cluster of await cachedStorage.list(headFolderOf(id)))
+    cachedStorage.delete(headFolderOf(id) + cluster);
 }
 
 // Changes that readers see are numbered in the order of their commits. Waiting clients are told the number.
 const lastRecord = jsonRecord<{ readonly last: number }>("config-notifications", 1);
 const KEY = "notifications";
 
-export function nextNotification(storage: View): number {
+export function nextNotification(storage: StorageView): number {
   const next = (storage.read(lastRecord, KEY)?.last ?? 0) + 1;
   storage.write(lastRecord, KEY, { last: next });
   return next;
@@ -144,12 +156,12 @@ interface Change extends PlaceNames {
 }
 
 export function announceChange(
-  { announce }: Pick<WriteCall, "announce">,
+  { emitEvent }: Pick<WriteCall, "emitEvent">,
   type: string,
   change: Change,
 ): void {
   const { application, cluster, namespace, notification, release } = change;
-  announce(type, {
+  emitEvent(type, {
     dataPath: `data/${pathOf(change)}`,
     metadata: {
       application,

@@ -1,10 +1,10 @@
 // An account that was created for a role and exists until its lease ends.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { isMadeName } from "#sdk/framework/made-name.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import {
   CONNECTIONS,
   type ConnectionRecord,
@@ -52,70 +52,75 @@ async function specOf(mount: DatabaseMount, { internal, plan, untilWallMs }: Acc
     rollbackStatements: statementsOf(rollback),
     untilWallMs,
   };
-  return { credentialSpec, answer: made.answer };
+  return { credentialSpec, response: made.response };
 }
 
 /** Of a database that names the account itself. */
 export async function createUnnamed(
   mount: DatabaseMount,
   wanted: AccountRequest,
-  act: Act,
+  externalCall: ExternalCall,
 ): Promise<JsonObject & { readonly username: string }> {
   const { connection, role } = wanted.internal;
-  const { credentialSpec, answer } = await specOf(mount, wanted);
+  const { credentialSpec, response } = await specOf(mount, wanted);
   const { displayName, role: settings } = wanted.plan;
   // What a statement is, the program says: rules of Redis are a JSON array too.
   const texts = { statements: settings.creation, rollbackStatements: settings.rollback };
   const named = { ...credentialSpec, ...texts, role, displayName };
-  const username = await mount.withDatabase(connection, act, async (session) =>
-    session.createNamed?.(named, act.remainingMs()),
+  const username = await mount.withDatabase(connection, externalCall, async (session) =>
+    session.createNamed?.(named, externalCall.remainingMs()),
   );
-  if (!username) throw new RefusedAct("refused", "the plugin did not return the name of the account");
-  return { username, ...answer };
+  if (!username) throw new RejectedCallError("refused", "the plugin did not return the name of the account");
+  return { username, ...response };
 }
 
-export const account = defineOutsideSecret<DatabaseMount>()({
+export const account = defineExternalSecret<DatabaseMount>()({
   name: "creds",
-  terms(_mount, { role }: AccountFacts, settings) {
-    const now = storedRoles.find(settings, role);
+  terms(_mount, { role }: AccountFacts, cachedStorage) {
+    const now = storedRoles.find(cachedStorage, role);
     return now && { ttlSeconds: now.defaultTtlSeconds, maxTtlSeconds: now.maxTtlSeconds };
   },
-  async create(mount, wanted: AccountRequest, act) {
+  async create(mount, wanted: AccountRequest, externalCall) {
     const { username, connection } = wanted.internal;
-    const { credentialSpec, answer } = await specOf(mount, wanted);
-    await mount.withDatabase(connection, act, (session) =>
-      session.create({ ...credentialSpec, username }, act.remainingMs()),
+    const { credentialSpec, response } = await specOf(mount, wanted);
+    await mount.withDatabase(connection, externalCall, (session) =>
+      session.create({ ...credentialSpec, username }, externalCall.remainingMs()),
     );
-    return { username, ...answer };
+    return { username, ...response };
   },
-  exists: (mount, { username, connection }, act) =>
-    mount.withDatabase(connection, act, (session) => session.exists(username)),
+  exists: (mount, { username, connection }, externalCall) =>
+    mount.withDatabase(connection, externalCall, (session) => session.exists(username)),
   listing: {
     /** To a self-managed one, only static accounts log in. */
-    connections: async (settings) =>
-      (await settings.list(CONNECTIONS)).filter((name) => !isSelfManaged(readConnection(settings, name))),
-    names: (mount, connection, act) =>
-      mount.withDatabase(connection, act, async (session) => (await session.names?.())?.filter(isMadeName)),
+    connections: async (cachedStorage) =>
+      (await cachedStorage.list(CONNECTIONS)).filter(
+        (name) => !isSelfManaged(readConnection(cachedStorage, name)),
+      ),
+    names: (mount, connection, externalCall) =>
+      mount.withDatabase(connection, externalCall, async (session) =>
+        (await session.names?.())?.filter(isMadeName),
+      ),
   },
-  revoke(mount, { username, connection, role, revocation }, act) {
-    const now = storedRoles.find(act.settings, role);
+  revoke(mount, { username, connection, role, revocation }, externalCall) {
+    const now = storedRoles.find(externalCall.cachedStorage, role);
     // Statements of a role that has moved are for another database.
     const statements = statementsOf(now?.connection === connection ? now.revocation : revocation);
-    return mount.withDatabase(connection, act, async (session) => {
+    return mount.withDatabase(connection, externalCall, async (session) => {
       // Another server may have been asked before.
       const isThere = await session.exists(username);
-      const outcome = await session.drop(username, statements, act.remainingMs());
+      const outcome = await session.drop(username, statements, externalCall.remainingMs());
       return isThere ? (outcome ?? undefined) : "absent";
     });
   },
-  async renew(mount, { username, connection, role: name }, { untilWallMs }, act) {
-    const role = storedRoles.find(act.settings, name);
-    if (!role) refuse(`error during renew: could not find role with name ${JSON.stringify(name)}`);
+  async renew(mount, { username, connection, role: name }, { untilWallMs }, externalCall) {
+    const role = storedRoles.find(externalCall.cachedStorage, name);
+    if (!role)
+      throwInvalidRequest(`error during renew: could not find role with name ${JSON.stringify(name)}`);
     const statements = role.connection === connection ? statementsOf(role.renewal) : [];
-    const plugin = pluginOf(requireKnown(act.settings, connection).plugin);
+    const plugin = pluginOf(requireKnown(externalCall.cachedStorage, connection).plugin);
     if (!plugin.supportsExpiration && statements.length === 0) return;
-    await mount.withDatabase(connection, act, (session) =>
-      session.extend({ username, statements, untilWallMs }, act.remainingMs()),
+    await mount.withDatabase(connection, externalCall, (session) =>
+      session.extend({ username, statements, untilWallMs }, externalCall.remainingMs()),
     );
   },
 });
@@ -128,5 +133,5 @@ export async function accountName(
   if (pluginOf(plugin).namesAccounts) return "";
   const template = String(details.username_template ?? "") || pluginOf(plugin).defaultName;
   const name = await renderName(template, { DisplayName: displayName, RoleName: role }, wallMs);
-  return name || refuse("username_template: the resulting name is empty");
+  return name || throwInvalidRequest("username_template: the resulting name is empty");
 }

@@ -1,12 +1,12 @@
 // database/creds/:name makes a new account for each request.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   isSelfManaged,
   readConnection,
@@ -25,17 +25,17 @@ import { type AccountFacts, type AccountPlan, account, accountName, createUnname
 const SPARE_MS = 5000;
 const nameFields = { name: text("Name of the role.") };
 
-const named = makesSecret(account, { prepare, settle });
+const named = makesSecret(account, { prepare, commitOutcome });
 /** A plugin that chooses the names of accounts returns the name. */
 const unnamed = delegates<DatabaseMount, typeof nameFields, UnnamedMade>({
   ask: makeUnnamed,
-  settle(mount, { prepared, data }, call) {
+  commitOutcome(mount, { prepared, data }, call) {
     const { connection, internal, ttlSeconds, maxTtlSeconds, renewable } = prepared;
     const grant = { kind: account.name, connection, internal, ttlSeconds, maxTtlSeconds, renewable };
-    return { ...settle(mount, data, call), secret: grant };
+    return { ...commitOutcome(mount, data, call), secret: grant };
   },
-  async withdraw(mount, { prepared }, act) {
-    await account.revoke(mount, prepared.internal, act);
+  async withdraw(mount, { prepared }, externalCall) {
+    await account.revoke(mount, prepared.internal, externalCall);
   },
 });
 
@@ -45,7 +45,7 @@ export const credsPath = definePath<DatabaseMount>()(nameFields, {
   operations: {
     read: {
       writes: true,
-      isOutside: true,
+      isExternal: true,
       summary: "Create an account. It is deleted when its lease expires or is revoked.",
       run: (mount, call) => (namesAccounts(call) ? unnamed : named).run(mount, call as never),
     },
@@ -57,16 +57,16 @@ interface UnnamedMade {
   readonly data: JsonObject;
 }
 
-function namesAccounts({ settings, fields }: WriteCall<typeof nameFields>): boolean {
-  const role = storedRoles.find(settings, fields.name ?? "");
-  const connection = role && readConnection(settings, role.connection);
+function namesAccounts({ cachedStorage, fields }: WriteCall<typeof nameFields>): boolean {
+  const role = storedRoles.find(cachedStorage, fields.name ?? "");
+  const connection = role && readConnection(cachedStorage, role.connection);
   return connection !== undefined && pluginOf(connection.plugin).namesAccounts === true;
 }
 
 async function makeUnnamed(
   mount: DatabaseMount,
   call: WriteCall<typeof nameFields>,
-  act: Act,
+  externalCall: ExternalCall,
 ): Promise<UnnamedMade> {
   const prepared = await prepare(mount, call);
   const { limits, wallMs } = mount.context;
@@ -78,21 +78,24 @@ async function makeUnnamed(
   const { username, ...data } = await createUnnamed(
     mount,
     { plan, internal, untilWallMs: wallMs() + seconds * 1000 + SPARE_MS },
-    act,
+    externalCall,
   );
   return { prepared: { ...prepared, internal: { ...internal, username } }, data: { username, ...data } };
 }
 
-async function prepare(mount: DatabaseMount, { settings, fields, caller }: WriteCall<typeof nameFields>) {
+async function prepare(
+  mount: DatabaseMount,
+  { cachedStorage, fields, caller }: WriteCall<typeof nameFields>,
+) {
   const { name = "" } = fields;
-  const role = storedRoles.find(settings, name);
-  if (!role) refuse(`unknown role: ${name}`);
-  const connection = requireConnection(settings, role.connection);
+  const role = storedRoles.find(cachedStorage, name);
+  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  const connection = requireConnection(cachedStorage, role.connection);
   requireAllowed(connection, name);
   requireCredentialType(connection, role.credential.type);
-  if (isSelfManaged(connection)) refuse("a self_managed connection only supports static roles");
+  if (isSelfManaged(connection)) throwInvalidRequest("a self_managed connection only supports static roles");
   if (pluginOf(connection.plugin).needsStatements && statementsOf(role.creation).length === 0)
-    refuse("empty creation statements");
+    throwInvalidRequest("empty creation statements");
   const { makePassword, wallMs } = mount.context;
   const displayName = caller?.displayName ?? "";
   const username = await accountName(connection, { displayName, role: name }, wallMs());
@@ -118,11 +121,11 @@ async function prepare(mount: DatabaseMount, { settings, fields, caller }: Write
   };
 }
 
-function settle(
+function commitOutcome(
   _mount: DatabaseMount,
   data: JsonObject,
-  { fields: { name = "" }, announce }: WriteCall<typeof nameFields>,
-): Reply {
-  announce("database/creds-create", { isModified: false, metadata: { name } });
+  { fields: { name = "" }, emitEvent }: WriteCall<typeof nameFields>,
+): Response {
+  emitEvent("database/creds-create", { isModified: false, metadata: { name } });
   return { data };
 }

@@ -21,17 +21,17 @@ export interface CredentialSpec {
 
 export interface NewCredential {
   readonly values: CredentialValues;
-  readonly answer: JsonObject;
+  readonly response: JsonObject;
 }
 
 export async function newCredential(context: DatabaseContext, spec: CredentialSpec): Promise<NewCredential> {
   const { settings, password } = spec;
   switch (settings.type) {
     case "password":
-      return { values: { password }, answer: { password } };
+      return { values: { password }, response: { password } };
     case "rsa_private_key": {
       const { publicPem, privatePem } = await makeRsaKey(context, settings);
-      return { values: { public_key: publicPem }, answer: { rsa_private_key: privatePem } };
+      return { values: { public_key: publicPem }, response: { rsa_private_key: privatePem } };
     }
     case "client_certificate":
       return certificateFor(context, spec);
@@ -57,7 +57,7 @@ async function certificateFor(context: DatabaseContext, spec: CredentialSpec): P
   const made = await makeClientCertificate(settings.config, { key, commonName, untilWallMs, nowWallMs });
   return {
     values: { subject: made.subject },
-    answer: {
+    response: {
       client_certificate: made.certificatePem,
       private_key: made.keyPem,
       private_key_type: settings.config.key_type ?? "",

@@ -1,23 +1,23 @@
 // database/config/:name: how to reach a database, and which roles may use it.
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { describeRotation, NO_ROTATION, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
 import { requireKnownServers } from "#sdk/framework/stored-secret.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { accountName } from "../accounts/account.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
 import { PLUGIN_NAMES, pluginOf, requirePlugin } from "../plugins/all.ts";
 import type { ConnectionDetails } from "../plugins/plugin.ts";
 import { isSecretDetail, programDetails } from "../plugins/program/program-details.ts";
-import type { ActTime } from "../plugins/session-pool.ts";
+import type { ExternalCallTime } from "../plugins/session-pool.ts";
 import { CONFIG_FIELDS, DETAIL_FIELDS } from "./config-fields.ts";
 import {
   CONNECTIONS,
@@ -40,7 +40,7 @@ type ConfigFields = typeof fields;
 const listPath = namesPath<DatabaseMount>({
   pattern: "config",
   summary: "List the connections.",
-  list: ({ settings, fields: page }) => settings.list(CONNECTIONS, page),
+  list: ({ cachedStorage, fields: page }) => cachedStorage.list(CONNECTIONS, page),
 });
 
 const configPath = definePath<DatabaseMount>()(fields, {
@@ -50,11 +50,11 @@ const configPath = definePath<DatabaseMount>()(fields, {
   keepsOthers: ({ plugin_name: plugin }) => plugin !== undefined && !PLUGIN_NAMES.includes(plugin),
   summary: "A connection to a database.",
   defaults: { verify_connection: true, max_open_connections: 4 },
-  exists: (_mount, { settings, fields: { name = "" } }) => settings.has(CONNECTIONS + name),
+  exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(CONNECTIONS + name),
   operations: {
     read: reads(showConfig, { summary: "Read the settings of a connection, without passwords." }),
-    update: queriesOutside<DatabaseMount, ConfigFields, void>(
-      { ask: verify, settle: saveConfig },
+    update: queriesExternal<DatabaseMount, ConfigFields, void>(
+      { ask: verify, commitOutcome: saveConfig },
       { summary: "Create or change a connection. It is tested, unless verify_connection is false." },
     ),
     delete: writes(deleteConfig, {
@@ -67,9 +67,9 @@ export const configPaths = [listPath, configPath];
 
 function showConfig(
   _mount: DatabaseMount,
-  { settings, fields: { name = "" } }: ReadCall<ConfigFields>,
-): Reply | undefined {
-  const record = readConnection(settings, name);
+  { cachedStorage, fields: { name = "" } }: ReadCall<ConfigFields>,
+): Response | undefined {
+  const record = readConnection(cachedStorage, name);
   if (!record) return undefined;
   const shown = Object.entries(record.details).filter(([detail]) => !isSecretDetail(detail));
   const details = Object.fromEntries(shown);
@@ -92,20 +92,24 @@ function showConfig(
 }
 
 /** Logs in as the stored settings will. */
-async function verify(mount: DatabaseMount, call: ReadCall<ConfigFields>, time: ActTime): Promise<void> {
-  const { settings, credentials, fields } = call;
+async function verify(
+  mount: DatabaseMount,
+  call: ReadCall<ConfigFields>,
+  time: ExternalCallTime,
+): Promise<void> {
+  const { cachedStorage, credentials, fields } = call;
   const record = changed(mount, call);
   await accountName(record, { displayName: "token", role: "role" }, mount.context.wallMs());
   // Only its static roles have passwords.
   if (!record.verifiesConnection || isSelfManaged(record)) return;
-  const isKnown = settings.has(CONNECTIONS + (fields.name ?? ""));
+  const isKnown = cachedStorage.has(CONNECTIONS + (fields.name ?? ""));
   const stored = isKnown ? credentials.find(ROOT, fields.name ?? "") : undefined;
   const known = fields.password === undefined ? passwordsOf(stored) : [];
   const passwords = known.length > 0 ? known : [fields.password ?? ""];
   try {
     await mount.useOnce({ connection: record, passwords }, time);
   } catch (error) {
-    if (!(error instanceof RefusedAct || error instanceof OutsideError)) throw error;
+    if (!(error instanceof RejectedCallError || error instanceof EgressError)) throw error;
     const reason = `error creating database object: error verifying connection: ${error.message}`;
     throw new VaultError("invalid_request", reason, { cause: error });
   }
@@ -113,22 +117,22 @@ async function verify(mount: DatabaseMount, call: ReadCall<ConfigFields>, time: 
 
 function saveConfig(
   mount: DatabaseMount,
-  _answer: unknown,
+  _response: unknown,
   call: WriteCall<ConfigFields>,
-): Reply | undefined {
-  const { settings, credentials, fields } = call;
+): Response | undefined {
+  const { cachedStorage, credentials, fields } = call;
   const { name = "", password } = fields;
   const record = changed(mount, call);
   // The password of a deleted connection must not be used for a new one with the same name.
-  const isNew = readConnection(settings, name) === undefined;
-  storeConnection(settings, name, record);
+  const isNew = readConnection(cachedStorage, name) === undefined;
+  storeConnection(cachedStorage, name, record);
   if (password !== undefined || isNew) {
     const value = Secret.ofText(password ?? "");
     credentials.put(ROOT, name, { connection: name, width: widthOf(record), value });
   }
   credentials.reschedule(ROOT, name);
-  credentials.retryRefused(name);
-  call.announce("database/config-write", { metadata: { name } });
+  credentials.retryRejected(name);
+  call.emitEvent("database/config-write", { metadata: { name } });
   if (!hasPassword(String(record.details.connection_url ?? ""))) return undefined;
   call.warn(
     "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.",
@@ -138,39 +142,41 @@ function saveConfig(
 
 function deleteConfig(
   mount: DatabaseMount,
-  { settings, credentials, fields, announce }: WriteCall<ConfigFields>,
+  { cachedStorage, credentials, fields, emitEvent }: WriteCall<ConfigFields>,
 ): undefined {
   const { name = "" } = fields;
-  retireConnection(settings, name);
-  announce("database/config-delete", { metadata: { name } });
+  retireConnection(cachedStorage, name);
+  emitEvent("database/config-delete", { metadata: { name } });
   credentials.reschedule(ROOT, name);
   mount.forget(name);
 }
 
 /** Settings that are missing in the request are kept. */
 function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): ConnectionRecord {
-  const { settings, fields: sent, request } = call;
-  const before = readConnection(settings, sent.name ?? "");
+  const { cachedStorage, fields: sent, request } = call;
+  const before = readConnection(cachedStorage, sent.name ?? "");
   const plugin = sent.plugin_name ?? before?.plugin ?? "";
-  if (plugin === "") refuse("empty plugin name");
+  if (plugin === "") throwInvalidRequest("empty plugin name");
   const { namesAccounts: isProgram } = requirePlugin(
     plugin,
     context.databases,
     sent.plugin_version ?? String(before?.details.plugin_version ?? ""),
   );
-  if (sent.plugin_version && !isProgram) refuse("plugin_version: built-in plugins have no versions");
+  if (sent.plugin_version && !isProgram)
+    throwInvalidRequest("plugin_version: built-in plugins have no versions");
   const details = {
     ...before?.details,
     ...sentDetails(sent),
     ...(isProgram && programDetails(request.parameters, sent)),
   };
   const lifetime = parseDurationMs(sent.max_connection_lifetime ?? "");
-  if (typeof lifetime !== "number") refuse(`max_connection_lifetime ${describeDurationFault(lifetime)}`);
+  if (typeof lifetime !== "number")
+    throwInvalidRequest(`max_connection_lifetime ${describeDurationFault(lifetime)}`);
   requireRotatable(plugin, sent);
   requirePem(details, sent, pluginOf(plugin).hasOwnKey);
   requireOwnServers(call, { plugin, details }, before);
   if (details.self_managed && plugin !== "postgresql-database-plugin")
-    refuse("self_managed: only supported for PostgreSQL");
+    throwInvalidRequest("self_managed: only supported for PostgreSQL");
   return {
     plugin,
     details,
@@ -200,7 +206,7 @@ function requireOwnServers(
 
 function requireRotatable(plugin: string, sent: FieldValues<ConfigFields>): void {
   if (!pluginOf(plugin).hasOwnKey || !(sent.rotation_period || sent.rotation_schedule)) return;
-  refuse(
+  throwInvalidRequest(
     "rotation_period, rotation_schedule: Coffer logs in to this database with a key, which can only be changed where it was created",
   );
 }

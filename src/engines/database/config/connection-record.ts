@@ -1,10 +1,10 @@
 // The stored settings of a connection. The password with which the engine logs in is a separate credential,
 // so that it can change safely and no answer shows it.
 import { matchesGlob } from "#lib/base/glob.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { pluginOf } from "../plugins/all.ts";
 import type { ConnectionDetails, CredentialType } from "../plugins/plugin.ts";
 
@@ -30,43 +30,45 @@ export const CONNECTIONS = "config/";
 /** Credentials of this kind are the passwords with which the engine logs in, by the connection's name. */
 export const ROOT = "root";
 
-export function readConnection(settings: ReadView, name: string): ConnectionRecord | undefined {
-  return settings.read(connectionRecord, CONNECTIONS + name);
+export function readConnection(cachedStorage: ReadStorageView, name: string): ConnectionRecord | undefined {
+  return cachedStorage.read(connectionRecord, CONNECTIONS + name);
 }
 
 /** Deleted connections. Their accounts are still revoked with their leases. */
 const FORMER = "former-config/";
 
-export function storeConnection(settings: View, name: string, record: ConnectionRecord): void {
-  settings.write(connectionRecord, CONNECTIONS + name, record);
-  settings.delete(FORMER + name);
+export function storeConnection(cachedStorage: StorageView, name: string, record: ConnectionRecord): void {
+  cachedStorage.write(connectionRecord, CONNECTIONS + name, record);
+  cachedStorage.delete(FORMER + name);
 }
 
-export function retireConnection(settings: View, name: string): void {
-  const record = readConnection(settings, name);
-  if (record) settings.write(connectionRecord, FORMER + name, record);
-  settings.delete(CONNECTIONS + name);
+export function retireConnection(cachedStorage: StorageView, name: string): void {
+  const record = readConnection(cachedStorage, name);
+  if (record) cachedStorage.write(connectionRecord, FORMER + name, record);
+  cachedStorage.delete(CONNECTIONS + name);
 }
 
 /** A connection as it is, or as it was when it was deleted. */
-export function requireKnown(settings: ReadView, name: string): ConnectionRecord {
-  return settings.read(connectionRecord, FORMER + name) ?? requireConnection(settings, name);
+export function requireKnown(cachedStorage: ReadStorageView, name: string): ConnectionRecord {
+  return cachedStorage.read(connectionRecord, FORMER + name) ?? requireConnection(cachedStorage, name);
 }
 
-export function requireConnection(settings: ReadView, name: string): ConnectionRecord {
-  const found = readConnection(settings, name);
-  return found ?? refuse(`failed to find entry for connection with name: ${JSON.stringify(name)}`);
+export function requireConnection(cachedStorage: ReadStorageView, name: string): ConnectionRecord {
+  const found = readConnection(cachedStorage, name);
+  return (
+    found ?? throwInvalidRequest(`failed to find entry for connection with name: ${JSON.stringify(name)}`)
+  );
 }
 
 export function requireAllowed({ allowedRoles }: ConnectionRecord, role: string): void {
   if (allowedRoles.some((pattern) => matchesGlob(pattern, role))) return;
-  refuse(`${JSON.stringify(role)} is not an allowed role`);
+  throwInvalidRequest(`${JSON.stringify(role)} is not an allowed role`);
 }
 
 /** @throws VaultError invalid_request when the database has no accounts with credentials of this type */
 export function requireCredentialType({ plugin }: ConnectionRecord, type: CredentialType): void {
   if (pluginOf(plugin).credentialTypes.includes(type)) return;
-  refuse(`unsupported credential_type: ${JSON.stringify(type)}`);
+  throwInvalidRequest(`unsupported credential_type: ${JSON.stringify(type)}`);
 }
 
 /** The engine has no account there, so each static role logs in itself. */

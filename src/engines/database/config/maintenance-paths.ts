@@ -1,15 +1,15 @@
 // database/rotate-root/:name, reset/:name and reload/:plugin
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { nextRotationMs } from "#sdk/framework/rotation-schedule.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf, requirePlugin } from "../plugins/all.ts";
 import { statementsOf } from "../statements/statement-list.ts";
@@ -33,20 +33,20 @@ export const rootCredential = defineCredential<DatabaseMount>({
     path: `rotate-root/${name}`,
     dataPath: `config/${name}`,
   }),
-  async apply(mount, name, { next }, act) {
-    if (!next) throw new RefusedAct("refused", "there is no new password");
+  async apply(mount, name, { next }, externalCall) {
+    if (!next) throw new RejectedCallError("refused", "there is no new password");
     const credential = { password: utf8Text(next.reveal()) };
-    await mount.withDatabase(name, act, (session, { details, rootRotationStatements: statements }) =>
+    await mount.withDatabase(name, externalCall, (session, { details, rootRotationStatements: statements }) =>
       session.setCredential(
         { username: String(details.username), credential, statements: statementsOf(statements) },
-        act.remainingMs(),
+        externalCall.remainingMs(),
       ),
     );
   },
-  makeNext: ({ context }, name, { settings }) =>
-    Secret.ofText(context.makePassword(requireConnection(settings, name).passwordPolicy)),
-  nextChange(_mount, name, { settings, changedAtWallMs, wallMs }) {
-    const { rotation, isRotationSuspended } = readConnection(settings, name) ?? {};
+  makeNext: ({ context }, name, { cachedStorage }) =>
+    Secret.ofText(context.makePassword(requireConnection(cachedStorage, name).passwordPolicy)),
+  nextChange(_mount, name, { cachedStorage, changedAtWallMs, wallMs }) {
+    const { rotation, isRotationSuspended } = readConnection(cachedStorage, name) ?? {};
     if (!rotation || isRotationSuspended) return undefined;
     return nextRotationMs(rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
   },
@@ -85,48 +85,51 @@ export const maintenancePaths = [
 
 function rotateRoot(
   { context }: DatabaseMount,
-  { settings, fields }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields }: WriteCall<typeof nameFields>,
 ): CredentialChange {
   const { name = "" } = fields;
-  const connection = requireConnection(settings, name);
+  const connection = requireConnection(cachedStorage, name);
   const { details, passwordPolicy, plugin } = connection;
   if (pluginOf(plugin).hasOwnKey) {
-    refuse(
+    throwInvalidRequest(
       "unable to rotate root credentials: Coffer logs in to this database with a key, which can only be changed where it was created",
     );
   }
-  if (!details.username) refuse("unable to rotate root credentials: no username in configuration");
+  if (!details.username)
+    throwInvalidRequest("unable to rotate root credentials: no username in configuration");
   if (hasPassword(String(details.connection_url ?? "")))
-    refuse("unable to rotate root credentials: connection_url contains a password instead of {{password}}");
+    throwInvalidRequest(
+      "unable to rotate root credentials: connection_url contains a password instead of {{password}}",
+    );
   const next = Secret.ofText(context.makePassword(passwordPolicy));
   return { name, connection: name, width: widthOf(connection), next };
 }
 
 function resetConnection(
   mount: DatabaseMount,
-  { settings, fields, announce }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields, emitEvent }: WriteCall<typeof nameFields>,
 ): undefined {
   const { name = "" } = fields;
-  requireConnection(settings, name);
-  renew(mount, settings, name);
-  announce("database/reset", { metadata: { name } });
+  requireConnection(cachedStorage, name);
+  renew(mount, cachedStorage, name);
+  emitEvent("database/reset", { metadata: { name } });
 }
 
 async function reloadPlugin(
   mount: DatabaseMount,
-  { settings, fields, announce }: WriteCall<typeof pluginFields>,
-): Promise<Reply> {
+  { cachedStorage, fields, emitEvent }: WriteCall<typeof pluginFields>,
+): Promise<Response> {
   const { names } = requirePlugin(fields.plugin ?? "", mount.context.databases);
-  const all = await settings.list(CONNECTIONS);
-  const connections = all.filter((name) => names.includes(readConnection(settings, name)?.plugin ?? ""));
-  for (const name of connections) renew(mount, settings, name);
-  announce("database/reload", { metadata: { plugin_name: fields.plugin ?? "" } });
+  const all = await cachedStorage.list(CONNECTIONS);
+  const connections = all.filter((name) => names.includes(readConnection(cachedStorage, name)?.plugin ?? ""));
+  for (const name of connections) renew(mount, cachedStorage, name);
+  emitEvent("database/reload", { metadata: { plugin_name: fields.plugin ?? "" } });
   return { data: { connections, count: connections.length } };
 }
 
 /** All threads on all nodes close their sessions when they see the new generation. */
-function renew(mount: DatabaseMount, settings: WriteCall["settings"], name: string): void {
-  const record = requireConnection(settings, name);
-  storeConnection(settings, name, { ...record, generation: randomUuid() });
+function renew(mount: DatabaseMount, cachedStorage: WriteCall["cachedStorage"], name: string): void {
+  const record = requireConnection(cachedStorage, name);
+  storeConnection(cachedStorage, name, { ...record, generation: randomUuid() });
   mount.forget(name);
 }

@@ -1,5 +1,5 @@
 // Certificates and keys in `config/:name`, checked when written: drivers would name the wrong field.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { type ConnectionDetails, textIn } from "../plugins/plugin.ts";
 
@@ -19,7 +19,8 @@ export function requirePem(
 ): void {
   for (const field of AUTHORITIES) {
     const text = sent[field] && !isUnread(field, details) ? textIn(details, field) : "";
-    if (text !== "" && !holdsCertificates(text)) refuse(`${field}: expected certificates as PEM`);
+    if (text !== "" && !holdsCertificates(text))
+      throwInvalidRequest(`${field}: expected certificates as PEM`);
   }
   for (const pair of PAIRS) {
     const [certificate, key] = pair.map((field) => textIn(details, field)) as [string, string];
@@ -30,7 +31,9 @@ export function requirePem(
       passphrase: undefined,
     });
     if (typeof fault === "string")
-      refuse(`${[...new Set(pair)].join(", ")}: expected a certificate and its key as PEM: ${fault}`);
+      throwInvalidRequest(
+        `${[...new Set(pair)].join(", ")}: expected a certificate and its key as PEM: ${fault}`,
+      );
   }
 }
 

@@ -1,10 +1,10 @@
 // What the engine asks of a database. Each kind has a file or folder, and a line in `all.ts`.
 import type { Duplex } from "node:stream";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError, type OutsideExchange, type SocketPlace } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError, type EgressExchange, type SocketPlace } from "#sdk/logical/egress.ts";
 
 /** The settings of a server by the names of the fields of `config/:name`, without the password. */
 export type ConnectionDetails = Readonly<Record<string, string | number | boolean>>;
@@ -27,7 +27,7 @@ export interface DatabasePlugin<S = unknown> {
   settingsOf(details: ConnectionDetails): S;
   /** Where the password goes: names or addresses. */
   serversOf(settings: S): readonly string[];
-  /** @param password the current one, which replaces the placeholder in the details. @throws LoginRefused */
+  /** @param password the current one, which replaces the placeholder in the details. @throws LoginRejected */
   connect(settings: S, password: string, line: Line): Promise<Session>;
 }
 
@@ -35,7 +35,7 @@ export interface DatabasePlugin<S = unknown> {
 export interface Line {
   open(place: SocketPlace): Duplex;
   /** For databases with an HTTP API, whose sessions last as long as one act. */
-  readonly web: Pick<OutsideExchange, "exchange">;
+  readonly web: Pick<EgressExchange, "exchange">;
   readonly signal: AbortSignal;
   readonly clock: Pick<CloudContext, "pause" | "wallMs">;
   /** For databases whose drivers are programs. */
@@ -45,7 +45,7 @@ export interface Line {
   remainingMs(): number;
 }
 
-/** A session after its login. The methods throw a RefusedAct when the server refuses. */
+/** A session after its login. The methods throw a RejectedCallError when the server refuses. */
 export interface Session {
   /** Logs in again, if `connect` may have reused an earlier login. */
   verify?(remainingMs: number): Promise<void>;
@@ -108,21 +108,26 @@ export function serverAt(place: SocketPlace): string {
   return "path" in place ? place.path : place.host;
 }
 
-export class LoginRefused extends RefusedAct {
+export class LoginRejected extends RejectedCallError {
   constructor(message: string, options?: { cause?: unknown }) {
     super("refused", message, options);
-    this.name = "LoginRefused";
+    this.name = "LoginRejected";
   }
 }
 
 /** Executes the role's rollback statements. @returns the refusal, with theirs if they are refused too */
-export async function rolledBack(refusal: RefusedAct, rollback: () => Promise<void>): Promise<RefusedAct> {
+export async function rolledBack(
+  rejection: RejectedCallError,
+  rollback: () => Promise<void>,
+): Promise<RejectedCallError> {
   try {
     await rollback();
-    return refusal;
+    return rejection;
   } catch (error) {
-    if (!(error instanceof RefusedAct)) throw error;
-    return new RefusedAct(refusal.refusal, `${refusal.message}; ${error.message}`, { cause: refusal });
+    if (!(error instanceof RejectedCallError)) throw error;
+    return new RejectedCallError(rejection.rejection, `${rejection.message}; ${error.message}`, {
+      cause: rejection,
+    });
   }
 }
 
@@ -148,7 +153,9 @@ export function withoutSecrets(message: string, secrets: readonly string[]): str
 
 /** For databases that only support passwords. */
 export function passwordOf(credential: CredentialValues, product: string): string {
-  return "password" in credential ? credential.password : refuse(`${product} only supports passwords`);
+  return "password" in credential
+    ? credential.password
+    : throwInvalidRequest(`${product} only supports passwords`);
 }
 
 // `{{username}}` and `{{password}}` in the addresses of databases.
@@ -167,10 +174,11 @@ export function loginOf(
   written: { username?: string | undefined; password?: string | undefined },
 ): LoginTemplate {
   const username = String(details.username ?? "");
-  if (ANY.test(username)) refuse("username and/or password cannot contain the template variables");
+  if (ANY.test(username))
+    throwInvalidRequest("username and/or password cannot contain the template variables");
   const { username: name = "{{username}}", password = PASSWORD } = written;
   if (password !== PASSWORD && ANY.test(password))
-    refuse("connection_url: {{password}} must be the whole password");
+    throwInvalidRequest("connection_url: {{password}} must be the whole password");
   return {
     username: name.replaceAll("{{username}}", username),
     password: password === PASSWORD ? undefined : password,
@@ -184,7 +192,7 @@ export function decodedPart(part: string | undefined): string | undefined {
   try {
     return part && decodeURIComponent(part);
   } catch {
-    return refuse("connection_url: a % in name or password must be written as %25");
+    return throwInvalidRequest("connection_url: a % in name or password must be written as %25");
   }
 }
 
@@ -213,11 +221,11 @@ interface Place {
 }
 
 /** @param error of a socket or a driver, while it connects */
-export function connectionFailure(error: unknown, { field, address, authorities }: Place): OutsideError {
-  if (error instanceof OutsideError) return error;
+export function connectionFailure(error: unknown, { field, address, authorities }: Place): EgressError {
+  if (error instanceof EgressError) return error;
   const { code, message } = firstOf(error);
-  const fail = (failure: OutsideError["failure"], reason: string) =>
-    new OutsideError(failure, reason, { cause: error });
+  const fail = (failure: EgressError["failure"], reason: string) =>
+    new EgressError(failure, reason, { cause: error });
   const distrust = Object.entries(UNTRUSTED).find(([begin]) => message.startsWith(begin))?.[1];
   if (distrust) {
     const [reason] = message.split(";");

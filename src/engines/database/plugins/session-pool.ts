@@ -3,8 +3,8 @@
 import type { Duplex } from "node:stream";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import type { Line, Session } from "./plugin.ts";
 
 /** Shorter than the time after which firewalls drop idle connections. */
@@ -12,10 +12,10 @@ const IDLE_MS = 60_000;
 /** Drivers give up so much earlier than the act: their error has the address that does not respond. */
 const SPARE_MS = 500;
 
-export type ActTime = Pick<Act, "signal" | "remainingMs">;
+export type ExternalCallTime = Pick<ExternalCall, "signal" | "remainingMs">;
 
 export interface PoolOptions {
-  readonly outside: Pick<Outside, "exchange" | "openSocket">;
+  readonly egress: Pick<Egress, "exchange" | "openSocket">;
   readonly clock: Line["clock"];
   readonly programs?: DatabasePrograms | undefined;
   connect(line: Line): Promise<Session>;
@@ -40,12 +40,12 @@ export class SessionPool {
     this.#options = options;
   }
 
-  async use<T>(time: ActTime, work: (session: Session) => Promise<T>): Promise<T> {
+  async use<T>(time: ExternalCallTime, work: (session: Session) => Promise<T>): Promise<T> {
     const idle = this.#takeIdle();
     try {
       return await this.#useOne(idle, time, work);
     } catch (error) {
-      if (!idle || !(error instanceof OutsideError)) throw error;
+      if (!idle || !(error instanceof EgressError)) throw error;
       // The server has gone or become a standby: all sessions of that time are of no use.
       for (const kept of this.#idle.splice(0)) discard(kept);
       // Nothing was executed, and another server may have taken its place.
@@ -57,7 +57,7 @@ export class SessionPool {
   /** A session is used again only after work that succeeded. */
   async #useOne<T>(
     idle: Kept | undefined,
-    time: ActTime,
+    time: ExternalCallTime,
     work: (session: Session) => Promise<T>,
   ): Promise<T> {
     const sockets = idle?.sockets ?? new Set<Duplex>();
@@ -84,11 +84,11 @@ export class SessionPool {
     for (const kept of this.#idle.splice(0)) discard(kept);
   }
 
-  async #open({ signal, remainingMs }: ActTime, sockets: Set<Duplex>): Promise<Kept> {
+  async #open({ signal, remainingMs }: ExternalCallTime, sockets: Set<Duplex>): Promise<Kept> {
     let fault: Error | undefined;
     const line: Line = {
       programs: this.#options.programs,
-      web: this.#options.outside,
+      web: this.#options.egress,
       clock: this.#options.clock,
       signal,
       remainingMs: () => Math.max(1, remainingMs() - SPARE_MS),
@@ -98,7 +98,7 @@ export class SessionPool {
       open: (place) => {
         // A driver that tries one place after the other ends here.
         signal.throwIfAborted();
-        const socket = this.#options.outside.openSocket(place) as Duplex;
+        const socket = this.#options.egress.openSocket(place) as Duplex;
         socket.on("error", (error) => {
           fault ??= error;
         });
@@ -145,15 +145,16 @@ export class SessionPool {
 }
 
 /** @param hasSession something may have been sent, and may have been executed */
-function failureOf(error: unknown, { signal }: ActTime, hasSession: boolean): unknown {
+function failureOf(error: unknown, { signal }: ExternalCallTime, hasSession: boolean): unknown {
   if (signal.aborted) {
     const failure = hasSession ? "timed out" : "unreachable";
-    return new OutsideError(failure, "the database did not respond in time", { cause: error });
+    return new EgressError(failure, "the database did not respond in time", { cause: error });
   }
-  const isKnown = error instanceof RefusedAct || error instanceof OutsideError || error instanceof VaultError;
+  const isKnown =
+    error instanceof RejectedCallError || error instanceof EgressError || error instanceof VaultError;
   if (isKnown) return error;
   const reason = error instanceof Error ? error.message : "no answer";
-  return new OutsideError("unusable answer", `no usable response from the database: ${reason}`, {
+  return new EgressError("unusable answer", `no usable response from the database: ${reason}`, {
     cause: error,
   });
 }

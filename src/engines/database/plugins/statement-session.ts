@@ -2,7 +2,7 @@
 // database.
 
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { fillEach, type StatementValues } from "../statements/fill-statement.ts";
 import type { SqlSyntax } from "../statements/sql-text.ts";
 import {
@@ -44,7 +44,7 @@ export abstract class StatementSession implements Session {
     try {
       await this.run("creation_statements", orUsual(statements, create), values);
     } catch (error) {
-      if (!(error instanceof RefusedAct) || error.refusal !== "half done") throw error;
+      if (!(error instanceof RejectedCallError) || error.rejection !== "half done") throw error;
       const rollback = orUsual(rollbackStatements, drop);
       throw await rolledBack(error, () => this.run("rollback_statements", rollback, this.valuesOf(username)));
     }

@@ -1,9 +1,9 @@
 // Databases with an HTTP API.
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { type ApiCall, ApiRefusal, type ApiServer, callApi } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { type Line, LoginRefused, withoutSecrets } from "./plugin.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { type ApiCall, ApiRejection, type ApiServer, callApi } from "#sdk/framework/server-api.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type Line, LoginRejected, withoutSecrets } from "./plugin.ts";
 
 export interface WebCall extends ApiCall {
   readonly field: string;
@@ -11,7 +11,7 @@ export interface WebCall extends ApiCall {
   readonly secret?: string;
 }
 
-/** @returns the response's JSON. @throws LoginRefused, ApiRefusal, OutsideError */
+/** @returns the response's JSON. @throws LoginRejected, ApiRejection, EgressError */
 export async function callServer(
   server: ApiServer,
   { field, secret = "", ...call }: WebCall,
@@ -20,14 +20,14 @@ export async function callServer(
   try {
     return await callApi(line.web, server, call, line);
   } catch (error) {
-    if (!(error instanceof RefusedAct)) throw error;
-    const status = error instanceof ApiRefusal ? error.status : 0;
+    if (!(error instanceof RejectedCallError)) throw error;
+    const status = error instanceof ApiRejection ? error.status : 0;
     const report = withoutSecrets(error.message, [secret]);
     if (status === 401)
-      throw new LoginRefused(`username, password: the server rejected the login: ${report}`, {
+      throw new LoginRejected(`username, password: the server rejected the login: ${report}`, {
         cause: error,
       });
-    throw new ApiRefusal(status, `${field}: ${report}`);
+    throw new ApiRejection(status, `${field}: ${report}`);
   }
 }
 
@@ -41,8 +41,8 @@ export function readStatement(
   statements: readonly string[],
 ): Readonly<Record<string, unknown>> {
   const [statement = "{}", ...others] = statements;
-  if (others.length > 0) refuse(`${field}: expected one statement, got ${statements.length}`);
-  return objectIn(statement) ?? refuse(`${field}: expected a JSON object`);
+  if (others.length > 0) throwInvalidRequest(`${field}: expected one statement, got ${statements.length}`);
+  return objectIn(statement) ?? throwInvalidRequest(`${field}: expected a JSON object`);
 }
 
 /** `undefined`: the text is not a JSON object. */

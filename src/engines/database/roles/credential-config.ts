@@ -1,5 +1,5 @@
 // credential_type and credential_config of a role: passwords, RSA keys, or certificates from its own CA.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
@@ -36,7 +36,7 @@ export function credentialSettings(
   sent: Readonly<Record<string, string>>,
   warn: (warning: string) => void,
 ): CredentialSettings {
-  if (!isType(type)) refuse(`invalid credential_type: expected one of ${TYPES.join(", ")}`);
+  if (!isType(type)) throwInvalidRequest(`invalid credential_type: expected one of ${TYPES.join(", ")}`);
   const known = Object.entries(sent).filter(([name]) => KNOWN[type].includes(name));
   if (known.length < Object.keys(sent).length)
     warn(`credential_config: a ${type} only supports ${KNOWN[type].join(", ")}`);
@@ -62,34 +62,34 @@ function isType(text: string): text is CredentialType {
   return (TYPES as readonly string[]).includes(text);
 }
 
-function refuseConfig(reason: string): never {
-  refuse(`credential_config validation failed: ${reason}`);
+function rejectConfig(reason: string): never {
+  throwInvalidRequest(`credential_config validation failed: ${reason}`);
 }
 
 function rsaConfig({
   key_bits: bits = "2048",
   format = "pkcs8",
 }: Readonly<Record<string, string>>): CredentialSettings["config"] {
-  if (!BITS.rsa?.includes(bits)) refuseConfig("invalid key_bits: expected 2048, 3072 or 4096");
-  if (format.toLowerCase() !== "pkcs8") refuseConfig("invalid format: expected pkcs8");
+  if (!BITS.rsa?.includes(bits)) rejectConfig("invalid key_bits: expected 2048, 3072 or 4096");
+  if (format.toLowerCase() !== "pkcs8") rejectConfig("invalid format: expected pkcs8");
   return { key_bits: bits, format: "pkcs8" };
 }
 
 function certificateConfig(sent: Readonly<Record<string, string>>): CredentialSettings["config"] {
   const { key_type: type = "", ca_cert: authority = "", ca_private_key: key = "" } = sent;
   const allowed = BITS[type];
-  if (!allowed) refuseConfig("invalid key_type: expected rsa, ec or ed25519");
+  if (!allowed) rejectConfig("invalid key_type: expected rsa, ec or ed25519");
   const bits = sent.key_bits ?? { rsa: "2048", ec: "256" }[type] ?? "";
-  if (bits !== "" && !allowed.includes(bits)) refuseConfig("invalid key_bits");
+  if (bits !== "" && !allowed.includes(bits)) rejectConfig("invalid key_bits");
   const signature = sent.signature_bits ?? "256";
-  if (!["256", "384", "512"].includes(signature)) refuseConfig("invalid signature_bits");
-  if (!sent.common_name_template) refuseConfig("missing required common_name_template");
-  if (authority === "") refuseConfig("missing required ca_cert");
-  if (key === "") refuseConfig("missing required ca_private_key");
-  if (!holdsCertificates(authority)) refuseConfig("ca_cert: expected the PEM of a certificate");
+  if (!["256", "384", "512"].includes(signature)) rejectConfig("invalid signature_bits");
+  if (!sent.common_name_template) rejectConfig("missing required common_name_template");
+  if (authority === "") rejectConfig("missing required ca_cert");
+  if (key === "") rejectConfig("missing required ca_private_key");
+  if (!holdsCertificates(authority)) rejectConfig("ca_cert: expected the PEM of a certificate");
   const certificate = authorityOf(authority, key);
-  if (!certificate) refuseConfig("ca_private_key: expected the PEM of the private key of ca_cert");
-  if (!certificate.isCa) refuseConfig("the given certificate is not marked for CA use");
+  if (!certificate) rejectConfig("ca_private_key: expected the PEM of the private key of ca_cert");
+  if (!certificate.isCa) rejectConfig("the given certificate is not marked for CA use");
   return { ...sent, key_bits: bits, signature_bits: signature };
 }
 

@@ -1,5 +1,5 @@
 // database/roles/:name: what accounts may do, as statements.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
@@ -62,7 +62,7 @@ export const rolePaths = defineRoles<DatabaseMount>()({
     ...describeCredentialConfig(role.credential),
   }),
   update: writes(saveRole, { summary: "Create or change a role." }),
-  deleted: ({ announce }, name) => announce("database/role-delete", { metadata: { name } }),
+  deleted: ({ emitEvent }, name) => emitEvent("database/role-delete", { metadata: { name } }),
 });
 
 function warningsOf(role: RoleRecord): string[] {
@@ -76,10 +76,10 @@ function warningsOf(role: RoleRecord): string[] {
 }
 
 function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined {
-  const { settings, fields } = call;
+  const { cachedStorage, fields } = call;
   const { name = "" } = fields;
-  if (staticRoles.has(settings, name)) refuse("Role and Static Role names must be unique");
-  const known = storedRoles.find(settings, name);
+  if (staticRoles.has(cachedStorage, name)) throwInvalidRequest("Role and Static Role names must be unique");
+  const known = storedRoles.find(cachedStorage, name);
   const before = known ?? NEW_ROLE;
   const role: RoleRecord = {
     ...roleSettings.after(before, fields),
@@ -89,8 +89,8 @@ function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined
       call.warn,
     ),
   };
-  if (role.connection === "") refuse("database name is required");
-  storedRoles.write(settings, name, role);
-  call.announce(`database/role-${known ? "update" : "create"}`, { metadata: { name } });
+  if (role.connection === "") throwInvalidRequest("database name is required");
+  storedRoles.write(cachedStorage, name, role);
+  call.emitEvent(`database/role-${known ? "update" : "create"}`, { metadata: { name } });
   for (const warning of warningsOf(role)) call.warn(warning);
 }

@@ -1,7 +1,7 @@
 // Inserts names and passwords into statements of roles, in which operators write `"{{name}}"` and
 // `'{{password}}'`. People choose parts of names, and passwords may have any character: so each value is
 // quoted as its place requires.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "./sql-text.ts";
 
@@ -73,7 +73,7 @@ function fillQuoted(
   const isPlain = !/['"`;\\]/.test(rest);
   return replaced(text, values, (value, name) => {
     if (HARMLESS.test(value)) return value;
-    if (!isPlain) refuse(`{{${name}}} must stand alone between quotes`);
+    if (!isPlain) throwInvalidRequest(`{{${name}}} must stand alone between quotes`);
     return withoutEnd(value, quote, { ...syntax, hasBackslashes: hasEscapes });
   });
 }
@@ -94,7 +94,7 @@ function fillCode(text: string, values: StatementValues, syntax: SqlSyntax): str
     const end = at + name.length + 4;
     const isPart = /[\w$&}]/.test(text.charAt(at - 1)) || /[\w${]/.test(text.charAt(end));
     if (isPart && /^\w+$/.test(value)) return value;
-    if (isPart) refuse(`{{${name}}} must stand alone, or between quotes`);
+    if (isPart) throwInvalidRequest(`{{${name}}} must stand alone, or between quotes`);
     const isName = name === "name" || name === "username";
     const bare = isName ? /^[A-Za-z_]\w*$/ : /^\d+$/;
     if (syntax.hasBareNames && (isName || name === "expiration") && bare.test(value)) return value;
@@ -125,9 +125,9 @@ function replaced(
   return text.replace(PLACEHOLDER, (whole, name: string, at: number) => {
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
     if (value === undefined && name === "password" && isForKeys)
-      refuse("{{password}} has no value here: see credential_type");
+      throwInvalidRequest("{{password}} has no value here: see credential_type");
     if (value === undefined) return whole;
-    if (value.includes("\0")) refuse(`{{${name}}} contains a NUL character`);
+    if (value.includes("\0")) throwInvalidRequest(`{{${name}}} contains a NUL character`);
     return write(value, name, at);
   });
 }

@@ -1,18 +1,18 @@
 // Static roles as they are stored, and their passwords, which the engine changes.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { describeRotation, nextRotationMs, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { requireKnownServers } from "#sdk/framework/stored-secret.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { makeRsaKey } from "../accounts/new-credential.ts";
 import {
   isSelfManaged,
@@ -37,12 +37,13 @@ export const staticCredential = defineCredential<DatabaseMount>({
     path: `rotate-role/${name}`,
     dataPath: `static-creds/${name}`,
   }),
-  async apply(mount, name, credential, act) {
+  async apply(mount, name, credential, externalCall) {
     const { next } = credential;
-    const role = staticRoles.find(act.settings, name);
-    if (!role || !next) throw new RefusedAct("refused", `there is no static role ${JSON.stringify(name)}`);
+    const role = staticRoles.find(externalCall.cachedStorage, name);
+    if (!role || !next)
+      throw new RejectedCallError("refused", `there is no static role ${JSON.stringify(name)}`);
     const { username, statements, connection } = role;
-    const record = requireConnection(act.settings, connection);
+    const record = requireConnection(externalCall.cachedStorage, connection);
     // What the connection allows may have changed since the role was saved.
     requireAllowed(record, name);
     const change = {
@@ -50,20 +51,20 @@ export const staticCredential = defineCredential<DatabaseMount>({
       statements: statementsOf(statements),
       credential: valuesOf(role, utf8Text(next.reveal())),
     };
-    const work = (session: Session) => session.setCredential(change, act.remainingMs());
-    if (!isSelfManaged(record)) return mount.withDatabase(connection, act, work);
+    const work = (session: Session) => session.setCredential(change, externalCall.remainingMs());
+    if (!isSelfManaged(record)) return mount.withDatabase(connection, externalCall, work);
     const [before, after] = [role.loginServers, serversOf(record)];
     if (before) requireKnownServers({ secret: "password", before, after });
     const own = { ...record, details: { ...record.details, username } };
-    await mount.useOnce({ connection: own, passwords: passwordsOf(credential) }, act, work);
+    await mount.useOnce({ connection: own, passwords: passwordsOf(credential) }, externalCall, work);
   },
-  async makeNext(mount, name, { settings }) {
-    const role = staticRoles.find(settings, name);
+  async makeNext(mount, name, { cachedStorage }) {
+    const role = staticRoles.find(cachedStorage, name);
     if (!role) throw new TypeError("a credential ends with its role");
-    return nextCredential(mount, role, settings);
+    return nextCredential(mount, role, cachedStorage);
   },
-  nextChange(_mount, name, { settings, changedAtWallMs, wallMs }) {
-    const role = staticRoles.find(settings, name);
+  nextChange(_mount, name, { cachedStorage, changedAtWallMs, wallMs }) {
+    const role = staticRoles.find(cachedStorage, name);
     return role && nextRotationMs(role.rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
   },
 });
@@ -72,11 +73,12 @@ export const staticCredential = defineCredential<DatabaseMount>({
 export async function nextCredential(
   { context }: DatabaseMount,
   { credential, connection }: StaticRoleRecord,
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
 ): Promise<Secret> {
   if (credential.type === "rsa_private_key")
     return Secret.ofText((await makeRsaKey(context, credential)).privatePem);
-  const policy = credential.config.password_policy || readConnection(settings, connection)?.passwordPolicy;
+  const policy =
+    credential.config.password_policy || readConnection(cachedStorage, connection)?.passwordPolicy;
   return Secret.ofText(context.makePassword(policy ?? ""));
 }
 
@@ -94,11 +96,11 @@ export const staticCredsPath = definePath<DatabaseMount>()(fields, {
   operations: { read: reads(showCredential, { summary: "Read the username and password." }) },
 });
 
-function showCredential(mount: DatabaseMount, call: ReadCall<typeof fields>): Reply {
+function showCredential(mount: DatabaseMount, call: ReadCall<typeof fields>): Response {
   const { name = "" } = call.fields;
-  const role = staticRoles.find(call.settings, name);
-  if (!role) refuse(`unknown role: ${name}`);
-  requireAllowed(requireConnection(call.settings, role.connection), name);
+  const role = staticRoles.find(call.cachedStorage, name);
+  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  requireAllowed(requireConnection(call.cachedStorage, role.connection), name);
   const credential = call.credentials.find(STATIC, name);
   if (!credential?.current)
     throw new VaultError("not_found", "the first password of this role is not set yet");

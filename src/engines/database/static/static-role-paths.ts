@@ -1,6 +1,6 @@
 // database/static-roles/:name and rotate-role/:name
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
@@ -13,8 +13,8 @@ import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
   type ConnectionRecord,
   isSelfManaged,
@@ -59,18 +59,18 @@ export const staticRolePaths = [
   namesPath<DatabaseMount>({
     pattern: "static-roles",
     summary: "List static roles.",
-    list: ({ settings, fields: page }) => staticRoles.list(settings, page),
+    list: ({ cachedStorage, fields: page }) => staticRoles.list(cachedStorage, page),
   }),
   definePath<DatabaseMount>()(fields, {
     pattern: "static-roles/:name",
     takesBounds: true,
     summary: "Manage a static role: an existing account whose password Coffer rotates.",
-    exists: (_mount, { settings, fields: { name = "" } }) => staticRoles.has(settings, name),
+    exists: (_mount, { cachedStorage, fields: { name = "" } }) => staticRoles.has(cachedStorage, name),
     operations: {
       read: reads(showRole, { summary: "Read a static role, without its password." }),
       update: changesCredential<DatabaseMount, RoleFields>(
         staticCredential,
-        { prepare: saveRole, settle: (_mount, call) => announceNew(call), undo: forgetRole },
+        { prepare: saveRole, commitOutcome: (_mount, call) => emitCreated(call), undo: forgetRole },
         {
           summary: "Create or update a static role. Creating it rotates the password immediately.",
         },
@@ -93,9 +93,9 @@ export const staticRolePaths = [
   }),
 ];
 
-function showRole(_mount: DatabaseMount, call: ReadCall<RoleFields>): Reply | undefined {
+function showRole(_mount: DatabaseMount, call: ReadCall<RoleFields>): Response | undefined {
   const { name = "" } = call.fields;
-  const role = staticRoles.find(call.settings, name);
+  const role = staticRoles.find(call.cachedStorage, name);
   if (!role) return undefined;
   const changedAt = call.credentials.find(STATIC, name)?.changedAtWallMs ?? 0;
   return {
@@ -117,28 +117,28 @@ async function saveRole(
   mount: DatabaseMount,
   call: WriteCall<RoleFields>,
 ): Promise<CredentialChange | undefined> {
-  const { settings, credentials, fields, announce } = call;
+  const { cachedStorage, credentials, fields, emitEvent } = call;
   const { name = "" } = fields;
-  if (storedRoles.has(settings, name)) refuse("Role and Static Role names must be unique");
-  const before = staticRoles.find(settings, name);
+  if (storedRoles.has(cachedStorage, name)) throwInvalidRequest("Role and Static Role names must be unique");
+  const before = staticRoles.find(cachedStorage, name);
   const changed = changedRole(before, call);
-  const connection = readConnection(settings, changed.connection);
+  const connection = readConnection(cachedStorage, changed.connection);
   if (before && before.connection !== changed.connection) {
-    if (!connection) refuse("db_name: there is no such connection");
-    connectionFor(name, changed, settings);
+    if (!connection) throwInvalidRequest("db_name: there is no such connection");
+    connectionFor(name, changed, cachedStorage);
   }
   const skips = before
     ? before.skipsImportRotation
     : (fields.skip_import_rotation ?? connection?.skipsImportRotation);
   const { isOwnLogin, ...servers } = loginOf(call, { before, connection, db: changed.connection });
   const role = { ...changed, skipsImportRotation: skips ?? false, ...servers };
-  staticRoles.write(settings, name, role);
+  staticRoles.write(cachedStorage, name, role);
   const isKept = !before && role.skipsImportRotation;
   if (isKept || isOwnLogin) takePassword(call, role);
-  if (!before && !isKept) return changeOf(mount, { name, role, settings });
+  if (!before && !isKept) return changeOf(mount, { name, role, cachedStorage });
   const width = connection && widthOf(connection);
   credentials.reschedule(STATIC, name, { connection: role.connection, width });
-  announce(`database/static-role-${before ? "update" : "create"}`, { metadata: { name } });
+  emitEvent(`database/static-role-${before ? "update" : "create"}`, { metadata: { name } });
   return undefined;
 }
 
@@ -161,22 +161,24 @@ function loginOf(
 
 /** The current password; "" if it is unknown until the next rotation. */
 function takePassword(
-  { settings, credentials, fields }: WriteCall<RoleFields>,
+  { cachedStorage, credentials, fields }: WriteCall<RoleFields>,
   role: StaticRoleRecord,
 ): void {
   const { name = "", password = "", self_managed_password: sameByOldName = "" } = fields;
   const value = password || sameByOldName;
-  const connection = connectionFor(name, role, settings);
+  const connection = connectionFor(name, role, cachedStorage);
   if (role.credential.type !== "password" && (value !== "" || isSelfManaged(connection)))
-    refuse("credential_type: must be password, since a password is set or the connection is self_managed");
+    throwInvalidRequest(
+      "credential_type: must be password, since a password is set or the connection is self_managed",
+    );
   if (value === "" && isSelfManaged(connection))
-    refuse("password: the current password of the account is missing");
+    throwInvalidRequest("password: the current password of the account is missing");
   const width = widthOf(connection);
   credentials.put(STATIC, name, { connection: role.connection, width, value: Secret.ofText(value) });
 }
 
-function announceNew({ fields: { name = "" }, announce }: WriteCall<RoleFields>): undefined {
-  announce("database/static-role-create", { metadata: { name } });
+function emitCreated({ fields: { name = "" }, emitEvent }: WriteCall<RoleFields>): undefined {
+  emitEvent("database/static-role-create", { metadata: { name } });
 }
 
 function changedRole(
@@ -185,22 +187,26 @@ function changedRole(
 ): StaticRoleRecord {
   const connection = sent.db_name ?? before?.connection ?? "";
   const username = sent.username ?? before?.username ?? "";
-  if (connection === "") refuse("database name is a required field");
-  if (username === "") refuse("username is a required field to create a static account");
-  if (before && before.username !== username) refuse("cannot update static account username");
+  if (connection === "") throwInvalidRequest("database name is a required field");
+  if (username === "") throwInvalidRequest("username is a required field to create a static account");
+  if (before && before.username !== username) throwInvalidRequest("cannot update static account username");
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
   if (rotation.periodSeconds === 0 && rotation.cron === "")
-    refuse("one of rotation_schedule or rotation_period must be provided to create a static account");
+    throwInvalidRequest(
+      "one of rotation_schedule or rotation_period must be provided to create a static account",
+    );
   const credential = credentialSettings(
     sent.credential_type ?? before?.credential.type ?? "password",
     sent.credential_config ?? before?.credential.config ?? {},
     warn,
   );
   if (credential.type === "client_certificate")
-    refuse("static roles support passwords and RSA keys, but no certificates");
+    throwInvalidRequest("static roles support passwords and RSA keys, but no certificates");
   const statements = sent.rotation_statements ?? before?.statements ?? [];
   if (credential.type === "rsa_private_key" && statements.length === 0)
-    refuse("rotation_statements: a statement with {{public_key}} is required to set the account's key");
+    throwInvalidRequest(
+      "rotation_statements: a statement with {{public_key}} is required to set the account's key",
+    );
   return { connection, username, statements, rotation, credential };
 }
 
@@ -208,38 +214,44 @@ function deleteRole(mount: DatabaseMount, call: WriteCall<typeof nameFields>): u
   const warning = call.credentials.release(STATIC, call.fields.name ?? "");
   if (warning !== undefined) call.warn(warning);
   forgetRole(mount, call);
-  call.announce("database/static-role-delete", { metadata: { name: call.fields.name ?? "" } });
+  call.emitEvent("database/static-role-delete", { metadata: { name: call.fields.name ?? "" } });
 }
 
 function forgetRole(
   _mount: DatabaseMount,
-  { settings, credentials, fields: { name = "" } }: WriteCall<typeof nameFields>,
+  { cachedStorage, credentials, fields: { name = "" } }: WriteCall<typeof nameFields>,
 ): void {
-  staticRoles.delete(settings, name);
+  staticRoles.delete(cachedStorage, name);
   credentials.delete(STATIC, name);
 }
 
 async function rotate(
   mount: DatabaseMount,
-  { settings, fields }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields }: WriteCall<typeof nameFields>,
 ): Promise<CredentialChange> {
   const { name = "" } = fields;
-  const role = staticRoles.find(settings, name);
-  return role ? changeOf(mount, { name, role, settings }) : refuse("no static role found for role name");
+  const role = staticRoles.find(cachedStorage, name);
+  return role
+    ? changeOf(mount, { name, role, cachedStorage })
+    : throwInvalidRequest("no static role found for role name");
 }
 
 async function changeOf(
   mount: DatabaseMount,
-  { name, role, settings }: { name: string; role: StaticRoleRecord; settings: ReadView },
+  { name, role, cachedStorage }: { name: string; role: StaticRoleRecord; cachedStorage: ReadStorageView },
 ): Promise<CredentialChange> {
-  const width = widthOf(connectionFor(name, role, settings));
-  const next = await nextCredential(mount, role, settings);
+  const width = widthOf(connectionFor(name, role, cachedStorage));
+  const next = await nextCredential(mount, role, cachedStorage);
   return { name, connection: role.connection, width, next };
 }
 
 /** @throws VaultError invalid_request when the role may not use its connection */
-function connectionFor(name: string, role: StaticRoleRecord, settings: ReadView): ConnectionRecord {
-  const connection = requireConnection(settings, role.connection);
+function connectionFor(
+  name: string,
+  role: StaticRoleRecord,
+  cachedStorage: ReadStorageView,
+): ConnectionRecord {
+  const connection = requireConnection(cachedStorage, role.connection);
   requireAllowed(connection, name);
   requireCredentialType(connection, role.credential.type);
   return connection;

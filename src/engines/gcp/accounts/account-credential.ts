@@ -8,12 +8,12 @@ import {
   deleteKey,
   findAccount,
 } from "#integrations/clouds/gcp/service-accounts.ts";
-import { asInvalid, explained } from "#integrations/clouds/refused-call.ts";
-import { isAbsent, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
+import { isAbsent, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
 import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
-import { OutsideError, UNSENT_FAILURES } from "#sdk/logical/outside.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError, UNSENT_FAILURES } from "#sdk/logical/egress.ts";
 import { type Bindings, without } from "../bindings.ts";
 import type { GcpMount } from "../gcp-mount.ts";
 import { callsOf } from "../iam-resource.ts";
@@ -32,14 +32,15 @@ import {
 export const accountCredential = defineCredential<GcpMount>({
   name: ACCOUNT,
   describedAt: (name) => [name],
-  async apply(mount, _name, { current, next }, act) {
+  async apply(mount, _name, { current, next }, externalCall) {
     if (!next) return undefined;
-    const google = mount.google(act);
+    const google = mount.google(externalCall);
     const before = stateOf(current);
     const wish = wishOf(next);
-    if (wish.wish === "have") return secretOf(await changed({ mount, google, act }, before, wish.wanted));
+    if (wish.wish === "have")
+      return secretOf(await changed({ mount, google, externalCall }, before, wish.wanted));
     const left = wish.wish === "end" && before.account ? [wholeOf(before.account)] : [];
-    for (const remainder of [...before.remainders, ...left]) await remove(google, remainder, act);
+    for (const remainder of [...before.remainders, ...left]) await remove(google, remainder, externalCall);
     return secretOf({
       ...(wish.wish === "tidy" && before.account && { account: before.account }),
       remainders: [],
@@ -65,22 +66,22 @@ export const requestedAccount = defineCredential<GcpMount>({
 interface Work {
   readonly mount: GcpMount;
   readonly google: GoogleApi;
-  readonly act: Act;
+  readonly externalCall: ExternalCall;
 }
 
 async function changed(work: Work, before: AccountState, wanted: WantedAccount): Promise<AccountState> {
-  const { google, act } = work;
+  const { google, externalCall } = work;
   const { own, bindings } = wanted;
-  if (own) await explained("creating a service account", createAccount(google, own, act.signal));
+  if (own) await explained("creating a service account", createAccount(google, own, externalCall.signal));
   const found = own
     ? { email: wanted.email, project: own.project }
-    : await explained("finding the service account", findAccount(google, wanted.email, act.signal));
+    : await explained("finding the service account", findAccount(google, wanted.email, externalCall.signal));
   const kept = before.account?.email === found.email ? before.account : undefined;
   try {
     const added = kept ? without(bindings, kept.bindings) : bindings;
     await explained(
       "binding roles",
-      soon(work, () => changeRights(google, { email: found.email, added }, act.signal)),
+      soon(work, () => changeRights(google, { email: found.email, added }, externalCall.signal)),
     );
     const key = wanted.needsKey
       ? await explained(
@@ -92,28 +93,28 @@ async function changed(work: Work, before: AccountState, wanted: WantedAccount):
     return { account, remainders: [...before.remainders, ...leftBy(before.account, account)] };
   } catch (error) {
     // What has no answer may still happen: the leader brings it to its end.
-    const isUnsent = error instanceof OutsideError && UNSENT_FAILURES.has(error.failure);
-    if (!(error instanceof RefusedAct || isUnsent)) throw error;
+    const isUnsent = error instanceof EgressError && UNSENT_FAILURES.has(error.failure);
+    if (!(error instanceof RejectedCallError || isUnsent)) throw error;
     const begun = { email: found.email, bindings: kept ? without(bindings, kept.bindings) : bindings };
     const isWholeAccount = own !== undefined && !kept;
-    await remove(google, { ...begun, isWholeAccount }, act).catch((failure: unknown) => {
-      if (!(failure instanceof OutsideError)) throw failure;
-      throw new RefusedAct("half done", failure.message, { cause: failure });
+    await remove(google, { ...begun, isWholeAccount }, externalCall).catch((failure: unknown) => {
+      if (!(failure instanceof EgressError)) throw failure;
+      throw new RejectedCallError("half done", failure.message, { cause: failure });
     });
     throw error;
   }
 }
 
-async function newKey({ google, act }: Work, email: string): Promise<AccountKey> {
-  const { id, data } = await createKey(google, email, { signal: act.signal });
+async function newKey({ google, externalCall }: Work, email: string): Promise<AccountKey> {
+  const { id, data } = await createKey(google, email, { signal: externalCall.signal });
   return { id, file: Buffer.from(data, "base64").toString() };
 }
 
 /** Google's services know a new account after some seconds. */
-function soon<T>({ mount: { context }, act }: Work, ask: () => Promise<T>): Promise<T> {
+function soon<T>({ mount: { context }, externalCall }: Work, ask: () => Promise<T>): Promise<T> {
   const isEarly = ({ status, message }: { status: number; message: string }) =>
     status === 404 || (status === 400 && message.includes("does not exist"));
-  return eventually({ context, act, isEarly }, ask);
+  return eventually({ context, externalCall, isEarly }, ask);
 }
 
 function leftBy(before: Account | undefined, now: Account): Remainder[] {
@@ -129,7 +130,7 @@ function wholeOf({ email, bindings, key, isOwn }: Account): Remainder {
   return { email, bindings, keyId: key?.id, isWholeAccount: isOwn };
 }
 
-async function remove(google: GoogleApi, remainder: Remainder, { signal }: Act): Promise<void> {
+async function remove(google: GoogleApi, remainder: Remainder, { signal }: ExternalCall): Promise<void> {
   const { email, bindings, keyId, isWholeAccount } = remainder;
   await explained("removing roles", changeRights(google, { email, removed: bindings }, signal));
   if (isWholeAccount) await explained("deleting a service account", deleteAccount(google, email, signal));
@@ -190,7 +191,7 @@ async function changePolicy(
       await google.call({ ...write({ ...policy, bindings }), signal, isRepeatable: true });
       return;
     } catch (error) {
-      const isLate = error instanceof ServiceRefusal && (error.status === 409 || error.status === 412);
+      const isLate = error instanceof ServiceRejection && (error.status === 409 || error.status === 412);
       if (!isLate || attempt === ATTEMPTS) throw error;
     }
   }

@@ -1,11 +1,11 @@
 // What role sets and static accounts have in common: a service account, as a credential of the same name.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { type CredentialSteps, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type Bindings, parseBindings, without } from "../bindings.ts";
 import type { GcpMount } from "../gcp-mount.ts";
 import { accountCredential } from "./account-credential.ts";
@@ -31,7 +31,7 @@ export interface SentAccount {
   readonly bindings?: string | undefined;
 }
 
-type Call<W> = Pick<WriteCall, "settings" | "credentials" | "warn"> & { readonly fields: W };
+type Call<W> = Pick<WriteCall, "cachedStorage" | "credentials" | "warn"> & { readonly fields: W };
 
 /** @param folder such as `roleset/` */
 export function accountLists(folder: string, summary: string): AnyPath<GcpMount>[] {
@@ -40,7 +40,7 @@ export function accountLists(folder: string, summary: string): AnyPath<GcpMount>
     namesPath<GcpMount>({
       pattern,
       summary,
-      list: ({ settings, fields: page }) => settings.list(folder, page),
+      list: ({ cachedStorage, fields: page }) => cachedStorage.list(folder, page),
     }),
   );
 }
@@ -57,33 +57,33 @@ export function savesAccount<W extends SentAccount>(
   return {
     prepare(
       _mount: GcpMount,
-      { settings, credentials, fields: sent, warn }: Call<W>,
+      { cachedStorage, credentials, fields: sent, warn }: Call<W>,
     ): CredentialChange | undefined {
       const name = folder + (sent.name ?? "");
-      const before = readAccount(settings, name);
+      const before = readAccount(cachedStorage, name);
       const account = findAccount(credentials, name);
       const record = changedRecord(before, sent, warn);
       const bindings = sent.bindings ? parseBindings(sent.bindings) : (account?.bindings ?? {});
       const wanted = wantedOf(sent, bindings, account);
       if (account && isSame(bindings, account.bindings)) {
-        settings.write(accountRecord, name, record);
+        cachedStorage.write(accountRecord, name, record);
         return undefined;
       }
-      if (!before) settings.write(accountRecord, name, record);
+      if (!before) cachedStorage.write(accountRecord, name, record);
       const needsKey = record.secretType === TOKEN;
       return accountChange(credentials, name, { wish: "have", wanted: { ...wanted, bindings, needsKey } });
     },
-    settle(_mount: GcpMount, { settings, fields: sent }: Call<W>): undefined {
+    commitOutcome(_mount: GcpMount, { cachedStorage, fields: sent }: Call<W>): undefined {
       const name = folder + (sent.name ?? "");
-      settings.write(
+      cachedStorage.write(
         accountRecord,
         name,
-        changedRecord(readAccount(settings, name), sent, () => {}),
+        changedRecord(readAccount(cachedStorage, name), sent, () => {}),
       );
     },
-    undo(_mount: GcpMount, { settings, credentials, fields: sent }: Call<W>): void {
+    undo(_mount: GcpMount, { cachedStorage, credentials, fields: sent }: Call<W>): void {
       const name = folder + (sent.name ?? "");
-      if (!findAccount(credentials, name)) settings.delete(name);
+      if (!findAccount(credentials, name)) cachedStorage.delete(name);
     },
   };
 }
@@ -92,14 +92,17 @@ export function endsAccount(folder: string) {
   return {
     prepare(
       _mount: GcpMount,
-      { settings, credentials, fields: sent }: Call<SentAccount>,
+      { cachedStorage, credentials, fields: sent }: Call<SentAccount>,
     ): CredentialChange | undefined {
       const name = folder + (sent.name ?? "");
-      return settings.has(name) ? accountChange(credentials, name, { wish: "end" }) : undefined;
+      return cachedStorage.has(name) ? accountChange(credentials, name, { wish: "end" }) : undefined;
     },
-    settle(_mount: GcpMount, { settings, credentials, fields: sent }: Call<SentAccount>): undefined {
+    commitOutcome(
+      _mount: GcpMount,
+      { cachedStorage, credentials, fields: sent }: Call<SentAccount>,
+    ): undefined {
       const name = folder + (sent.name ?? "");
-      settings.delete(name);
+      cachedStorage.delete(name);
       credentials.delete(accountCredential.name, name);
     },
   };
@@ -115,12 +118,12 @@ export function rotationPath(
   }: { folder: string; summary: string; wantedOf: (account: Account, name: string) => WantedAccount },
 ): AnyPath<GcpMount> {
   const steps: CredentialSteps<GcpMount, NameFields> = {
-    prepare(_mount, { settings, credentials, fields: { name = "" } }) {
+    prepare(_mount, { cachedStorage, credentials, fields: { name = "" } }) {
       const account = findAccount(credentials, folder + name);
-      const record = readAccount(settings, folder + name);
-      if (!account || !record) refuse(`${folder.slice(0, -1)} '${name}' not found`);
+      const record = readAccount(cachedStorage, folder + name);
+      if (!account || !record) throwInvalidRequest(`${folder.slice(0, -1)} '${name}' not found`);
       if (pattern === "rotate-key" && record.secretType !== TOKEN)
-        refuse("cannot rotate key: it does not issue access tokens");
+        throwInvalidRequest("cannot rotate key: it does not issue access tokens");
       return accountChange(credentials, folder + name, { wish: "have", wanted: wantedOf(account, name) });
     },
   };
@@ -137,10 +140,10 @@ export function withNewKey({ email, project, isOwn, bindings }: Account): Wanted
 }
 
 export function describeAccount(
-  { settings, credentials }: Pick<ReadCall, "settings" | "credentials">,
+  { cachedStorage, credentials }: Pick<ReadCall, "cachedStorage" | "credentials">,
   name: string,
-): { readonly data: NonNullable<Reply["data"]>; readonly account: Account | undefined } | undefined {
-  const record = readAccount(settings, name);
+): { readonly data: NonNullable<Response["data"]>; readonly account: Account | undefined } | undefined {
+  const record = readAccount(cachedStorage, name);
   if (!record) return undefined;
   const account = findAccount(credentials, name);
   const { secretType, scopes } = record;

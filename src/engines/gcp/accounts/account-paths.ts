@@ -1,5 +1,5 @@
 // gcp/roleset/:name has a service account of its own, static-account/:name one that exists already.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -34,7 +34,7 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
     pattern: "roleset/:name",
     takesBounds: true,
     summary: "A role set: a service account that the engine creates, with its roles.",
-    exists: (_mount, { settings, fields: { name = "" } }) => settings.has(ROLESETS + name),
+    exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(ROLESETS + name),
     operations: {
       read: reads(
         (_mount, call) => {
@@ -57,9 +57,11 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
           ROLESETS,
           ({ name = "", project: sent }, bindings, account) => {
             const project = sent ?? account?.project ?? "";
-            if (project === "") refuse("project argument is required for new role set");
-            if (account && account.project !== project) refuse("cannot change project for existing role set");
-            if (Object.keys(bindings).length === 0) refuse("bindings are required for new role set");
+            if (project === "") throwInvalidRequest("project argument is required for new role set");
+            if (account && account.project !== project)
+              throwInvalidRequest("cannot change project for existing role set");
+            if (Object.keys(bindings).length === 0)
+              throwInvalidRequest("bindings are required for new role set");
             return newAccount(name, project);
           },
         ),
@@ -90,7 +92,8 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
 const MAX_ID_LENGTH = 30;
 
 function newAccount(name: string, project: string): Pick<WantedAccount, "email" | "own"> {
-  if (!/^(?:[a-z][a-z0-9.-]*:)?[a-z][a-z0-9-]*$/.test(project)) refuse("project: expected a project ID");
+  if (!/^(?:[a-z][a-z0-9.-]*:)?[a-z][a-z0-9-]*$/.test(project))
+    throwInvalidRequest("project: expected a project ID");
   const end = `-${randomUuid().slice(0, 8)}`;
   const words = `coffer-${name.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`;
   const id = words.slice(0, MAX_ID_LENGTH - end.length).replace(/-+$/, "") + end;
@@ -115,7 +118,7 @@ export const staticAccountPaths: AnyPath<GcpMount>[] = [
     pattern: "static-account/:name",
     takesBounds: true,
     summary: "A static account: an existing service account whose keys and tokens the engine creates.",
-    exists: (_mount, { settings, fields: { name = "" } }) => settings.has(STATIC_ACCOUNTS + name),
+    exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(STATIC_ACCOUNTS + name),
     operations: {
       read: reads(
         (_mount, call) => {
@@ -140,8 +143,8 @@ export const staticAccountPaths: AnyPath<GcpMount>[] = [
           STATIC_ACCOUNTS,
           ({ service_account_email: sent }, _bindings, account) => {
             const email = sent ?? account?.email ?? "";
-            if (email === "") refuse("email is required");
-            if (account && account.email !== email) refuse("cannot update email");
+            if (email === "") throwInvalidRequest("email is required");
+            if (account && account.email !== email) throwInvalidRequest("cannot update email");
             return { email };
           },
         ),

@@ -2,12 +2,12 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Bindings } from "../bindings.ts";
 import { GCP } from "../gcp-mount.ts";
 
@@ -113,8 +113,8 @@ export const accountRecord = jsonRecord<AccountRecord>("gcp-account", 1);
 export const ROLESETS = "roleset/";
 export const STATIC_ACCOUNTS = "static-account/";
 
-export function readAccount(settings: ReadView, name: string): AccountRecord | undefined {
-  return settings.read(accountRecord, name);
+export function readAccount(cachedStorage: ReadStorageView, name: string): AccountRecord | undefined {
+  return cachedStorage.read(accountRecord, name);
 }
 
 interface Sent {
@@ -128,11 +128,13 @@ export function changedRecord(
   warn: (text: string) => void,
 ): AccountRecord {
   if (before && type !== undefined && type !== before.secretType)
-    refuse("cannot change secret_type after creation");
+    throwInvalidRequest("cannot change secret_type after creation");
   const secretType = before?.secretType ?? type ?? TOKEN;
-  if (secretType !== TOKEN && secretType !== KEY) refuse(`secret_type: expected ${TOKEN} or ${KEY}`);
+  if (secretType !== TOKEN && secretType !== KEY)
+    throwInvalidRequest(`secret_type: expected ${TOKEN} or ${KEY}`);
   const scopes = sentScopes ?? before?.scopes ?? [];
-  if (secretType === TOKEN && scopes.length === 0) refuse("token_scopes must be provided for access tokens");
+  if (secretType === TOKEN && scopes.length === 0)
+    throwInvalidRequest("token_scopes must be provided for access tokens");
   if (secretType !== TOKEN && sentScopes)
     warn(`ignoring token_scopes, only valid for '${TOKEN}' secret type`);
   return { secretType, scopes: secretType === TOKEN ? scopes : [] };

@@ -1,8 +1,8 @@
 // The authorities that a mount trusts: its own one, which `config` makes, and others by name. Some are the
 // clients' own: then the mount has no key of theirs, and their certificates say who the client is.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "./issue.ts";
 
 /** Which part of a client's certificate names its scope, or its role. */
@@ -23,26 +23,28 @@ export const OWN = "";
 const FOLDER = "authority/";
 const keyOf = (name: string) => (name === OWN ? "own-authority" : FOLDER + name);
 
-export function readAuthority(settings: ReadView, name: string): Authority | undefined {
-  return settings.read(authorityRecord, keyOf(name));
+export function readAuthority(cachedStorage: ReadStorageView, name: string): Authority | undefined {
+  return cachedStorage.read(authorityRecord, keyOf(name));
 }
 
 /** @throws VaultError invalid_request when there is none */
-export function requireAuthority(settings: ReadView, name: string): Authority {
-  const found = readAuthority(settings, name);
+export function requireAuthority(cachedStorage: ReadStorageView, name: string): Authority {
+  const found = readAuthority(cachedStorage, name);
   if (found) return found;
-  return refuse(name === OWN ? "the mount has no CA yet: write its config first" : "CA not found");
+  return throwInvalidRequest(
+    name === OWN ? "the mount has no CA yet: write its config first" : "CA not found",
+  );
 }
 
-export function writeAuthority(settings: View, name: string, authority: Authority): void {
-  settings.write(authorityRecord, keyOf(name), authority);
+export function writeAuthority(cachedStorage: StorageView, name: string, authority: Authority): void {
+  cachedStorage.write(authorityRecord, keyOf(name), authority);
 }
 
-export function deleteAuthority(settings: View, name: string): void {
-  settings.delete(keyOf(name));
+export function deleteAuthority(cachedStorage: StorageView, name: string): void {
+  cachedStorage.delete(keyOf(name));
 }
 
 /** Without the mount's own one. */
-export function listAuthorities(settings: ReadView, page: ListOptions = {}): Promise<string[]> {
-  return settings.list(FOLDER, page);
+export function listAuthorities(cachedStorage: ReadStorageView, page: ListOptions = {}): Promise<string[]> {
+  return cachedStorage.list(FOLDER, page);
 }

@@ -1,11 +1,11 @@
 // <mount>/ca: the certificates by which clients know the server, and further CAs by name. One that clients
 // have of their own is imported: its certificates name the scope and the role.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { readListeners } from "../listeners/listener-records.ts";
 import {
@@ -42,11 +42,11 @@ export const caPaths: readonly AnyPath<KmipMount>[] = [
     pattern: "ca",
     summary: "The mount's default CA, and the names of the other CAs.",
     operations: {
-      read: reads((_mount, { settings }) => ({
-        data: { ca_pem: requireAuthority(settings, OWN).certificate },
+      read: reads((_mount, { cachedStorage }) => ({
+        data: { ca_pem: requireAuthority(cachedStorage, OWN).certificate },
       })),
-      list: reads(async (_mount, { settings, fields }) => ({
-        data: { keys: await listAuthorities(settings, fields) },
+      list: reads(async (_mount, { cachedStorage, fields }) => ({
+        data: { keys: await listAuthorities(cachedStorage, fields) },
       })),
     },
   }),
@@ -75,9 +75,9 @@ export const caPaths: readonly AnyPath<KmipMount>[] = [
 
 function showAuthority(
   _mount: KmipMount,
-  { settings, fields: { name = "" } }: ReadCall<typeof nameField>,
-): Reply | undefined {
-  const authority = readAuthority(settings, name);
+  { cachedStorage, fields: { name = "" } }: ReadCall<typeof nameField>,
+): Response | undefined {
+  const authority = readAuthority(cachedStorage, name);
   if (!authority) return undefined;
   const { certificate, clients } = authority;
   const scope = clients && describe("scope", clients.scope);
@@ -90,49 +90,54 @@ function describe(what: "scope" | "role", source: NameSource): Record<string, st
 
 async function removeAuthority(
   _mount: KmipMount,
-  { settings, fields: { name = "" } }: WriteCall<typeof nameField>,
+  { cachedStorage, fields: { name = "" } }: WriteCall<typeof nameField>,
 ): Promise<undefined> {
-  const listeners = await readListeners(settings);
+  const listeners = await readListeners(cachedStorage);
   if (listeners.some(({ ca, otherCas }) => ca === name || otherCas.includes(name)))
-    refuse("a listener uses this CA: update the listener first");
-  deleteAuthority(settings, name);
+    throwInvalidRequest("a listener uses this CA: update the listener first");
+  deleteAuthority(cachedStorage, name);
 }
 
 async function generate(
   mount: KmipMount,
-  { settings, fields: sent }: WriteCall<typeof generateFields>,
-): Promise<Reply> {
+  { cachedStorage, fields: sent }: WriteCall<typeof generateFields>,
+): Promise<Response> {
   const { name = "", key_type: type = "ec", key_bits: bits = 0, ttl = 0 } = sent;
-  requireFree(readAuthority(settings, name));
+  requireFree(readAuthority(cachedStorage, name));
   const authority = await makeAuthority(mount, name, {
     shape: shapeFor(keyType(type), bits),
     ttlSeconds: ttl,
   });
-  writeAuthority(settings, name, authority);
+  writeAuthority(cachedStorage, name, authority);
   return { data: { ca_pem: authority.certificate } };
 }
 
 function importAuthority(
   _mount: KmipMount,
-  { settings, fields: sent }: WriteCall<typeof importFields>,
+  { cachedStorage, fields: sent }: WriteCall<typeof importFields>,
 ): undefined {
   const { name = "", ca_pem: certificate = "" } = sent;
-  const before = readAuthority(settings, name);
+  const before = readAuthority(cachedStorage, name);
   if (before && !before.clients) requireFree(before);
-  if (!readCertificate(certificate)) refuse("ca_pem must be one PEM-encoded certificate");
+  if (!readCertificate(certificate)) throwInvalidRequest("ca_pem must be one PEM-encoded certificate");
   const scope = sourceOf("scope", sent.scope_name, sent.scope_field);
   const role = sourceOf("role", sent.role_name, sent.role_field);
-  writeAuthority(settings, name, { certificate, key: "", clients: { scope, role } });
+  writeAuthority(cachedStorage, name, { certificate, key: "", clients: { scope, role } });
 }
 
 function requireFree(before: object | undefined): void {
   if (before)
-    refuse("a CA with this name exists, and replacing it would lock out its clients: delete it first");
+    throwInvalidRequest(
+      "a CA with this name exists, and replacing it would lock out its clients: delete it first",
+    );
 }
 
 function sourceOf(what: string, name = "", field = ""): NameSource {
-  if ((name === "") === (field === "")) refuse(`exactly one of ${what}_name and ${what}_field is required`);
+  if ((name === "") === (field === ""))
+    throwInvalidRequest(`exactly one of ${what}_name and ${what}_field is required`);
   if (name !== "") return { name };
   const known = SUBJECT_FIELDS.find((one) => one === field);
-  return known ? { field: known } : refuse(`${what}_field must be one of ${SUBJECT_FIELDS.join(", ")}`);
+  return known
+    ? { field: known }
+    : throwInvalidRequest(`${what}_field must be one of ${SUBJECT_FIELDS.join(", ")}`);
 }

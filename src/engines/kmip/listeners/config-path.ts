@@ -1,13 +1,13 @@
 // <mount>/config: the mount's own CA, its first listener, and what new certificates of clients are like. The
 // first write makes the CA.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, readAuthority, writeAuthority } from "../certificates/authorities.ts";
 import { keyType, shapeFor } from "../certificates/certificate-key.ts";
 import { type Identity, makeAuthority, makeServerIdentity } from "../certificates/issue.ts";
@@ -26,7 +26,7 @@ const fields = {
     first: [DEFAULT_ADDRESS],
     take: (given) =>
       given.length > MAX_ADDRESSES
-        ? refuse(`listen_addrs can have at most ${MAX_ADDRESSES} addresses`)
+        ? throwInvalidRequest(`listen_addrs can have at most ${MAX_ADDRESSES} addresses`)
         : given.map(requireHostPort),
   }),
   ...serverNameFields,
@@ -70,7 +70,7 @@ export const configPath = definePath<KmipMount>()(fields, {
   takesBounds: true,
   summary: "The default listener and certificate settings.",
   defaults: { listen_addrs: [DEFAULT_ADDRESS] },
-  exists: (_mount, { settings }) => settings.has(KEY),
+  exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),
   operations: {
     read: reads(showConfig, { summary: "Read the settings." }),
     update: writes(saveConfig, {
@@ -80,44 +80,47 @@ export const configPath = definePath<KmipMount>()(fields, {
 });
 
 /** `undefined`: the mount was never configured. */
-export function readConfig(settings: ReadView): Config | undefined {
-  return settings.read(configRecord, KEY);
+export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
+  return cachedStorage.read(configRecord, KEY);
 }
 
 /** @throws VaultError invalid_request before the first write */
-export function requireConfig(settings: ReadView): Config {
-  return readConfig(settings) ?? refuse("the mount is not configured yet: write its config first");
+export function requireConfig(cachedStorage: ReadStorageView): Config {
+  return (
+    readConfig(cachedStorage) ??
+    throwInvalidRequest("the mount is not configured yet: write its config first")
+  );
 }
 
-function showConfig(_mount: KmipMount, { settings }: ReadCall<ConfigFields>): Reply | undefined {
-  const config = readConfig(settings);
+function showConfig(_mount: KmipMount, { cachedStorage }: ReadCall<ConfigFields>): Response | undefined {
+  const config = readConfig(cachedStorage);
   return config && { data: configSettings.describe(config) };
 }
 
 async function saveConfig(
   mount: KmipMount,
-  { settings, fields: sent, warn }: WriteCall<ConfigFields>,
+  { cachedStorage, fields: sent, warn }: WriteCall<ConfigFields>,
 ): Promise<undefined> {
-  const before = readConfig(settings);
+  const before = readConfig(cachedStorage);
   const config = configSettings.after(before ?? configSettings.first, sent);
   const added = config.addresses.filter((address) => !before?.addresses.includes(address));
   await requireFreePorts(
     mount,
     added,
-    (await readListeners(settings)).map(({ address }) => address),
+    (await readListeners(cachedStorage)).map(({ address }) => address),
   );
   const shape = shapeFor(config.caKeyType, config.caKeyBits);
   shapeFor(config.clientKeyType, config.clientKeyBits);
-  const known = readAuthority(settings, OWN);
+  const known = readAuthority(cachedStorage, OWN);
   if (known && (sent.tls_ca_key_type !== undefined || sent.tls_ca_key_bits !== undefined))
     warn(
       "the existing CA keeps its key, because clients trust it; use ca/:name/generate to create another CA",
     );
   const authority = known ?? (await makeAuthority(mount, "Coffer KMIP", { shape }));
-  if (!known) writeAuthority(settings, OWN, authority);
+  if (!known) writeAuthority(cachedStorage, OWN, authority);
   const isSameServer = before && String([before.names, before.ips]) === String([config.names, config.ips]);
   const identity = isSameServer
     ? before.identity
     : await makeServerIdentity(mount, authority, { names: config.names, addresses: config.ips });
-  settings.write(configRecord, KEY, { ...config, identity });
+  cachedStorage.write(configRecord, KEY, { ...config, identity });
 }

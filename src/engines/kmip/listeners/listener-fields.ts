@@ -2,7 +2,7 @@
 
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import { setting } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -18,7 +18,9 @@ export const serverNameFields = {
     textList("Host names in the server certificate, in addition to localhost."),
     {
       take: (names) =>
-        names.length > MAX_NAMES ? refuse(`server_hostnames can have at most ${MAX_NAMES} names`) : names,
+        names.length > MAX_NAMES
+          ? throwInvalidRequest(`server_hostnames can have at most ${MAX_NAMES} names`)
+          : names,
     },
   ),
   server_ips: setting(
@@ -43,7 +45,7 @@ export const tlsLimitFields = {
     take: (names) =>
       names.length === 0 || opensslCipherNames(names)
         ? names
-        : refuse("tls_cipher_suites contains an unknown or insecure suite"),
+        : throwInvalidRequest("tls_cipher_suites contains an unknown or insecure suite"),
   }),
 };
 
@@ -51,18 +53,18 @@ function versionOf(given: string, usual: TlsVersion): TlsVersion {
   if (given === "") return usual;
   return (
     TLS_VERSIONS.find((known) => known === given) ??
-    refuse("the TLS version must be tls12 or tls13: older versions are insecure")
+    throwInvalidRequest("the TLS version must be tls12 or tls13: older versions are insecure")
   );
 }
 
 function ipsOf(given: readonly string[]): readonly string[] {
   if (given.length > MAX_NAMES || given.some((ip) => !addressBytes(ip)))
-    refuse(`server_ips must be a list of at most ${MAX_NAMES} IP addresses`);
+    throwInvalidRequest(`server_ips must be a list of at most ${MAX_NAMES} IP addresses`);
   return given;
 }
 
 /** @throws VaultError invalid_request for anything but host:port */
 export function requireHostPort(address: string): string {
   const parsed = parseHostPort(address);
-  return typeof parsed === "string" ? refuse(`a listen address ${parsed}`) : address;
+  return typeof parsed === "string" ? throwInvalidRequest(`a listen address ${parsed}`) : address;
 }

@@ -1,8 +1,8 @@
 // <mount>/listener/:name: additional listeners, each with its own certificate and client CAs.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireAuthority } from "../certificates/authorities.ts";
 import { makeServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";
@@ -21,54 +21,60 @@ export const listenerPaths: readonly AnyPath<KmipMount>[] = [
   namesPath({
     pattern: "listener",
     summary: "Names of the additional listeners.",
-    list: ({ settings, fields: page }) => settings.list(FOLDER, page),
+    list: ({ cachedStorage, fields: page }) => cachedStorage.list(FOLDER, page),
   }),
   definePath<KmipMount>()(fields, {
     pattern: "listener/:name",
     takesBounds: true,
     summary: "An additional listener.",
-    exists: (_mount, { settings, fields: { name = "" } }) => settings.has(FOLDER + name),
+    exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(FOLDER + name),
     operations: {
       read: reads(showListener, { summary: "Read a listener." }),
       update: writes(saveListener, { summary: "Create or update a listener on all nodes." }),
-      delete: writes((_mount, { settings, fields: { name = "" } }) => void settings.delete(FOLDER + name), {
-        summary: "Delete a listener and close its connections.",
-      }),
+      delete: writes(
+        (_mount, { cachedStorage, fields: { name = "" } }) => void cachedStorage.delete(FOLDER + name),
+        {
+          summary: "Delete a listener and close its connections.",
+        },
+      ),
     },
   }),
 ];
 
 function showListener(
   _mount: KmipMount,
-  { settings, fields: { name = "" } }: ReadCall<ListenerFields>,
-): Reply | undefined {
-  const listener = settings.read(listenerRecord, FOLDER + name);
+  { cachedStorage, fields: { name = "" } }: ReadCall<ListenerFields>,
+): Response | undefined {
+  const listener = cachedStorage.read(listenerRecord, FOLDER + name);
   return listener && { data: { name, ...listenerSettings.describe(listener) } };
 }
 
 async function saveListener(
   mount: KmipMount,
-  { settings, fields: { name = "", ...sent } }: WriteCall<ListenerFields>,
+  { cachedStorage, fields: { name = "", ...sent } }: WriteCall<ListenerFields>,
 ): Promise<undefined> {
-  const before = settings.read(listenerRecord, FOLDER + name);
+  const before = cachedStorage.read(listenerRecord, FOLDER + name);
   const listener = listenerSettings.after(before ?? listenerSettings.first, sent);
-  if (listener.address === "") refuse("address is required, as host:port");
-  if (listener.ca === "") refuse("ca is required: the name of a CA created with ca/:name/generate");
-  if (listener.minVersion > listener.maxVersion) refuse("tls_min_version is higher than tls_max_version");
+  if (listener.address === "") throwInvalidRequest("address is required, as host:port");
+  if (listener.ca === "")
+    throwInvalidRequest("ca is required: the name of a CA created with ca/:name/generate");
+  if (listener.minVersion > listener.maxVersion)
+    throwInvalidRequest("tls_min_version is higher than tls_max_version");
   if (listener.address !== before?.address) {
-    const named = (await readListeners(settings)).map(({ address }) => address);
+    const named = (await readListeners(cachedStorage)).map(({ address }) => address);
     const siblings = [
-      ...(readConfig(settings)?.addresses ?? []),
+      ...(readConfig(cachedStorage)?.addresses ?? []),
       ...named.filter((one) => one !== before?.address),
     ];
     await requireFreePorts(mount, [listener.address], siblings);
   }
-  for (const ca of listener.otherCas) requireAuthority(settings, ca);
-  const authority = requireAuthority(settings, listener.ca);
-  if (authority.key === "") refuse("ca must be a generated CA: an imported CA has no private key");
+  for (const ca of listener.otherCas) requireAuthority(cachedStorage, ca);
+  const authority = requireAuthority(cachedStorage, listener.ca);
+  if (authority.key === "")
+    throwInvalidRequest("ca must be a generated CA: an imported CA has no private key");
   const identity = await makeServerIdentity(mount, authority, {
     names: listener.names,
     addresses: listener.ips,
   });
-  settings.write(listenerRecord, FOLDER + name, { ...listener, identity });
+  cachedStorage.write(listenerRecord, FOLDER + name, { ...listener, identity });
 }

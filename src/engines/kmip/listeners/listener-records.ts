@@ -4,7 +4,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "../certificates/issue.ts";
 import { requireHostPort, serverNameFields, tlsLimitFields } from "./listener-fields.ts";
 
@@ -28,7 +28,7 @@ export const listenerRecord = jsonRecord<Listener>("kmip-listener", 1);
 export const FOLDER = "listener/";
 
 /** All but the one of the config. */
-export async function readListeners(settings: ReadView): Promise<Listener[]> {
-  const names = await settings.list(FOLDER);
-  return names.flatMap((name) => settings.read(listenerRecord, FOLDER + name) ?? []);
+export async function readListeners(cachedStorage: ReadStorageView): Promise<Listener[]> {
+  const names = await cachedStorage.list(FOLDER);
+  return names.flatMap((name) => cachedStorage.read(listenerRecord, FOLDER + name) ?? []);
 }

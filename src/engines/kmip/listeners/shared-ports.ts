@@ -2,7 +2,7 @@
 // of rejecting the second.
 
 import { parseHostPort } from "#lib/address/host-port.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 
@@ -34,8 +34,9 @@ export async function requireFreePorts(
   if (added.length === 0) return;
   const forbidden = added.find((address) => context.mayListen?.(address) === false);
   if (forbidden !== undefined)
-    refuse(`cannot listen on ${forbidden}: kmip_namespace_ports does not include this port`);
+    throwInvalidRequest(`cannot listen on ${forbidden}: kmip_namespace_ports does not include this port`);
   const taken = [...siblings, ...((await context.otherListeners?.()) ?? [])];
   const clash = added.find((address) => taken.some((other) => sharePort(address, other)));
-  if (clash !== undefined) refuse(`cannot listen on ${clash}: another KMIP listener uses this port`);
+  if (clash !== undefined)
+    throwInvalidRequest(`cannot listen on ${clash}: another KMIP listener uses this port`);
 }

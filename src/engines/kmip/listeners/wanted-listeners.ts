@@ -1,6 +1,6 @@
 // What a node has to listen on for a mount (apps/server/request/kmip).
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, readAuthority } from "../certificates/authorities.ts";
 import type { Identity } from "../certificates/issue.ts";
 import { readConfig } from "./config-path.ts";
@@ -19,11 +19,11 @@ export interface WantedListener {
   readonly ciphers: string | undefined;
 }
 
-export async function wantedListeners(settings: ReadView): Promise<WantedListener[]> {
-  const config = readConfig(settings);
+export async function wantedListeners(cachedStorage: ReadStorageView): Promise<WantedListener[]> {
+  const config = readConfig(cachedStorage);
   const trusted = (names: readonly string[]) =>
-    [...new Set(names)].map((name) => readAuthority(settings, name)?.certificate ?? "").join("\n");
-  const others = await readListeners(settings);
+    [...new Set(names)].map((name) => readAuthority(cachedStorage, name)?.certificate ?? "").join("\n");
+  const others = await readListeners(cachedStorage);
   const ofConfig = config?.addresses.map((address) => ({
     address,
     identity: config.identity,

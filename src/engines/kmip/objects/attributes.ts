@@ -1,5 +1,5 @@
 // Attributes of managed objects (KMIP 1.4 §3): a name, an index where there are several of a name, a value.
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Item, numberIn, retagged, sameValue, TYPE, textIn } from "#integrations/kmip/message/ttlv.ts";
 import { find, findAll, item, need, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";
 
@@ -54,11 +54,11 @@ export function sizeOf(attributes: Attributes): number {
 
 /**
  * One object that cannot be evaluated would fail every search in its scope.
- * @param added those that the request sets @throws KmipRefusal
+ * @param added those that the request sets @throws KmipRejection
  */
 export function requireStorable(all: Attributes, added: Attributes = all): void {
   if (all.length > MAX_OF_OBJECT || sizeOf(all) > MAX_OBJECT_KIB * 1024)
-    refuseKmip(
+    rejectKmip(
       "invalidField",
       `an object can have at most ${MAX_OF_OBJECT} attributes, of ${MAX_OBJECT_KIB} KiB in total`,
     );
@@ -66,7 +66,7 @@ export function requireStorable(all: Attributes, added: Attributes = all): void 
     try {
       numberIn(value);
     } catch {
-      refuseKmip("invalidField", `${name} has the wrong type or is out of range`);
+      rejectKmip("invalidField", `${name} has the wrong type or is out of range`);
     }
   }
 }
@@ -83,15 +83,15 @@ export function isSettable({ name }: Pick<Attribute, "name">): boolean {
   return !OF_SERVER.has(name);
 }
 
-/** @throws KmipRefusal for an attribute that clients may not set */
+/** @throws KmipRejection for an attribute that clients may not set */
 export function requireSettable(attribute: Pick<Attribute, "name">): void {
-  if (!isSettable(attribute)) refuseKmip("permissionDenied", `only the server can set ${attribute.name}`);
+  if (!isSettable(attribute)) rejectKmip("permissionDenied", `only the server can set ${attribute.name}`);
 }
 
 /** Those of a request. Indexes that it leaves out follow from the order. */
 export function attributesIn(structure: Item | undefined): Attributes {
   if (findAll(structure, "attribute").length > MAX_ATTRIBUTES)
-    refuseKmip("invalidField", `at most ${MAX_ATTRIBUTES} attributes`);
+    rejectKmip("invalidField", `at most ${MAX_ATTRIBUTES} attributes`);
   return storedAttributesIn(structure);
 }
 
@@ -101,7 +101,7 @@ export function storedAttributesIn(structure: Item | undefined): Attributes {
   return found.map((one) => {
     const name = textIn(need(one, "attributeName"));
     if (name === "" || name.length > MAX_NAME)
-      refuseKmip("invalidField", "an attribute name is empty or longer than 256 characters");
+      rejectKmip("invalidField", "an attribute name is empty or longer than 256 characters");
     const count = counts.get(name) ?? 0;
     counts.set(name, count + 1);
     return { name, index: numberOf(one, "attributeIndex") ?? count, value: need(one, "attributeValue") };
@@ -141,11 +141,11 @@ export function without(attributes: Attributes, name: string): Attributes {
   return attributes.filter((one) => one.name !== name);
 }
 
-/** @throws KmipRefusal when the object has one, and can have no other. @returns it with its index too */
+/** @throws KmipRejection when the object has one, and can have no other. @returns it with its index too */
 export function withAdded(attributes: Attributes, added: Attribute): { all: Attributes; added: Attribute } {
   const indexes = attributes.filter(({ name }) => name === added.name).map(({ index }) => index);
   if (indexes.length > 0 && !isRepeated(added.name))
-    refuseKmip(
+    rejectKmip(
       "illegalOperation",
       `the object already has the attribute ${added.name}: use Modify Attribute`,
     );
@@ -153,14 +153,14 @@ export function withAdded(attributes: Attributes, added: Attribute): { all: Attr
   return { all: [...attributes, placed], added: placed };
 }
 
-/** @param change `undefined` deletes. @throws KmipRefusal when there is no such attribute */
+/** @param change `undefined` deletes. @throws KmipRejection when there is no such attribute */
 export function withChanged(
   attributes: Attributes,
   { name, index }: Pick<Attribute, "name" | "index">,
   change: Item | undefined,
 ): { all: Attributes; before: Attribute } {
   const at = attributes.findIndex((one) => one.name === name && one.index === index);
-  const before = attributes[at] ?? refuseKmip("itemNotFound", "the object has no such attribute");
+  const before = attributes[at] ?? rejectKmip("itemNotFound", "the object has no such attribute");
   requireChangeable(before, change);
   return { all: attributes.toSpliced(at, 1, ...(change ? [{ name, index, value: change }] : [])), before };
 }
@@ -188,7 +188,7 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 function requireChangeable(before: Attribute, change: Item | undefined): void {
   if (change && sameValue(before.value, change)) return;
   if (READ_ONLY.has(before.name) || isProtection(before))
-    refuseKmip("permissionDenied", `the ${before.name} attribute of this object cannot be changed`);
+    rejectKmip("permissionDenied", `the ${before.name} attribute of this object cannot be changed`);
 }
 
 /** The value of a linked object. @param type of the link, as the specification numbers them */

@@ -1,6 +1,6 @@
 // A key, a secret or another object with its attributes, and the states of its life (KMIP 1.4 §3.22).
 
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { decodeItem, encodeItem, type Item } from "#integrations/kmip/message/ttlv.ts";
 import { find, item, need, numberOf, TAG, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
@@ -71,13 +71,13 @@ export function settled(attributes: Attributes, nowSeconds: number): Attributes 
 
 export function activated(attributes: Attributes, nowSeconds: number): Attributes {
   if (stateOf({ attributes }) !== STATE.preActive)
-    refuseKmip("illegalOperation", "only a Pre-Active object can be activated");
+    rejectKmip("illegalOperation", "only a Pre-Active object can be activated");
   return settled(withDate(attributes, "Activation Date", nowSeconds), nowSeconds);
 }
 
-/** @throws KmipRefusal once it is destroyed */
+/** @throws KmipRejection once it is destroyed */
 export function bodyOf({ body }: ManagedObject): Item {
-  return body ?? refuseKmip("itemNotFound", "the object was destroyed");
+  return body ?? rejectKmip("itemNotFound", "the object was destroyed");
 }
 
 /** A registered key may carry attributes in its Key Value. */
@@ -85,7 +85,7 @@ export function embeddedIn(body: Item | undefined): Attributes {
   return storedAttributesIn(find(find(body, "keyBlock"), "keyValue"));
 }
 
-/** Of a key or a secret. @throws KmipRefusal where the object has none, or is wrapped by another key */
+/** Of a key or a secret. @throws KmipRejection where the object has none, or is wrapped by another key */
 export function keyBytesOf(object: ManagedObject): Uint8Array {
   const block = need(bodyOf(object), "keyBlock");
   const material = find(find(block, "keyValue"), "keyMaterial");
@@ -93,5 +93,5 @@ export function keyBytesOf(object: ManagedObject): Uint8Array {
   const bytes = material && (material.items[0] ?? material).value;
   return bytes && !find(block, "keyWrappingData")
     ? bytes
-    : refuseKmip("illegalOperation", "the object is not an unwrapped key");
+    : rejectKmip("illegalOperation", "the object is not an unwrapped key");
 }

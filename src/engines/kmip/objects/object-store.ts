@@ -1,14 +1,14 @@
 // The objects of a scope as the operations of one batch see them: with what the batch has changed, which is
 // written at its end or not at all.
 
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { encodeItem, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { sha256Prefix } from "#lib/crypto/sha256.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { type Attribute, type Attributes, isCustom, sizeOf, withDate } from "./attributes.ts";
 import { DERIVED, searchedAttributes } from "./derived-attributes.ts";
 import { type ManagedObject, objectRecord, STATE, settled, stateOf } from "./managed-object.ts";
@@ -41,7 +41,7 @@ export interface Search {
 }
 
 export class ObjectStore {
-  readonly #storage: ReadView;
+  readonly #storage: ReadStorageView;
   readonly #times: Times;
   readonly #changed = new Map<string, ManagedObject>();
   #examined = 0;
@@ -53,7 +53,7 @@ export class ObjectStore {
   readonly yieldIfBusy = timeSlices();
 
   /** @param storage of the scope alone */
-  constructor(storage: ReadView, times: Times) {
+  constructor(storage: ReadStorageView, times: Times) {
     this.#storage = storage;
     this.#times = times;
   }
@@ -94,18 +94,18 @@ export class ObjectStore {
     return changed;
   }
 
-  /** Throws no KmipRefusal: the operation may be half done, so nothing of the message may be kept. */
+  /** Throws no KmipRejection: the operation may be half done, so nothing of the message may be kept. */
   #requireWithinLimits({ id, attributes, body }: ManagedObject): void {
     this.#changedBytes += sizeOf(attributes) + (body?.value.length ?? 0);
     if (this.#changedBytes > MAX_CHANGED_MIB * 2 ** 20)
-      refuse(`a message can change at most ${MAX_CHANGED_MIB} MiB of objects: split the batch`);
+      throwInvalidRequest(`a message can change at most ${MAX_CHANGED_MIB} MiB of objects: split the batch`);
     const counted = this.#attributeCounts.get(id);
     // Import can replace a large object with a small one, which deletes the old index entries.
     const count = Math.max(attributes.length, counted ?? this.find(id)?.attributes.length ?? 0);
     this.#attributeCounts.set(id, count);
     this.#changedAttributes += count - (counted ?? 0);
     if (this.#changedAttributes > MAX_CHANGED_ATTRIBUTES)
-      refuse(
+      throwInvalidRequest(
         `the objects that a message changes can have at most ${MAX_CHANGED_ATTRIBUTES} attributes in total: split the batch`,
       );
   }
@@ -113,7 +113,7 @@ export class ObjectStore {
   /** Their IDs, the newest first. Destroyed objects are found only by their state. */
   async locate({ criteria, offset, limit }: Search): Promise<string[]> {
     if (this.#examined > MAX_EXAMINED)
-      refuseKmip(
+      rejectKmip(
         "generalFailure",
         `this message has already searched ${MAX_EXAMINED} objects: split the batch`,
       );
@@ -132,19 +132,19 @@ export class ObjectStore {
       if (toSkip-- > 0) continue;
       if (found.length >= limit) break;
       if (found.length >= MAX_FOUND)
-        refuseKmip("responseTooLarge", `more than ${MAX_FOUND} objects match: set Maximum Items`);
+        rejectKmip("responseTooLarge", `more than ${MAX_FOUND} objects match: set Maximum Items`);
       found.push(id);
     }
     return found;
   }
 
-  /** Clients find their keys by name (KMIP 1.4 §3.2). @param owner may have it already @throws KmipRefusal */
+  /** Clients find their keys by name (KMIP 1.4 §3.2). @param owner may have it already @throws KmipRejection */
   async requireFreeNames(attributes: Attributes, owner?: string): Promise<void> {
     for (const name of attributes.filter((one) => one.name === "Name" && !isDefaultName(one))) {
       // A list is not checked at commit. Reading the claim makes concurrent claims of one name conflict.
       this.#storage.get(claimKey(name));
       const found = await this.locate({ criteria: [name], offset: 0, limit: 2 });
-      if (found.some((id) => id !== owner)) refuseKmip("invalidField", "another object has this Name");
+      if (found.some((id) => id !== owner)) rejectKmip("invalidField", "another object has this Name");
     }
   }
 
@@ -163,7 +163,7 @@ export class ObjectStore {
   }
 
   /** Writes what has changed. @param storage the same, open for writes */
-  async save(storage: View): Promise<void> {
+  async save(storage: StorageView): Promise<void> {
     for (const [id, object] of this.#changed) {
       await this.yieldIfBusy();
       const before = storage.read(objectRecord, objectKey(id));

@@ -1,5 +1,5 @@
 // The criteria of Locate (KMIP 1.4 §4.9).
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { type Attribute, type Attributes, isCustom } from "./attributes.ts";
 
@@ -8,11 +8,11 @@ const MAX_COMPARED = 100;
 
 type Filter = (attributes: Attributes) => boolean;
 
-/** An object must match every criterion. @throws KmipRefusal */
+/** An object must match every criterion. @throws KmipRejection */
 export function filterOf(criteria: Attributes): Filter {
   const counts = criteria.map(({ name, value }) => (isCustom(name) ? 1 : Math.max(1, value.items.length)));
   if (counts.reduce((sum, count) => sum + count, 0) > MAX_COMPARED)
-    refuseKmip("invalidField", `a search can compare at most ${MAX_COMPARED} attributes or attribute fields`);
+    rejectKmip("invalidField", `a search can compare at most ${MAX_COMPARED} attributes or attribute fields`);
   const filters = [...Map.groupBy(criteria, ({ name }) => name)].map(([name, wanted]): Filter => {
     const tests = testsOf(name, wanted);
     return (attributes) => {
@@ -25,7 +25,7 @@ export function filterOf(criteria: Attributes): Filter {
 
 function testsOf(name: string, wanted: Attributes): readonly ((attribute: Attribute) => boolean)[] {
   if (wanted.length > 1 && wanted.every(({ value }) => value.type === TYPE.dateTime)) {
-    if (wanted.length > 2) refuseKmip("invalidField", "Locate takes one date, or two for a range");
+    if (wanted.length > 2) rejectKmip("invalidField", "Locate takes one date, or two for a range");
     // Compared as BigInt: clients use the largest value for "no upper bound".
     const [a = 0n, b = 0n] = wanted.map(secondsOf);
     const [from, to] = a < b ? [a, b] : [b, a];

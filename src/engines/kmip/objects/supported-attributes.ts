@@ -1,6 +1,6 @@
 // The attributes that this server implements. Storing any other could promise a restriction that does not
 // hold.
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Item, sameValue } from "#integrations/kmip/message/ttlv.ts";
 import { item } from "#integrations/kmip/message/vocabulary.ts";
 import { type Attributes, isCustom, isRepeated, isSettable, LIFECYCLE_DATES } from "./attributes.ts";
@@ -38,23 +38,23 @@ export function isMaintained(name: string): boolean {
   return MAINTAINED.has(name) || isCustom(name) || !isSettable({ name });
 }
 
-/** @param attributes that a request sets @returns them @throws KmipRefusal */
+/** @param attributes that a request sets @returns them @throws KmipRejection */
 export function supported(attributes: Attributes): Attributes {
   const firsts = new Map<string, Item>();
   for (const { name, value } of attributes) {
     if (!isMaintained(name) && !DESCRIPTIVE.has(name))
-      refuseKmip(
+      rejectKmip(
         "featureNotSupported",
         `setting the attribute ${JSON.stringify(name)} is not supported: custom names start with "x-"`,
       );
     if (name === "Operation Policy Name" && !sameValue(value, DEFAULT_POLICY))
-      refuseKmip(
+      rejectKmip(
         "featureNotSupported",
         'Operation Policy Name must be "default": use scopes to separate clients',
       );
     // An object has one Digest for each hash algorithm.
     if (!isRepeated(name) && name !== "Digest" && !sameValue(firsts.get(name) ?? value, value))
-      refuseKmip("invalidField", `the request has conflicting values of ${name}`);
+      rejectKmip("invalidField", `the request has conflicting values of ${name}`);
     firsts.set(name, value);
   }
   return attributes;

@@ -1,5 +1,5 @@
 // Get Attributes, Get Attribute List, Add Attribute, Modify Attribute and Delete Attribute.
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Content, type Item, textIn } from "#integrations/kmip/message/ttlv.ts";
 import { findAll, item, need, numberOf, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import {
@@ -38,7 +38,7 @@ export function getAttributeList(payload: Item, batch: Batch): Content {
 
 function attributeOf(payload: Item): Attribute {
   const [attribute] = supported(attributesIn(payload));
-  if (!attribute) refuseKmip("missingData", "the request has no attribute");
+  if (!attribute) rejectKmip("missingData", "the request has no attribute");
   requireSettable(attribute);
   return attribute;
 }
@@ -56,7 +56,7 @@ export async function addAttribute(payload: Item, batch: Batch): Promise<Content
 function requireNotPassed({ attributes }: ManagedObject, name: string, { objects }: Batch): void {
   const date = LIFECYCLE_DATES.has(name) ? numberValue(attributes, name) : undefined;
   if (date !== undefined && date <= objects.nowSeconds)
-    refuseKmip("permissionDenied", `the object's ${name} has passed and cannot be changed`);
+    rejectKmip("permissionDenied", `the object's ${name} has passed and cannot be changed`);
 }
 
 /** In any state, also before the first activation: some clients name their keys only then. */

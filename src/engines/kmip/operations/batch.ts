@@ -1,7 +1,7 @@
 // What the operations of one message share.
 
 import type { Version } from "#integrations/kmip/message/messages.ts";
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import { textOf } from "#integrations/kmip/message/vocabulary.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -17,11 +17,11 @@ export interface Batch {
   id: string | undefined;
 }
 
-/** @returns the content of the response's payload. @throws KmipRefusal */
+/** @returns the content of the response's payload. @throws KmipRejection */
 export type OperationHandler = (payload: Item, batch: Batch) => MaybePromise<Content>;
 
-/** The object that an operation is about. @throws KmipRefusal when there is none */
+/** The object that an operation is about. @throws KmipRejection when there is none */
 export function target(payload: Item, batch: Batch): ManagedObject {
   const id = textOf(payload, "uniqueIdentifier") ?? batch.id ?? "";
-  return batch.objects.find(id) ?? refuseKmip("itemNotFound", "there is no such object");
+  return batch.objects.find(id) ?? rejectKmip("itemNotFound", "there is no such object");
 }

@@ -1,6 +1,6 @@
 // Encrypt and Decrypt, with AES in the mode that the client chooses.
 
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import {
   ALGORITHM,
@@ -66,7 +66,7 @@ export function encrypt(payload: Item, batch: Batch): Content {
   const iv = ivFor(call.mode, parametersOf(payload, key), given?.value, batch);
   const plaintext = plainData(payload);
   if ((call.mode === "cbc" || call.mode === "ecb") && !call.isPadded && plaintext.length % 16 !== 0)
-    refuseKmip("cryptographicFailure", "without a Padding Method, the data must be a multiple of 16 bytes");
+    rejectKmip("cryptographicFailure", "without a Padding Method, the data must be a multiple of 16 bytes");
   const { data, tag } = attempt(() => encryptAes({ ...call, iv }, plaintext));
   const hasTagField = batch.version >= TAG_FIELD_SINCE;
   return [
@@ -85,13 +85,13 @@ function ivFor(
 ): Uint8Array {
   if (mode === "ecb") return EMPTY_BYTES;
   if (given && numberOf(parameters, "randomIv"))
-    refuseKmip("invalidField", "Random IV cannot be combined with an IV in the request");
+    rejectKmip("invalidField", "Random IV cannot be combined with an IV in the request");
   const wanted = numberOf(parameters, "ivLength");
   const lengths = given ? [given.length] : mode === "gcm" ? GCM_IV_BYTES : [ivBytes(mode)];
   // The specification counts bits, but ovh/kmip-go and the KMIP seals send bytes.
   const bytes = lengths.find((one) => !wanted || wanted === one || wanted === one * 8);
   if (bytes === undefined)
-    refuseKmip(
+    rejectKmip(
       "invalidField",
       `IV Length must be ${lengths.map((one) => one * 8).join(" or ")} bits for this request`,
     );
@@ -105,7 +105,7 @@ export function decrypt(payload: Item, batch: Batch): Content {
   const data = plainData(payload);
   const tagField = bytesOf(payload, "authenticatedEncryptionTag");
   if (call.mode !== "gcm" && tagField?.length)
-    refuseKmip("invalidField", "Authenticated Encryption Tag requires GCM");
+    rejectKmip("invalidField", "Authenticated Encryption Tag requires GCM");
   const end = call.mode === "gcm" && !tagField ? Math.max(0, data.length - call.tagBytes) : data.length;
   const tag = tagField ?? data.subarray(end);
   const plaintext = attempt(() => decryptAes(call, data.subarray(0, end), tag));
@@ -114,7 +114,7 @@ export function decrypt(payload: Item, batch: Batch): Content {
 
 function plainData(payload: Item): Uint8Array {
   if (numberOf(payload, "initIndicator"))
-    refuseKmip("featureNotSupported", "multi-part encryption is not supported");
+    rejectKmip("featureNotSupported", "multi-part encryption is not supported");
   return bytesOf(payload, "data") ?? need(payload, "data").value;
 }
 
@@ -123,18 +123,18 @@ function requireUse(key: ManagedObject, use: keyof typeof USAGE, nowSeconds: num
   const state = stateOf(key);
   const isUsable =
     use === "encrypt" ? state === STATE.active : state >= STATE.active && state < STATE.destroyed;
-  if (!isUsable) refuseKmip("illegalOperation", `the key's state does not allow it to ${use}`);
+  if (!isUsable) rejectKmip("illegalOperation", `the key's state does not allow it to ${use}`);
   // None, or 0: the client did not say what the key is for.
   const mask = numberValue(attributes, "Cryptographic Usage Mask") || USAGE[use];
   if ((mask & USAGE[use]) === 0)
-    refuseKmip("permissionDenied", `the key's usage mask does not allow it to ${use}`);
+    rejectKmip("permissionDenied", `the key's usage mask does not allow it to ${use}`);
   // Uses are not counted, since each would be a write. Better no encryption than a limit that does not hold.
   if (use === "encrypt" && firstValue(attributes, "Usage Limits"))
-    refuseKmip("permissionDenied", "encryption with keys that have Usage Limits is not supported");
+    rejectKmip("permissionDenied", "encryption with keys that have Usage Limits is not supported");
   const isOver = (numberValue(attributes, "Protect Stop Date") ?? Number.POSITIVE_INFINITY) <= nowSeconds;
-  if (use === "encrypt" && isOver) refuseKmip("illegalOperation", "the key's Protect Stop Date has passed");
+  if (use === "encrypt" && isOver) rejectKmip("illegalOperation", "the key's Protect Stop Date has passed");
   if (use === "decrypt" && (numberValue(attributes, "Process Start Date") ?? 0) > nowSeconds)
-    refuseKmip("illegalOperation", "the key's Process Start Date is in the future");
+    rejectKmip("illegalOperation", "the key's Process Start Date is in the future");
 }
 
 /** The key's own parameters count where the request has none. */
@@ -146,7 +146,7 @@ function requireImplemented(parameters: Item | undefined, mode: AesMode): void {
   requireOnly("Cryptographic Parameters", parameters, PARAMETERS);
   for (const [field, value] of GCM_COUNTER)
     if (find(parameters, field) && (mode !== "gcm" || numberOf(parameters, field) !== value))
-      refuseKmip("featureNotSupported", `${wordsOf(field)} is supported only as ${value} with GCM`);
+      rejectKmip("featureNotSupported", `${wordsOf(field)} is supported only as ${value} with GCM`);
 }
 
 function callFor(payload: Item, key: ManagedObject): AesCall {
@@ -154,21 +154,21 @@ function callFor(payload: Item, key: ManagedObject): AesCall {
   const isAes =
     numberValue(attributes, "Object Type") === OBJECT_TYPE.symmetricKey &&
     numberValue(attributes, "Cryptographic Algorithm") === ALGORITHM.aes;
-  if (!isAes) refuseKmip("illegalOperation", "only AES keys can encrypt and decrypt");
+  if (!isAes) rejectKmip("illegalOperation", "only AES keys can encrypt and decrypt");
   const wished = parametersOf(payload, key);
   const mode = MODES[numberOf(wished, "blockCipherMode") ?? 0];
-  if (!mode) refuseKmip("invalidField", "Block Cipher Mode must be CBC, ECB, CFB, OFB, CTR or GCM");
+  if (!mode) rejectKmip("invalidField", "Block Cipher Mode must be CBC, ECB, CFB, OFB, CTR or GCM");
   requireImplemented(wished, mode);
   if ((numberOf(wished, "cryptographicAlgorithm") ?? ALGORITHM.aes) !== ALGORITHM.aes)
-    refuseKmip("featureNotSupported", "Cryptographic Algorithm must be AES");
+    rejectKmip("featureNotSupported", "Cryptographic Algorithm must be AES");
   if (mode !== "gcm" && find(payload, "authenticatedEncryptionAdditionalData")?.value.length)
-    refuseKmip("invalidField", "Authenticated Encryption Additional Data requires GCM");
+    rejectKmip("invalidField", "Authenticated Encryption Additional Data requires GCM");
   const tagBytes = numberOf(wished, "tagLength") ?? TAG_BYTES;
   if (tagBytes < LEAST_TAG_BYTES || tagBytes > TAG_BYTES)
-    refuseKmip("invalidField", `Tag Length must be from ${LEAST_TAG_BYTES} to ${TAG_BYTES}`);
+    rejectKmip("invalidField", `Tag Length must be from ${LEAST_TAG_BYTES} to ${TAG_BYTES}`);
   const padding = numberOf(wished, "paddingMethod") ?? NO_PADDING;
   if ((mode === "cbc" || mode === "ecb") && padding !== NO_PADDING && padding !== PKCS5)
-    refuseKmip("featureNotSupported", "Padding Method must be None or PKCS5");
+    rejectKmip("featureNotSupported", "Padding Method must be None or PKCS5");
   return {
     key: keyBytesOf(key),
     mode,
@@ -184,6 +184,6 @@ function attempt<T>(work: () => T): T {
   try {
     return work();
   } catch {
-    return refuseKmip("cryptographicFailure", "the key, data, IV and tag do not match");
+    return rejectKmip("cryptographicFailure", "the key, data, IV and tag do not match");
   }
 }

@@ -1,6 +1,6 @@
 // Key blocks: a key with its algorithm and length, in the form that a client wants (KMIP 1.4 §2.1.3).
 
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Item, itemMaker } from "#integrations/kmip/message/ttlv.ts";
 import { ALGORITHM, find, item, KEY_FORMAT, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
@@ -31,19 +31,19 @@ const RSA_FORMS: Readonly<Record<number, RsaForm>> = {
   [KEY_FORMAT.x509]: "spki",
 };
 
-/** @throws KmipRefusal for a form that this half of a key does not have */
+/** @throws KmipRejection for a form that this half of a key does not have */
 export function rsaBlock(key: AsymmetricKey, half: KeyHalf, format: number): Item {
   const form = RSA_FORMS[format];
   const bytes = form && writeRsa(key, half, form);
-  if (!bytes) return refuseFormat();
+  if (!bytes) return rejectFormat();
   return keyBlock({ format, bytes, algorithm: ALGORITHM.rsa, bits: modulusBits(key) });
 }
 
-function refuseFormat(): never {
-  return refuseKmip("keyFormatTypeNotSupported", "the key is not available in this format");
+function rejectFormat(): never {
+  return rejectKmip("keyFormatTypeNotSupported", "the key is not available in this format");
 }
 
-/** An object in the form that its client asks for. @throws KmipRefusal when it does not have it */
+/** An object in the form that its client asks for. @throws KmipRejection when it does not have it */
 export function inFormat(body: Item, wanted: number | undefined): Item {
   const block = find(body, "keyBlock");
   const format = numberOf(block, "keyFormatType");
@@ -59,5 +59,5 @@ export function inFormat(body: Item, wanted: number | undefined): Item {
   const form = RSA_FORMS[format ?? 0];
   const material = find(find(block, "keyValue"), "keyMaterial");
   const key = form && material && readRsa(material.value, half, form);
-  return key ? structure("body", rsaBlock(key, half, wanted)) : refuseFormat();
+  return key ? structure("body", rsaBlock(key, half, wanted)) : rejectFormat();
 }

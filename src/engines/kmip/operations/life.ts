@@ -1,5 +1,5 @@
 // Activate, Revoke and Destroy: the life of an object.
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import { find, item, need, numberOf } from "#integrations/kmip/message/vocabulary.ts";
 import { withDate, withValue } from "../objects/attributes.ts";
@@ -39,7 +39,7 @@ export function revoke(payload: Item, batch: Batch): Content {
       attributes: withDate(inState(attributes, STATE.compromised), "Compromise Date", nowSeconds),
     });
   if (state !== STATE.active)
-    refuseKmip("illegalOperation", "only an active object can be revoked for this reason");
+    rejectKmip("illegalOperation", "only an active object can be revoked for this reason");
   return saved(batch, {
     ...object,
     attributes: withDate(inState(attributes, STATE.deactivated), "Deactivation Date", nowSeconds),
@@ -50,8 +50,8 @@ export function revoke(payload: Item, batch: Batch): Content {
 export function destroy(payload: Item, batch: Batch): Content {
   const object = target(payload, batch);
   const state = stateOf(object);
-  if (state === STATE.active) refuseKmip("permissionDenied", "an active object must be revoked first");
-  if (state >= STATE.destroyed) refuseKmip("itemNotFound", "the object is already destroyed");
+  if (state === STATE.active) rejectKmip("permissionDenied", "an active object must be revoked first");
+  if (state >= STATE.destroyed) rejectKmip("itemNotFound", "the object is already destroyed");
   const gone = state === STATE.compromised ? STATE.destroyedCompromised : STATE.destroyed;
   const attributes = withDate(inState(object.attributes, gone), "Destroy Date", batch.objects.nowSeconds);
   return saved(batch, { ...object, attributes, body: undefined });

@@ -1,6 +1,6 @@
 // Locate, Get, Query and Discover Versions.
 import { VERSIONS, versionItem } from "#integrations/kmip/message/messages.ts";
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import { findAll, item, numberOf, OBJECT_TYPE } from "#integrations/kmip/message/vocabulary.ts";
 import { attributesIn, isProtection, numberValue } from "../objects/attributes.ts";
@@ -14,7 +14,7 @@ export async function locate(payload: Item, batch: Batch): Promise<Content> {
   const limit = numberOf(payload, "maximumItems") ?? Number.POSITIVE_INFINITY;
   const offset = numberOf(payload, "offsetItems") ?? 0;
   if (limit < 0 || offset < 0)
-    refuseKmip("invalidField", "Maximum Items and Offset Items must not be negative");
+    rejectKmip("invalidField", "Maximum Items and Offset Items must not be negative");
   const criteria = [payload, ...findAll(payload, "templateAttribute")].flatMap(attributesIn);
   // No object is ever archived.
   const isOnline = ((numberOf(payload, "storageStatusMask") || ONLINE) & ONLINE) !== 0;
@@ -22,7 +22,7 @@ export async function locate(payload: Item, batch: Batch): Promise<Content> {
   // Objects have such an attribute only if a client set it, so an empty result would prove nothing.
   const unknown = criteria.find(({ name }) => !isMaintained(name));
   if (unknown && found.length === 0 && offset === 0)
-    refuseKmip(
+    rejectKmip(
       "featureNotSupported",
       `this server does not set the attribute ${JSON.stringify(unknown.name)}`,
     );
@@ -36,7 +36,7 @@ export function get(payload: Item, batch: Batch): Content {
   const object = target(payload, batch);
   const protection = [...object.attributes, ...embeddedIn(object.body)].find(isProtection);
   if (protection)
-    refuseKmip("permissionDenied", `the ${protection.name} attribute of this object does not allow Get`);
+    rejectKmip("permissionDenied", `the ${protection.name} attribute of this object does not allow Get`);
   return [
     item.enumeration("objectType", numberValue(object.attributes, "Object Type") ?? 0),
     item.text("uniqueIdentifier", object.id),

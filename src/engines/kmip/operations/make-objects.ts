@@ -1,6 +1,6 @@
 // Create, Create Key Pair, Register, Import and Re-key: what makes objects.
 
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Content, type Item, numberIn, sameValue } from "#integrations/kmip/message/ttlv.ts";
 import {
   ALGORITHM,
@@ -58,7 +58,7 @@ const TYPES = new Map<number, number>(
 
 export async function create(payload: Item, batch: Batch): Promise<Content> {
   const type = numberIn(need(payload, "objectType"));
-  if (type !== OBJECT_TYPE.symmetricKey) refuseKmip("invalidField", "Create supports only symmetric keys");
+  if (type !== OBJECT_TYPE.symmetricKey) rejectKmip("invalidField", "Create supports only symmetric keys");
   const attributes = await attributesFor(find(payload, "templateAttribute"), batch);
   const body = newKey(batch, attributes);
   await batch.objects.requireFreeNames(attributes);
@@ -69,11 +69,11 @@ export async function create(payload: Item, batch: Batch): Promise<Content> {
 /** Random bytes of the algorithm and length that the attributes name. */
 function newKey({ mount }: Batch, attributes: Attributes): Item {
   const algorithm = numberValue(attributes, "Cryptographic Algorithm");
-  if (algorithm === undefined) refuseKmip("missingData", "Cryptographic Algorithm is missing");
+  if (algorithm === undefined) rejectKmip("missingData", "Cryptographic Algorithm is missing");
   const bits = numberValue(attributes, "Cryptographic Length") ?? 256;
   const isKnown = algorithm === ALGORITHM.aes && AES_BITS.includes(bits);
   const isForHmac = isHmac(algorithm) && bits >= 128 && bits <= MAX_HMAC_BITS && bits % 8 === 0;
-  if (!isKnown && !isForHmac) refuseKmip("invalidField", "this algorithm and key length are not supported");
+  if (!isKnown && !isForHmac) rejectKmip("invalidField", "this algorithm and key length are not supported");
   const bytes = mount.context.random.bytes(bits / 8);
   return item.structure("symmetricKey", keyBlock({ format: KEY_FORMAT.raw, bytes, algorithm, bits }));
 }
@@ -89,7 +89,7 @@ export async function createKeyPair(payload: Item, batch: Batch): Promise<Conten
   const algorithm = numberValue(shape, "Cryptographic Algorithm") ?? ALGORITHM.rsa;
   const bits = numberValue(shape, "Cryptographic Length") ?? 2048;
   if (algorithm !== ALGORITHM.rsa || !RSA_BITS.includes(bits))
-    refuseKmip("invalidField", `key pairs must be RSA, with one of ${RSA_BITS.join(", ")} bits`);
+    rejectKmip("invalidField", `key pairs must be RSA, with one of ${RSA_BITS.join(", ")} bits`);
   // Checked together, so that the second half cannot fail after the first was stored.
   requireStorable(linked([...ofPrivate, ...ofPublic], LINK.publicKey, ""));
   await batch.objects.requireFreeNames([...ofPrivate, ...ofPublic]);
@@ -138,7 +138,7 @@ export async function register(payload: Item, batch: Batch): Promise<Content> {
   return [item.text("uniqueIdentifier", id)];
 }
 
-/** Attributes inside a Key Value apply like those beside it. @throws KmipRefusal if the two conflict */
+/** Attributes inside a Key Value apply like those beside it. @throws KmipRejection if the two conflict */
 function withEmbedded(given: Attributes, body: Item): Attributes {
   const embedded = supported(embeddedIn(body)).filter(isSettable);
   requireStorable(embedded);
@@ -153,23 +153,23 @@ function withEmbedded(given: Attributes, body: Item): Attributes {
   return [...byName.values()].flat();
 }
 
-/** @throws KmipRefusal when there is none, or one of another type than the request says */
+/** @throws KmipRejection when there is none, or one of another type than the request says */
 function objectIn(payload: Item): { type: number; body: Item } {
   const [body, second] = payload.items.filter(({ tag }) => TYPES.has(tag));
-  if (second) refuseKmip("invalidField", "the request has more than one object");
-  if (!body) refuseKmip("missingData", "the request has no object");
+  if (second) rejectKmip("invalidField", "the request has more than one object");
+  if (!body) rejectKmip("missingData", "the request has no object");
   const type = TYPES.get(body.tag) ?? 0;
   const said = numberOf(payload, "objectType") ?? type;
   return said === type
     ? { type, body }
-    : refuseKmip("invalidField", "the object does not match the Object Type");
+    : rejectKmip("invalidField", "the object does not match the Object Type");
 }
 
 export async function importObject(payload: Item, batch: Batch): Promise<Content> {
-  const id = textOf(payload, "uniqueIdentifier") || refuseKmip("missingData", "Unique Identifier is missing");
+  const id = textOf(payload, "uniqueIdentifier") || rejectKmip("missingData", "Unique Identifier is missing");
   const known = batch.objects.find(id);
   if (known && !numberOf(payload, "replaceExisting"))
-    refuseKmip("objectAlreadyExists", "an object with this identifier already exists");
+    rejectKmip("objectAlreadyExists", "an object with this identifier already exists");
   const object = objectIn(payload);
   const attributes = withEmbedded(supported(attributesIn(payload)), object.body);
   await batch.objects.requireFreeNames(attributes, id);
@@ -181,7 +181,7 @@ export async function importObject(payload: Item, batch: Batch): Promise<Content
 export async function rekey(payload: Item, batch: Batch): Promise<Content> {
   const old = target(payload, batch);
   if (numberValue(old.attributes, "Object Type") !== OBJECT_TYPE.symmetricKey)
-    refuseKmip("illegalOperation", "Re-key supports only symmetric keys");
+    rejectKmip("illegalOperation", "Re-key supports only symmetric keys");
   bodyOf(old);
   const given = await attributesFor(find(payload, "templateAttribute"), batch);
   await batch.objects.requireFreeNames(given, old.id);
@@ -191,7 +191,7 @@ export async function rekey(payload: Item, batch: Batch): Promise<Content> {
   const protections = new Set(inherited.filter(isProtection).map(({ name }) => name));
   const lifted = given.find((one) => protections.has(one.name) && !isProtection(one));
   if (lifted)
-    refuseKmip("permissionDenied", `Re-key cannot change the ${lifted.name} attribute of this object`);
+    rejectKmip("permissionDenied", `Re-key cannot change the ${lifted.name} attribute of this object`);
   const kept = inherited.filter(({ name }) => !LEFT_BEHIND.has(name));
   const dated = offset === undefined ? kept : moved(kept, batch.objects.nowSeconds + offset);
   const attributes = linked(overlaid(dated, given), LINK.replaced, old.id);
@@ -222,12 +222,12 @@ async function attributesFor(structure: Item | undefined, { objects }: Batch): P
   const own = settableIn(structure);
   let all: Attributes = [];
   const names = findAll(structure, "name");
-  if (names.length > MAX_TEMPLATES) refuseKmip("invalidField", `at most ${MAX_TEMPLATES} templates`);
+  if (names.length > MAX_TEMPLATES) rejectKmip("invalidField", `at most ${MAX_TEMPLATES} templates`);
   const isTemplate = withValue([], "Object Type", item.enumeration("attributeValue", OBJECT_TYPE.template));
   for (const name of names) {
     const criteria = withValue(isTemplate, "Name", name);
     const [id = ""] = await objects.locate({ criteria, offset: 0, limit: 1 });
-    const { body } = objects.find(id) ?? refuseKmip("itemNotFound", "there is no such template");
+    const { body } = objects.find(id) ?? rejectKmip("itemNotFound", "there is no such template");
     all = overlaid(all, without(settableIn(body), "Name"));
   }
   return overlaid(all, own);
@@ -237,7 +237,7 @@ async function attributesFor(structure: Item | undefined, { objects }: Batch): P
 function settableIn(structure: Item | undefined): Attributes {
   const attributes = supported(attributesIn(structure));
   if (stateOf({ attributes }) > STATE.active)
-    refuseKmip("permissionDenied", "only the server can set State: use Revoke");
+    rejectKmip("permissionDenied", "only the server can set State: use Revoke");
   return attributes.filter(isSettable);
 }
 

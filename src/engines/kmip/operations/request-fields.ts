@@ -1,5 +1,5 @@
 // The fields that each operation implements. Any other is rejected: skipping it could drop a restriction.
-import { refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Item } from "#integrations/kmip/message/ttlv.ts";
 import {
   OBJECT_TYPE,
@@ -59,7 +59,7 @@ const FIELDS: Readonly<Record<OperationName, Fields>> = {
 const TEMPLATE_TAGS: readonly number[] = [TAG.templateAttribute, ...TEMPLATES.map((name) => TAG[name])];
 const NAMES = new Map<number, string>(Object.entries(TAG).map(([name, tag]) => [tag, wordsOf(name)]));
 
-/** @throws KmipRefusal */
+/** @throws KmipRejection */
 export function requireImplemented(operation: OperationName, payload: Item): void {
   requireOnly(wordsOf(operation), payload, FIELDS[operation]);
   const repeated: readonly TagName[] = operation === "locate" ? ["attribute"] : ["attribute", "name"];
@@ -67,7 +67,7 @@ export function requireImplemented(operation: OperationName, payload: Item): voi
     if (TEMPLATE_TAGS.includes(field.tag)) requireOnly(wordsOf(operation), field, { repeated });
 }
 
-/** @param owner names the structure in the error @throws KmipRefusal */
+/** @param owner names the structure in the error @throws KmipRejection */
 export function requireOnly(
   owner: string,
   structure: Item | undefined,
@@ -78,8 +78,8 @@ export function requireOnly(
     if (repeated.some((name) => TAG[name] === tag)) continue;
     const name = NAMES.get(tag) ?? `0x${tag.toString(16)}`;
     if (!once.some((one) => TAG[one] === tag))
-      refuseKmip("featureNotSupported", `${owner} does not support the field ${name}`);
-    if (seen.has(tag)) refuseKmip("invalidField", `${owner} takes only one ${name}`);
+      rejectKmip("featureNotSupported", `${owner} does not support the field ${name}`);
+    if (seen.has(tag)) rejectKmip("invalidField", `${owner} takes only one ${name}`);
     seen.add(tag);
   }
 }

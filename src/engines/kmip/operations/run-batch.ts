@@ -1,7 +1,7 @@
 // Runs the operations of a message one after the other, each with what those before have changed.
 
 import type { KmipRequest, Operation, Result } from "#integrations/kmip/message/messages.ts";
-import { KmipRefusal, refuseKmip } from "#integrations/kmip/message/refusal.ts";
+import { KmipRejection, rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Content, encodedSize } from "#integrations/kmip/message/ttlv.ts";
 import {
   OPERATION,
@@ -63,16 +63,16 @@ function operationsIn(version: number): number[] {
 const MAX_RESPONSE_MIB = 4;
 /** An RSA key pair takes up to seconds. */
 const MAX_KEY_PAIRS = 4;
-const TOO_LARGE = new KmipRefusal(
+const TOO_LARGE = new KmipRejection(
   "responseTooLarge",
   `the response exceeds ${MAX_RESPONSE_MIB} MiB: split the batch`,
 );
-const TOO_MANY_PAIRS = new KmipRefusal(
+const TOO_MANY_PAIRS = new KmipRejection(
   "invalidMessage",
   `a message can create at most ${MAX_KEY_PAIRS} key pairs`,
 );
 
-const CRITICAL_EXTENSION = new KmipRefusal(
+const CRITICAL_EXTENSION = new KmipRejection(
   "featureNotSupported",
   "a critical Message Extension is not supported",
 );
@@ -82,8 +82,8 @@ export interface BatchOutcome {
   readonly isKept: boolean;
 }
 
-export function allRejected(operations: readonly Operation[], refusal: KmipRefusal): BatchOutcome {
-  return { results: operations.map(() => ({ refusal })), isKept: false };
+export function allRejected(operations: readonly Operation[], rejection: KmipRejection): BatchOutcome {
+  return { results: operations.map(() => ({ rejection })), isKept: false };
 }
 
 /** @returns the results in order, and whether what the batch has changed is to be kept */
@@ -103,9 +103,9 @@ export async function runBatch(
     if ("content" in result) bytes += encodedSize(result.content);
     if (bytes > MAX_RESPONSE_MIB * 2 ** 20) return allRejected(operations, TOO_LARGE);
     results.push(result);
-    if ("refusal" in result && afterFailure === "undo")
+    if ("rejection" in result && afterFailure === "undo")
       return { results: results.map(undone), isKept: false };
-    if ("refusal" in result && afterFailure === "stop") break;
+    if ("rejection" in result && afterFailure === "stop") break;
   }
   return { results, isKept: true };
 }
@@ -114,21 +114,21 @@ async function resultOf(operation: Operation, batch: Batch, role: Role): Promise
   try {
     return { content: await run(operation, batch, role) };
   } catch (error) {
-    if (error instanceof KmipRefusal) return { refusal: error };
+    if (error instanceof KmipRejection) return { rejection: error };
     throw error;
   }
 }
 
 function run({ number, payload }: Operation, batch: Batch, role: Role): MaybePromise<Content> {
-  const name = operationName(number) ?? refuseKmip("operationNotSupported", "the operation is not supported");
+  const name = operationName(number) ?? rejectKmip("operationNotSupported", "the operation is not supported");
   if (!mayUse(role, name))
-    refuseKmip("permissionDenied", `the role does not allow the operation ${wordsOf(name)}`);
+    rejectKmip("permissionDenied", `the role does not allow the operation ${wordsOf(name)}`);
   requireImplemented(name, payload);
   return HANDLERS[name](payload, batch);
 }
 
-const UNDONE = new KmipRefusal("generalFailure", "undone, because another operation of the batch failed");
+const UNDONE = new KmipRejection("generalFailure", "undone, because another operation of the batch failed");
 
 function undone(result: Result): Result {
-  return "refusal" in result ? result : { refusal: UNDONE, undone: true };
+  return "rejection" in result ? result : { rejection: UNDONE, undone: true };
 }

@@ -1,15 +1,15 @@
 // <mount>/scope/:scope/role/:role/credential: certificates by which clients show who they are.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, requireAuthority } from "../certificates/authorities.ts";
 import { shapeFor } from "../certificates/certificate-key.ts";
 import { commonName, issue, keyPem, newKey } from "../certificates/issue.ts";
@@ -87,20 +87,20 @@ export const credentialPaths: readonly AnyPath<KmipMount>[] = [
 
 async function listAll(
   _mount: KmipMount,
-  { settings, fields: { scope = "", role = "" } }: ReadCall<typeof roleFields>,
-): Promise<Reply> {
-  return { data: { keys: await listCredentials(settings, { scope, role }) } };
+  { cachedStorage, fields: { scope = "", role = "" } }: ReadCall<typeof roleFields>,
+): Promise<Response> {
+  return { data: { keys: await listCredentials(cachedStorage, { scope, role }) } };
 }
 
-function requireRole(settings: ReadView, scope: string, role: string): Role {
-  return readRole(settings, scope, role) ?? refuse("role not found: create it first");
+function requireRole(cachedStorage: ReadStorageView, scope: string, role: string): Role {
+  return readRole(cachedStorage, scope, role) ?? throwInvalidRequest("role not found: create it first");
 }
 
-async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>): Promise<Reply> {
-  const { settings, fields } = call;
+async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>): Promise<Response> {
+  const { cachedStorage, fields } = call;
   const { scope = "", role: name = "" } = fields;
-  const role = requireRole(settings, scope, name);
-  const config = requireConfig(settings);
+  const role = requireRole(cachedStorage, scope, name);
+  const config = requireConfig(cachedStorage);
   const shape = role.keyType
     ? shapeFor(role.keyType, role.keyBits)
     : shapeFor(config.clientKeyType, role.keyBits || config.clientKeyBits);
@@ -109,14 +109,14 @@ async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>
   return issueTo(mount, call, { role, client, privateKey: keyPem(key) });
 }
 
-async function sign(mount: KmipMount, call: WriteCall<typeof signFields>): Promise<Reply> {
+async function sign(mount: KmipMount, call: WriteCall<typeof signFields>): Promise<Response> {
   const { scope = "", role: name = "", csr = "" } = call.fields;
-  const role = requireRole(call.settings, scope, name);
+  const role = requireRole(call.cachedStorage, scope, name);
   const request = readCertificateRequest(csr);
-  if (!request?.isSigned) refuse("csr must be one PEM-encoded CSR with a valid signature");
+  if (!request?.isSigned) throwInvalidRequest("csr must be one PEM-encoded CSR with a valid signature");
   const shape = shapeOf(request.key);
   if (!shape || hasWeakNumbers(request.key) || (shape.type === "rsa" && shape.bits < 2048))
-    refuse("csr: the key must be ec, ed25519, or rsa with at least 2048 bits");
+    throwInvalidRequest("csr: the key must be ec, ed25519, or rsa with at least 2048 bits");
   return issueTo(mount, call, { role, client: request });
 }
 
@@ -130,15 +130,16 @@ interface NewClient {
 
 async function issueTo(
   mount: KmipMount,
-  { settings, fields }: WriteCall<typeof generateFields>,
+  { cachedStorage, fields }: WriteCall<typeof generateFields>,
   { role, client: { subject, publicKey }, privateKey }: NewClient,
-): Promise<Reply> {
+): Promise<Response> {
   const { scope = "", role: name = "", ca: authorityName = role.ca || OWN } = fields;
-  if (role.ca && authorityName !== role.ca) refuse(`ca must be the role's CA, ${role.ca}`);
+  if (role.ca && authorityName !== role.ca) throwInvalidRequest(`ca must be the role's CA, ${role.ca}`);
   const kind = formatOf(fields.format);
-  const authority = requireAuthority(settings, authorityName);
-  if (authority.key === "") refuse("ca must be a generated CA: an imported CA has no private key");
-  const ttlSeconds = role.ttlSeconds || requireConfig(settings).clientTtlSeconds;
+  const authority = requireAuthority(cachedStorage, authorityName);
+  if (authority.key === "")
+    throwInvalidRequest("ca must be a generated CA: an imported CA has no private key");
+  const ttlSeconds = role.ttlSeconds || requireConfig(cachedStorage).clientTtlSeconds;
   const der = await issue(mount, authority, { subject, publicKey, ttlSeconds });
   const made = readCertificate(der);
   if (!made) throw new TypeError("cannot parse the new certificate");
@@ -150,55 +151,62 @@ async function issueTo(
     endMs: made.notAfterMs,
   };
   const serialNumber = decimalSerial(made);
-  writeCredential(settings, serialNumber, credential);
+  writeCredential(cachedStorage, serialNumber, credential);
   return { data: { ...written(credential, kind, privateKey), serial_number: serialNumber } };
 }
 
-function lookUp(_mount: KmipMount, { settings, fields }: ReadCall<typeof lookupFields>): Reply | undefined {
+function lookUp(
+  _mount: KmipMount,
+  { cachedStorage, fields }: ReadCall<typeof lookupFields>,
+): Response | undefined {
   const { serial_number: serialNumber = "" } = fields;
-  const credential = ownCredential(settings, fields, serialNumber);
+  const credential = ownCredential(cachedStorage, fields, serialNumber);
   if (!credential) return undefined;
   return { data: { ...written(credential, formatOf(fields.format)), serial_number: serialNumber } };
 }
 
 /** Fails unless the certificate is rejected afterward. */
 async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): Promise<undefined> {
-  const { settings, fields, nowMs } = call;
+  const { cachedStorage, fields, nowMs } = call;
   const { scope = "", role = "", serial_number: given = "", certificate = "" } = fields;
   if ((given === "") === (certificate === ""))
-    refuse("exactly one of serial_number and certificate is required");
+    throwInvalidRequest("exactly one of serial_number and certificate is required");
   const shown = certificate === "" ? undefined : readCertificate(certificate);
-  if (certificate !== "" && !shown) refuse("certificate must be a PEM-encoded client certificate");
+  if (certificate !== "" && !shown)
+    throwInvalidRequest("certificate must be a PEM-encoded client certificate");
   const isOwn = (name: RoleName | undefined): boolean => name?.scope === scope && name.role === role;
   const serialNumber = shown ? decimalSerial(shown) : requireSerial(given);
-  const issued = shown ? credentialOf(settings, shown) : readCredential(settings, serialNumber);
-  if (issued && isOwn(issued)) revokeIssued(settings, serialNumber, issued);
+  const issued = shown ? credentialOf(cachedStorage, shown) : readCredential(cachedStorage, serialNumber);
+  if (issued && isOwn(issued)) revokeIssued(cachedStorage, serialNumber, issued);
   // A record without an issuer is of an imported CA, whose serial numbers other CAs may use too.
   if (issued?.issuer && isOwn(issued.revokedFrom ?? issued)) return;
   const chain = readCertificates(certificate).filter((one) => one !== undefined);
-  if (!shown || !isOwn(await importedClientOf(settings, shown, chain, nowMs)))
-    refuse(
+  if (!shown || !isOwn(await importedClientOf(cachedStorage, shown, chain, nowMs)))
+    throwInvalidRequest(
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
-  revokeImported(settings, shown, { scope, role });
+  revokeImported(cachedStorage, shown, { scope, role });
 }
 
 function requireSerial(text: string): string {
-  return /^\d{1,60}$/.test(text) ? text : refuse("serial_number must be a decimal number");
+  return /^\d{1,60}$/.test(text) ? text : throwInvalidRequest("serial_number must be a decimal number");
 }
 
 /** Of this role alone: who may use its paths may do nothing to others. */
 function ownCredential(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   { scope, role }: { readonly scope?: string; readonly role?: string },
   serialNumber: string,
 ): Credential | undefined {
-  const found = readCredential(settings, requireSerial(serialNumber));
+  const found = readCredential(cachedStorage, requireSerial(serialNumber));
   return found?.scope === scope && found?.role === role ? found : undefined;
 }
 
 function formatOf(given = "pem"): Format {
-  return FORMATS.find((known) => known === given) ?? refuse(`format must be one of ${FORMATS.join(", ")}`);
+  return (
+    FORMATS.find((known) => known === given) ??
+    throwInvalidRequest(`format must be one of ${FORMATS.join(", ")}`)
+  );
 }
 
 function written({ certificate, issuer }: Credential, kind: Format, privateKey?: string) {

@@ -3,7 +3,7 @@
 import { sameBytes } from "#lib/base/bytes.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { MountViews, ReadView, View } from "#sdk/logical/view.ts";
+import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { RoleName } from "./role.ts";
 
 export interface Credential extends RoleName {
@@ -25,54 +25,54 @@ export function decimalSerial({ serialNumber }: Pick<Certificate, "serialNumber"
   return BigInt(`0x${serialNumber}`).toString();
 }
 
-export function readCredential(settings: ReadView, serial: string): Credential | undefined {
-  return settings.read(credentialRecord, FOLDER + serial);
+export function readCredential(cachedStorage: ReadStorageView, serial: string): Credential | undefined {
+  return cachedStorage.read(credentialRecord, FOLDER + serial);
 }
 
-export function writeCredential(settings: View, serial: string, credential: Credential): void {
-  settings.write(credentialRecord, FOLDER + serial, credential);
+export function writeCredential(cachedStorage: StorageView, serial: string, credential: Credential): void {
+  cachedStorage.write(credentialRecord, FOLDER + serial, credential);
 }
 
-function deleteCredential(settings: View, serial: string): void {
-  settings.delete(FOLDER + serial);
+function deleteCredential(cachedStorage: StorageView, serial: string): void {
+  cachedStorage.delete(FOLDER + serial);
 }
 
 /** Another CA may have used the serial number too, so the whole certificate must be the same. */
-export function credentialOf(settings: ReadView, shown: Certificate): Credential | undefined {
-  const found = readCredential(settings, decimalSerial(shown));
+export function credentialOf(cachedStorage: ReadStorageView, shown: Certificate): Credential | undefined {
+  const found = readCredential(cachedStorage, decimalSerial(shown));
   const own = found && readCertificate(found.certificate);
   return own && sameBytes(own.der, shown.der) ? found : undefined;
 }
 
 /** Serial numbers. @param role absent: of the whole scope */
 export async function listCredentials(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   { scope, role }: { readonly scope: string; readonly role?: string },
 ): Promise<string[]> {
-  const all = await settings.list(FOLDER);
+  const all = await cachedStorage.list(FOLDER);
   return all.filter((serial) => {
-    const credential = readCredential(settings, serial);
+    const credential = readCredential(cachedStorage, serial);
     return credential?.scope === scope && (role === undefined || credential.role === role);
   });
 }
 
 export async function deleteCredentialsOf(
-  settings: View,
+  cachedStorage: StorageView,
   of: { readonly scope: string; readonly role?: string },
 ): Promise<void> {
-  for (const serial of await listCredentials(settings, of)) deleteCredential(settings, serial);
+  for (const serial of await listCredentials(cachedStorage, of)) deleteCredential(cachedStorage, serial);
 }
 
 /** One step. @returns where the next one begins; `undefined`: it was the last */
 export async function deleteExpired(
-  { settings }: MountViews,
+  { cachedStorage }: MountViews,
   wallMs: number,
   after: string | undefined,
 ): Promise<string | undefined> {
-  const serials = await settings.list(FOLDER, { after, limit: AT_ONCE });
+  const serials = await cachedStorage.list(FOLDER, { after, limit: AT_ONCE });
   for (const serial of serials) {
-    const credential = readCredential(settings, serial);
-    if (credential && credential.endMs < wallMs) deleteCredential(settings, serial);
+    const credential = readCredential(cachedStorage, serial);
+    if (credential && credential.endMs < wallMs) deleteCredential(cachedStorage, serial);
   }
   return serials.length < AT_ONCE ? undefined : serials.at(-1);
 }

@@ -4,7 +4,7 @@ import { pemOf } from "#lib/base/pem.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { type Credential, decimalSerial, readCredential, writeCredential } from "./credentials.ts";
 import type { RoleName } from "./role.ts";
 
@@ -15,23 +15,33 @@ function keyOf({ issuer, serialNumber, publicKey }: Certificate): string {
   return `revoked/${sha256(concatBytes(issuer, utf8(serialNumber), publicKey)).toHex()}`;
 }
 
-export function isRevoked(settings: ReadView, certificate: Certificate): boolean {
-  return settings.has(keyOf(certificate));
+export function isRevoked(cachedStorage: ReadStorageView, certificate: Certificate): boolean {
+  return cachedStorage.has(keyOf(certificate));
 }
 
 /** The record stays until the certificate expires, without a role, so that a repeated request succeeds. */
-export function revokeIssued(settings: View, serial: string, credential: Credential): void {
+export function revokeIssued(cachedStorage: StorageView, serial: string, credential: Credential): void {
   const { scope, role } = credential;
-  settings.noteTarget("serial_number", serial);
-  writeCredential(settings, serial, { ...credential, scope: "", role: "", revokedFrom: { scope, role } });
+  cachedStorage.noteTarget("serial_number", serial);
+  writeCredential(cachedStorage, serial, {
+    ...credential,
+    scope: "",
+    role: "",
+    revokedFrom: { scope, role },
+  });
 }
 
-export function revokeImported(settings: View, certificate: Certificate, owner: RoleName): void {
-  settings.write(revokedRecord, keyOf(certificate), new Uint8Array());
+export function revokeImported(cachedStorage: StorageView, certificate: Certificate, owner: RoleName): void {
+  cachedStorage.write(revokedRecord, keyOf(certificate), new Uint8Array());
   // Nodes of version 0.1.0 do not read that list, but they reject a credential without a role.
   const serial = decimalSerial(certificate);
-  settings.noteTarget("serial_number", serial);
-  if (readCredential(settings, serial)) return;
+  cachedStorage.noteTarget("serial_number", serial);
+  if (readCredential(cachedStorage, serial)) return;
   const pem = pemOf("CERTIFICATE", certificate.der);
-  revokeIssued(settings, serial, { ...owner, certificate: pem, issuer: "", endMs: certificate.notAfterMs });
+  revokeIssued(cachedStorage, serial, {
+    ...owner,
+    certificate: pem,
+    issuer: "",
+    endMs: certificate.notAfterMs,
+  });
 }

@@ -15,8 +15,8 @@ export const rolePaths: readonly AnyPath<KmipMount>[] = [
     pattern: "scope/:scope/role",
     summary: "Names of a scope's roles.",
     operations: {
-      list: reads(async (_mount, { settings, fields: { scope = "", ...page } }) => ({
-        data: { keys: await listRoles(settings, scope, page) },
+      list: reads(async (_mount, { cachedStorage, fields: { scope = "", ...page } }) => ({
+        data: { keys: await listRoles(cachedStorage, scope, page) },
       })),
     },
   }),
@@ -24,29 +24,29 @@ export const rolePaths: readonly AnyPath<KmipMount>[] = [
     pattern: "scope/:scope/role/:role",
     takesBounds: true,
     summary: "A role, which defines what its clients may do in the scope.",
-    exists: (_mount, { settings, fields: { scope = "", role = "" } }) =>
-      readRole(settings, scope, role) !== undefined,
+    exists: (_mount, { cachedStorage, fields: { scope = "", role = "" } }) =>
+      readRole(cachedStorage, scope, role) !== undefined,
     operations: {
       read: reads(
-        (_mount, { settings, fields: { scope = "", role = "" } }) => {
-          const found = readRole(settings, scope, role);
+        (_mount, { cachedStorage, fields: { scope = "", role = "" } }) => {
+          const found = readRole(cachedStorage, scope, role);
           return found && { data: describeRole(found) };
         },
         { summary: "Read a role." },
       ),
       update: writes(
         (_mount, call) => {
-          const { settings } = call;
+          const { cachedStorage } = call;
           const { scope = "", role = "" } = call.fields;
-          requireScope(settings, scope);
-          writeRole(settings, { scope, role }, roleAfter(readRole(settings, scope, role), call));
+          requireScope(cachedStorage, scope);
+          writeRole(cachedStorage, { scope, role }, roleAfter(readRole(cachedStorage, scope, role), call));
         },
         { summary: "Create or update a role. The change applies to its clients immediately." },
       ),
       delete: writes(
-        async (_mount, { settings, fields: { scope = "", role = "" } }) => {
-          deleteRole(settings, { scope, role });
-          await deleteCredentialsOf(settings, { scope, role });
+        async (_mount, { cachedStorage, fields: { scope = "", role = "" } }) => {
+          deleteRole(cachedStorage, { scope, role });
+          await deleteCredentialsOf(cachedStorage, { scope, role });
         },
         { summary: "Delete a role and its credentials." },
       ),

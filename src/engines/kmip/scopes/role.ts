@@ -1,12 +1,12 @@
 // A role of a scope: which operations its clients may use, and what their certificates are like.
 
 import { OPERATION, type OperationName, wordsOf } from "#integrations/kmip/message/vocabulary.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { keyType } from "../certificates/certificate-key.ts";
 
 const OPERATIONS = Object.keys(OPERATION) as OperationName[];
@@ -63,12 +63,12 @@ const certificateSettings = settingsOf(certificateFields);
 const roleRecord = jsonRecord<Role>("kmip-role", 1);
 const folderOf = (scope: string) => `role/${scope}/`;
 
-export function readRole(settings: ReadView, scope: string, role: string): Role | undefined {
-  return settings.read(roleRecord, folderOf(scope) + role);
+export function readRole(cachedStorage: ReadStorageView, scope: string, role: string): Role | undefined {
+  return cachedStorage.read(roleRecord, folderOf(scope) + role);
 }
 
-export function writeRole(settings: View, { scope, role }: RoleName, value: Role): void {
-  settings.write(roleRecord, folderOf(scope) + role, value);
+export function writeRole(cachedStorage: StorageView, { scope, role }: RoleName, value: Role): void {
+  cachedStorage.write(roleRecord, folderOf(scope) + role, value);
 }
 
 export interface RoleName {
@@ -76,16 +76,20 @@ export interface RoleName {
   readonly role: string;
 }
 
-export function listRoles(settings: ReadView, scope: string, page: ListOptions = {}): Promise<string[]> {
-  return settings.list(folderOf(scope), page);
+export function listRoles(
+  cachedStorage: ReadStorageView,
+  scope: string,
+  page: ListOptions = {},
+): Promise<string[]> {
+  return cachedStorage.list(folderOf(scope), page);
 }
 
-export function deleteRole(settings: View, { scope, role }: RoleName): void {
-  settings.delete(folderOf(scope) + role);
+export function deleteRole(cachedStorage: StorageView, { scope, role }: RoleName): void {
+  cachedStorage.delete(folderOf(scope) + role);
 }
 
-export async function deleteRoles(settings: View, scope: string): Promise<void> {
-  for (const role of await listRoles(settings, scope)) deleteRole(settings, { scope, role });
+export async function deleteRoles(cachedStorage: StorageView, scope: string): Promise<void> {
+  for (const role of await listRoles(cachedStorage, scope)) deleteRole(cachedStorage, { scope, role });
 }
 
 export function mayUse({ allowed }: Role, operation: OperationName): boolean {
@@ -101,7 +105,7 @@ export function roleAfter(
   const chosen = OPERATIONS.filter((name) => values[fieldOf(name)] !== undefined);
   const whole = [sent.operation_all, sent.operation_none].filter((one) => one === true).length;
   if (whole > 1 || (whole === 1 && chosen.length > 0))
-    refuse(
+    throwInvalidRequest(
       "operation_all and operation_none cannot be combined with each other or with individual operations",
     );
   // On a role that has all operations, naming some can only mean "just these".

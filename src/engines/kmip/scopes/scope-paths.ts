@@ -1,11 +1,11 @@
 // <mount>/scope/:scope: a set of objects that its roles share. Its data lie below an id of its own, so that a
 // new scope of the same name has none of them.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { MountViews, ReadView } from "#sdk/logical/view.ts";
+import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { deleteCredentialsOf } from "./credentials.ts";
 import { deleteRoles } from "./role.ts";
@@ -23,14 +23,14 @@ const ID_BYTES = 16;
 const AT_ONCE = 500;
 
 /** The folder of the scope's data in the mount's storage. `undefined`: there is no such scope. */
-export function dataOfScope(settings: ReadView, scope: string): string | undefined {
-  const record = settings.read(scopeRecord, FOLDER + scope);
+export function dataOfScope(cachedStorage: ReadStorageView, scope: string): string | undefined {
+  const record = cachedStorage.read(scopeRecord, FOLDER + scope);
   return record && folderOf(record.id);
 }
 
 /** @throws VaultError invalid_request when there is none */
-export function requireScope(settings: ReadView, scope: string): void {
-  if (!settings.has(FOLDER + scope)) refuse("scope not found: create it first");
+export function requireScope(cachedStorage: ReadStorageView, scope: string): void {
+  if (!cachedStorage.has(FOLDER + scope)) throwInvalidRequest("scope not found: create it first");
 }
 
 const folderOf = (id: string) => `data/${id}/`;
@@ -39,15 +39,15 @@ export const scopePaths: readonly AnyPath<KmipMount>[] = [
   namesPath({
     pattern: "scope",
     summary: "Names of all scopes.",
-    list: ({ settings, fields: page }) => settings.list(FOLDER, page),
+    list: ({ cachedStorage, fields: page }) => cachedStorage.list(FOLDER, page),
   }),
   definePath<KmipMount>()(fields, {
     pattern: "scope/:scope",
     summary: "A scope: a set of objects that its roles share.",
-    exists: (_mount, { settings, fields: { scope = "" } }) => settings.has(FOLDER + scope),
+    exists: (_mount, { cachedStorage, fields: { scope = "" } }) => cachedStorage.has(FOLDER + scope),
     operations: {
-      read: reads((_mount, { settings, fields: { scope = "" } }) =>
-        settings.has(FOLDER + scope) ? { data: { scope } } : undefined,
+      read: reads((_mount, { cachedStorage, fields: { scope = "" } }) =>
+        cachedStorage.has(FOLDER + scope) ? { data: { scope } } : undefined,
       ),
       update: writes(makeScope, { summary: "Create a scope." }),
       delete: writes(deleteScope, {
@@ -59,24 +59,25 @@ export const scopePaths: readonly AnyPath<KmipMount>[] = [
 
 function makeScope(
   { context }: KmipMount,
-  { settings, fields: { scope = "" } }: WriteCall<typeof fields>,
+  { cachedStorage, fields: { scope = "" } }: WriteCall<typeof fields>,
 ): undefined {
-  if (settings.has(FOLDER + scope)) return;
-  settings.write(scopeRecord, FOLDER + scope, { id: context.random.bytes(ID_BYTES).toHex() });
+  if (cachedStorage.has(FOLDER + scope)) return;
+  cachedStorage.write(scopeRecord, FOLDER + scope, { id: context.random.bytes(ID_BYTES).toHex() });
 }
 
 async function deleteScope(
   _mount: KmipMount,
-  { settings, storage, fields: { scope = "", force = false } }: WriteCall<typeof fields>,
+  { cachedStorage, storage, fields: { scope = "", force = false } }: WriteCall<typeof fields>,
 ): Promise<undefined> {
-  const record = settings.read(scopeRecord, FOLDER + scope);
+  const record = cachedStorage.read(scopeRecord, FOLDER + scope);
   if (!record) return;
   const [first] = await storage.scan(folderOf(record.id), { after: "", limit: 1 });
-  if (first !== undefined && !force) refuse("the scope has objects: set force=true to delete them too");
-  settings.delete(FOLDER + scope);
+  if (first !== undefined && !force)
+    throwInvalidRequest("the scope has objects: set force=true to delete them too");
+  cachedStorage.delete(FOLDER + scope);
   storage.write(scopeRecord, DELETED + record.id, record);
-  await deleteRoles(settings, scope);
-  await deleteCredentialsOf(settings, { scope });
+  await deleteRoles(cachedStorage, scope);
+  await deleteCredentialsOf(cachedStorage, { scope });
 }
 
 /** One step. @returns whether something may be left */

@@ -2,7 +2,7 @@
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { objectOf, readMembers } from "#sdk/framework/json/body-object.ts";
 import { scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -10,8 +10,8 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 interface KvV1 {
   defaultLeaseSeconds: number;
@@ -84,7 +84,7 @@ export const kvV1 = defineEngine<KvV1>({
   open: ({ limits }: MountContext) => ({ defaultLeaseSeconds: limits.defaultTtlSeconds }),
 });
 
-function readValue(engine: KvV1, { storage, fields }: Call): Reply | undefined {
+function readValue(engine: KvV1, { storage, fields }: Call): Response | undefined {
   const value = storage.read(valueRecord, valueKey(fields.path ?? ""));
   if (!value) return undefined;
   const leaseDurationSeconds = value.leaseSeconds ?? engine.defaultLeaseSeconds;
@@ -94,34 +94,34 @@ function readValue(engine: KvV1, { storage, fields }: Call): Reply | undefined {
 function writeValue(_engine: KvV1, call: WriteCall<typeof pathFields>): undefined {
   const { storage, fields, request } = call;
   const path = fields.path ?? "";
-  if (path === "") refuse("missing path");
+  if (path === "") throwInvalidRequest("missing path");
   const { parameters } = request;
-  if (parameters.size === 0) refuse("missing data fields");
+  if (parameters.size === 0) throwInvalidRequest("missing data fields");
   const value = { leaseSeconds: leaseSecondsOf(parameters), data: objectOf(parameters) };
   storage.write(valueRecord, valueKey(path), value);
-  call.announce("kv-v1/write");
+  call.emitEvent("kv-v1/write");
 }
 
 function recoverValue(_engine: KvV1, call: WriteCall<typeof pathFields>): undefined {
   const source = call.request.recovery?.source;
-  const path = call.fields.path || refuse("missing path");
-  const value = source?.storage.get(valueKey(source.name)) ?? refuse("no data in the snapshot");
+  const path = call.fields.path || throwInvalidRequest("missing path");
+  const value = source?.storage.get(valueKey(source.name)) ?? throwInvalidRequest("no data in the snapshot");
   call.storage.put(valueKey(path), value);
-  call.announce("kv-v1/write");
+  call.emitEvent("kv-v1/write");
 }
 
-function deleteValue(_engine: KvV1, { storage, fields, announce }: WriteCall<typeof pathFields>): undefined {
+function deleteValue(_engine: KvV1, { storage, fields, emitEvent }: WriteCall<typeof pathFields>): undefined {
   const { path = "" } = fields;
   if (path === "") return;
   storage.delete(valueKey(path));
-  announce("kv-v1/delete");
+  emitEvent("kv-v1/delete");
 }
 
-async function listValues(_engine: KvV1, { storage, fields }: Call): Promise<Reply> {
+async function listValues(_engine: KvV1, { storage, fields }: Call): Promise<Response> {
   return { data: { keys: await storage.list(valueKey(fields.path ?? "")) } };
 }
 
-async function scanValues(_engine: KvV1, { storage, fields }: Call): Promise<Reply> {
+async function scanValues(_engine: KvV1, { storage, fields }: Call): Promise<Response> {
   return { data: { keys: await scanNames(storage, valueKey(fields.path ?? "")) } };
 }
 

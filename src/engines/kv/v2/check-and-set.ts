@@ -1,6 +1,6 @@
 // Check-and-set: a write names the version that it replaces, so that it cannot overwrite a concurrent one.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 
 const casField = integer(
@@ -16,17 +16,18 @@ export function requireCas(options: JsonObject | undefined, { isRequired, curren
   const given = options?.cas;
   if (given === undefined) {
     if (!isRequired) return;
-    refuse("check-and-set parameter required for this call");
+    throwInvalidRequest("check-and-set parameter required for this call");
   }
   const cas = typeof given === "object" && given !== null ? undefined : casField.parse(String(given ?? ""));
-  if (cas === undefined) refuse("error parsing check-and-set parameter");
+  if (cas === undefined) throwInvalidRequest("error parsing check-and-set parameter");
   if (cas === currentVersion) return;
-  refuse("check-and-set parameter did not match the current version");
+  throwInvalidRequest("check-and-set parameter did not match the current version");
 }
 
 /** The same for a key's metadata. */
 export function requireMetadataCas(given: number | undefined, { isRequired, currentVersion }: CasRule): void {
-  if (given === undefined && isRequired) refuse("metadata check-and-set parameter required for this call");
+  if (given === undefined && isRequired)
+    throwInvalidRequest("metadata check-and-set parameter required for this call");
   if (given === undefined || given === currentVersion) return;
-  refuse("metadata check-and-set parameter does not match the current version");
+  throwInvalidRequest("metadata check-and-set parameter does not match the current version");
 }

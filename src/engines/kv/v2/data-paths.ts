@@ -2,12 +2,12 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
 import { type JsonObject, type JsonValue, parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireCas } from "./check-and-set.ts";
 import { deleteNewest } from "./deletion.ts";
 import type { StoredKey } from "./key-record.ts";
@@ -26,9 +26,9 @@ type PatchCall = Omit<WriteCall, "fields"> & {
  * Makes a new version from the newest one by JSON merge patch. This is the only write that parses the value;
  * numbers keep all digits.
  */
-function patchData(path: string, call: PatchCall): Reply | undefined {
+function patchData(path: string, call: PatchCall): Response | undefined {
   const { data } = call.fields;
-  if (!data) refuse("no data provided");
+  if (!data) throwInvalidRequest("no data provided");
   const { storage, nowMs } = call;
   const key = readKey(storage, path);
   const info = key && infoOf(storage, key, key.currentVersion);
@@ -84,12 +84,15 @@ export const dataPath = definePath<KvMount>()(dataFields, {
   },
 });
 
-function readData(path: string, call: ReadCall<typeof dataFields>): Reply | undefined {
+function readData(path: string, call: ReadCall<typeof dataFields>): Response | undefined {
   const key = readKey(call.storage, path);
-  return key && replyOf(call, key);
+  return key && responseOf(call, key);
 }
 
-function replyOf({ fields, storage, nowMs }: ReadCall<typeof dataFields>, key: StoredKey): Reply | undefined {
+function responseOf(
+  { fields, storage, nowMs }: ReadCall<typeof dataFields>,
+  key: StoredKey,
+): Response | undefined {
   const asked = fields.version ?? 0;
   const version = asked > 0 ? asked : key.currentVersion;
   const info = infoOf(storage, key, version);
@@ -99,9 +102,9 @@ function replyOf({ fields, storage, nowMs }: ReadCall<typeof dataFields>, key: S
   return { data: { data: new RawJson(versionBytes(storage, key, version)), metadata } };
 }
 
-function writeData(path: string, call: WriteCall<typeof dataFields>, mount: KvMount): Reply {
+function writeData(path: string, call: WriteCall<typeof dataFields>, mount: KvMount): Response {
   const { data } = call.fields;
-  if (!data) refuse("no data provided");
+  if (!data) throwInvalidRequest("no data provided");
   const key = readKey(call.storage, path) ?? mount.newKey(call.nowMs);
   return writeNewest(call, { type: "kv-v2/data-write", path, key, value: data.bytes });
 }
@@ -111,12 +114,12 @@ function isEmptyList(json: Uint8Array): boolean {
   return json[0] === OPEN_LIST && json.subarray(1, -1).every((byte) => byte <= SPACE);
 }
 
-type WritingCall = Pick<WriteCall, "storage" | "settings" | "nowMs" | "announce" | "caller"> & {
+type WritingCall = Pick<WriteCall, "storage" | "cachedStorage" | "nowMs" | "emitEvent" | "caller"> & {
   fields: { readonly options?: JsonObject };
 };
 
-function requireWritable({ fields, settings }: WritingCall, key: SecretKey): void {
-  const isRequired = key.settings.casRequired || readSettings(settings).casRequired;
+function requireWritable({ fields, cachedStorage }: WritingCall, key: SecretKey): void {
+  const isRequired = key.settings.casRequired || readSettings(cachedStorage).casRequired;
   requireCas(fields.options, { isRequired, currentVersion: key.currentVersion });
 }
 
@@ -129,10 +132,10 @@ interface NewValue {
 }
 
 /** @throws VaultError invalid_request when check-and-set forbids it */
-function writeNewest(call: WritingCall, { type, path, key, value }: NewValue): Reply {
-  const { storage, settings, nowMs } = call;
+function writeNewest(call: WritingCall, { type, path, key, value }: NewValue): Response {
+  const { storage, cachedStorage, nowMs } = call;
   requireWritable(call, key);
-  const mount = readSettings(settings);
+  const mount = readSettings(cachedStorage);
   const info = {
     createdMs: nowMs,
     deletionMs: deletionOf(mount, key.settings.deleteAfterSeconds, nowMs),
@@ -145,7 +148,7 @@ function writeNewest(call: WritingCall, { type, path, key, value }: NewValue): R
   const written = addVersion(storage, key, { value, info, maxVersions, writer });
   const data = describeVersion(written, written.currentVersion, info);
   writeKey(storage, path, written, data);
-  call.announce(type, { metadata: eventVersions(written) });
+  call.emitEvent(type, { metadata: eventVersions(written) });
   return { data };
 }
 
@@ -162,7 +165,7 @@ export const subkeysPath = definePath<KvMount>()(subkeysFields, {
   operations: { read: reads(forSecret(readSubkeys), { summary: "Read the keys." }) },
 });
 
-function readSubkeys(path: string, call: ReadCall<typeof subkeysFields>): Reply | undefined {
+function readSubkeys(path: string, call: ReadCall<typeof subkeysFields>): Response | undefined {
   const { storage, fields, nowMs } = call;
   const key = readKey(storage, path);
   const asked = fields.version ?? 0;
@@ -195,27 +198,32 @@ function namesOf(value: JsonValue, depth: number): JsonValue {
  * Recovers a secret from a loaded snapshot. A deleted secret is restored with all versions and its metadata.
  * An existing secret, or a copy at another path, gets the snapshot's value as a new version.
  */
-function recoverSecret(path: string, call: WriteCall<typeof dataFields>, mount: KvMount): Reply | undefined {
+function recoverSecret(
+  path: string,
+  call: WriteCall<typeof dataFields>,
+  mount: KvMount,
+): Response | undefined {
   const { storage, nowMs } = call;
   const source = call.request.recovery?.source;
   const old = source && readKey(source.storage, source.name);
-  if (!old) refuse("no data in the snapshot");
+  if (!old) throwInvalidRequest("no data in the snapshot");
   const key = readKey(storage, path);
   const type = "kv-v2/data-write";
   if (source.isCopy || (key && key.currentVersion > 0)) {
     // An earlier version is not what a read of the snapshot returns, and may have been replaced for a reason.
     const info = infoOf(source.storage, old, old.currentVersion);
-    if (!info || isGone(info, nowMs)) refuse("the secret's current version is deleted in the snapshot");
+    if (!info || isGone(info, nowMs))
+      throwInvalidRequest("the secret's current version is deleted in the snapshot");
     const value = versionBytes(source.storage, old, old.currentVersion);
-    const { settings, announce, caller } = call;
+    const { cachedStorage, emitEvent, caller } = call;
     const fields = { options: { cas: key?.currentVersion ?? 0 } };
     const target = { type, path, key: key ?? mount.newKey(nowMs), value };
-    return writeNewest({ storage, settings, nowMs, announce, caller, fields }, target);
+    return writeNewest({ storage, cachedStorage, nowMs, emitEvent, caller, fields }, target);
   }
   const copied = { ...old, id: mount.newKey(nowMs).id };
   copyVersions(source.storage, old, storage, copied);
   writeKey(storage, path, copied);
-  call.announce(type, { metadata: eventVersions(copied) });
+  call.emitEvent(type, { metadata: eventVersions(copied) });
   // A secret with only metadata has no version to describe.
   return old.currentVersion > 0 ? { rawData: old.newest } : undefined;
 }

@@ -1,8 +1,8 @@
 // Deletes, undeletes and destroys versions. Others are skipped, and a repetition changes nothing.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { integerList } from "#sdk/logical/fields/collections.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { deletionOf, type KvMount, readSettings } from "./mount-settings.ts";
 import { authorOf, type SecretKey, withDeleter } from "./secret-key.ts";
 import { eventVersions, forSecret, secretPathField } from "./secret-path.ts";
@@ -43,7 +43,7 @@ export const versionPaths = [
 export function deleteNewest(
   path: string,
   call: Omit<WriteCall, "fields"> & { fields: { readonly path?: string } },
-): Reply | undefined {
+): Response | undefined {
   const key = readKey(call.storage, path);
   if (key) change(call, { type: "data-delete", path, key, versions: [key.currentVersion] }, deleted);
   return undefined;
@@ -52,7 +52,7 @@ export function deleteNewest(
 function versionPath(type: string, summary: string, how: Change) {
   const run = forSecret((path, call: Call) => {
     const versions = call.fields.versions ?? [];
-    if (versions.length === 0) refuse("No version number provided");
+    if (versions.length === 0) throwInvalidRequest("No version number provided");
     const key = readKey(call.storage, path);
     if (key) change(call, { type, path, key, versions }, how);
     return undefined;
@@ -72,12 +72,12 @@ interface Chosen {
   versions: readonly number[];
 }
 
-type ChangingCall = Pick<WriteCall, "storage" | "settings" | "nowMs" | "announce" | "caller">;
+type ChangingCall = Pick<WriteCall, "storage" | "cachedStorage" | "nowMs" | "emitEvent" | "caller">;
 
 function change(call: ChangingCall, chosen: Chosen, how: Change): void {
-  const { storage, settings, nowMs } = call;
+  const { storage, cachedStorage, nowMs } = call;
   let key = chosen.key;
-  const nextDeletionMs = deletionOf(readSettings(settings), key.settings.deleteAfterSeconds, nowMs);
+  const nextDeletionMs = deletionOf(readSettings(cachedStorage), key.settings.deleteAfterSeconds, nowMs);
   const by = authorOf(call, chosen.type === "data-delete" ? "delete" : "update");
   let hasChanged = false;
   for (const version of new Set(chosen.versions)) {
@@ -91,5 +91,5 @@ function change(call: ChangingCall, chosen: Chosen, how: Change): void {
   }
   if (!hasChanged) return;
   writeKey(storage, chosen.path, key);
-  call.announce(`kv-v2/${chosen.type}`, { dataPath: `data/${chosen.path}`, metadata: eventVersions(key) });
+  call.emitEvent(`kv-v2/${chosen.type}`, { dataPath: `data/${chosen.path}`, metadata: eventVersions(key) });
 }

@@ -2,12 +2,12 @@
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { SecretMetadata } from "#sdk/logical/searched-names.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { keySettings } from "./metadata-change.ts";
 import { deletersOf, deletionTime, type SecretKey } from "./secret-key.ts";
 import { allInfos, readKey } from "./stored-keys.ts";
 
-export function describeKey(storage: ReadView, key: SecretKey): JsonObject {
+export function describeKey(storage: ReadStorageView, key: SecretKey): JsonObject {
   const { settings } = key;
   const versions: Record<string, JsonObject> = {};
   const deleters = deletersOf(key);
@@ -46,14 +46,14 @@ function lastAuthorOf(key: SecretKey): JsonObject | RawJson | undefined {
 }
 
 /** `undefined` if the last change was not to the current version: metadata changes record no author. */
-function authorOfLastChange(storage: ReadView, key: SecretKey): JsonObject | RawJson | undefined {
+function authorOfLastChange(storage: ReadStorageView, key: SecretKey): JsonObject | RawJson | undefined {
   const [, info] = [...allInfos(storage, key)].at(-1) ?? [];
   return key.updatedMs === info?.createdMs || key.updatedMs === info?.deletionMs
     ? lastAuthorOf(key)
     : undefined;
 }
 
-export function metadataOf(storage: ReadView, path: string): SecretMetadata | undefined {
+export function metadataOf(storage: ReadStorageView, path: string): SecretMetadata | undefined {
   const key = readKey(storage, path);
   return (
     key && {

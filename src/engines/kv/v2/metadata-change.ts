@@ -3,7 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { setting, settingsOf } from "#sdk/framework/setting.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, json, seconds } from "#sdk/logical/fields/scalars.ts";
@@ -68,13 +68,13 @@ const UNPRINTABLE = /[\p{C}\p{Zl}\p{Zp}]|(?! )\p{Zs}/u;
 function customMetadataOf(value: unknown): RawJson | undefined {
   // PHP encodes an empty map as an empty list.
   if (Array.isArray(value) && value.length === 0) return undefined;
-  if (!isMembers(value)) refuseMetadata("expected an object");
+  if (!isMembers(value)) rejectMetadata("expected an object");
   const entries = Object.entries(value).map(([name, member]) => [name, textOf(member)] as const);
   if (entries.length > MAX_MEMBERS)
-    refuseMetadata(`payload must contain at most ${MAX_MEMBERS} keys, provided ${entries.length}`);
+    rejectMetadata(`payload must contain at most ${MAX_MEMBERS} keys, provided ${entries.length}`);
   for (const [name, text] of entries) {
     demand(name, "key", MAX_NAME_BYTES);
-    if (text === undefined) refuseMetadata("expected every value to be a string");
+    if (text === undefined) rejectMetadata("expected every value to be a string");
     demand(text, "value", MAX_VALUE_BYTES);
   }
   return entries.length === 0 ? undefined : new RawJson(encodeJson(Object.fromEntries(entries)));
@@ -89,10 +89,10 @@ function textOf(value: unknown): string | undefined {
 function demand(text: string, what: "key" | "value", maxBytes: number): void {
   const length = utf8(text).length;
   if (length === 0 || length > maxBytes)
-    refuseMetadata(`length of a ${what} is ${length} but must be 0 < len(${what}) <= ${maxBytes}`);
-  if (UNPRINTABLE.test(text)) refuseMetadata(`a ${what} contains unprintable characters`);
+    rejectMetadata(`length of a ${what} is ${length} but must be 0 < len(${what}) <= ${maxBytes}`);
+  if (UNPRINTABLE.test(text)) rejectMetadata(`a ${what} contains unprintable characters`);
 }
 
-function refuseMetadata(reason: string): never {
-  refuse(`custom_metadata validation failed: ${reason}`);
+function rejectMetadata(reason: string): never {
+  throwInvalidRequest(`custom_metadata validation failed: ${reason}`);
 }

@@ -1,10 +1,10 @@
 // <mount>/metadata/:path: settings and versions of a key, without its values.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { listFields, scanNames } from "#sdk/framework/list-names.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireMetadataCas } from "./check-and-set.ts";
 import { customOf, describeKey } from "./describe-key.ts";
 import { givesSettings, patched, replaced, settingsFields, withSettings } from "./metadata-change.ts";
@@ -66,40 +66,40 @@ export const detailedMetadataPath = definePath<KvMount>()(detailFields, {
   },
 });
 
-function readMetadata(path: string, call: ReadCall<typeof metadataFields>): Reply | undefined {
+function readMetadata(path: string, call: ReadCall<typeof metadataFields>): Response | undefined {
   const key = readKey(call.storage, path);
   return key && { data: describeKey(call.storage, key) };
 }
 
-function writeMetadata(path: string, call: Call, mount: KvMount): Reply | undefined {
+function writeMetadata(path: string, call: Call, mount: KvMount): Response | undefined {
   const before = readKey(call.storage, path) ?? mount.newKey(call.nowMs);
   if (!givesSettings(call.fields)) return undefined;
   requireCasOf(call, before);
   const key = withSettings(before, call.fields, call.nowMs, replaced);
   writeKey(call.storage, path, key);
-  call.announce("kv-v2/metadata-write", { metadata: eventVersions(key) });
+  call.emitEvent("kv-v2/metadata-write", { metadata: eventVersions(key) });
   return warningsOf(call);
 }
 
-function patchMetadata(path: string, call: Call): Reply | undefined {
+function patchMetadata(path: string, call: Call): Response | undefined {
   const before = readKey(call.storage, path);
   if (!givesSettings(call.fields)) return undefined;
   if (!before) return nothingToPatch();
   requireCasOf(call, before);
   const key = withSettings(before, call.fields, call.nowMs, patched);
   writeKey(call.storage, path, key);
-  call.announce("kv-v2/metadata-patch", { metadata: eventVersions(key) });
+  call.emitEvent("kv-v2/metadata-patch", { metadata: eventVersions(key) });
   return warningsOf(call);
 }
 
-function requireCasOf({ fields, settings }: Call, key: ReturnType<KvMount["newKey"]>): void {
-  const isRequired = key.settings.metadataCasRequired || readSettings(settings).metadataCasRequired;
+function requireCasOf({ fields, cachedStorage }: Call, key: ReturnType<KvMount["newKey"]>): void {
+  const isRequired = key.settings.metadataCasRequired || readSettings(cachedStorage).metadataCasRequired;
   requireMetadataCas(fields.metadata_cas, { isRequired, currentVersion: key.metadataVersion });
 }
 
 /** A key cannot disable what its mount requires. */
-function warningsOf({ fields, settings }: Call): Reply | undefined {
-  const mount = readSettings(settings);
+function warningsOf({ fields, cachedStorage }: Call): Response | undefined {
+  const mount = readSettings(cachedStorage);
   const ignored: string[] = [];
   if (fields.cas_required === false && mount.casRequired) ignored.push("cas_required");
   if (fields.metadata_cas_required === false && mount.metadataCasRequired)
@@ -113,16 +113,16 @@ function warningsOf({ fields, settings }: Call): Reply | undefined {
   return warnings.length > 0 ? { warnings } : undefined;
 }
 
-function deleteMetadata(path: string, call: Call): Reply | undefined {
+function deleteMetadata(path: string, call: Call): Response | undefined {
   const key = readKey(call.storage, path);
   if (!key) return undefined;
   removeKey(call.storage, path, key);
-  call.announce("kv-v2/metadata-delete");
+  call.emitEvent("kv-v2/metadata-delete");
   return undefined;
 }
 
-async function listNames(mount: KvMount, call: ReadCall<typeof metadataFields>): Promise<Reply> {
-  mount.requireReady(call.settings);
+async function listNames(mount: KvMount, call: ReadCall<typeof metadataFields>): Promise<Response> {
+  mount.requireReady(call.cachedStorage);
   return { data: { keys: await namesBelow(call) } };
 }
 
@@ -131,29 +131,29 @@ function namesBelow({ storage, fields }: ReadCall<typeof metadataFields>, most?:
   return storage.list(keyPath(path), { after, limit: limit > 0 ? limit : most });
 }
 
-async function listDetails(mount: KvMount, call: DetailsCall): Promise<Reply> {
-  mount.requireReady(call.settings);
+async function listDetails(mount: KvMount, call: DetailsCall): Promise<Response> {
+  mount.requireReady(call.cachedStorage);
   return detailsOf(call, await namesBelow(call, MAX_DESCRIBED + 1));
 }
 
-async function scanKeys(mount: KvMount, call: ReadCall<typeof metadataFields>): Promise<Reply> {
-  mount.requireReady(call.settings);
+async function scanKeys(mount: KvMount, call: ReadCall<typeof metadataFields>): Promise<Response> {
+  mount.requireReady(call.cachedStorage);
   return { data: { keys: await scanNames(call.storage, keyPath(pathOf(call)), call.fields) } };
 }
 
-async function scanDetails(mount: KvMount, call: DetailsCall): Promise<Reply> {
-  mount.requireReady(call.settings);
+async function scanDetails(mount: KvMount, call: DetailsCall): Promise<Response> {
+  mount.requireReady(call.cachedStorage);
   return detailsOf(call, await scanNames(call.storage, keyPath(pathOf(call)), call.fields));
 }
 
-async function detailsOf(call: DetailsCall, keys: string[]): Promise<Reply> {
+async function detailsOf(call: DetailsCall, keys: string[]): Promise<Response> {
   if (keys.length > MAX_DESCRIBED) {
     const reason = `more than ${MAX_DESCRIBED} names: paginate with "limit" and "after"`;
-    refuse(reason);
+    throwInvalidRequest(reason);
   }
   const { custom_metadata_only: isShort = false } = call.fields;
   const info: Record<string, JsonObject> = Object.create(null);
-  const others = call.otherPaths();
+  const others = call.subRequests();
   const mountPath = others.mountOf(call.request.path)?.path ?? "";
   for (const [at, name] of keys.entries()) {
     if (at > 0 && at % DESCRIBED_A_TURN === 0) await new Promise((resolve) => setImmediate(resolve));

@@ -27,8 +27,8 @@ export function misplaced(verb: string): OperationDeclaration<KvMount, Record<st
   const hint =
     "Invalid path for a versioned K/V secrets engine. See the API docs for the appropriate API endpoints to use. " +
     `If using the Vault CLI, use 'vault kv ${verb}' for this operation.`;
-  return reads((mount, { settings }) => {
-    mount.requireReady(settings);
+  return reads((mount, { cachedStorage }) => {
+    mount.requireReady(cachedStorage);
     return { status: 404, warnings: [hint] };
   });
 }

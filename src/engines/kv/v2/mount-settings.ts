@@ -1,14 +1,14 @@
 // Settings of a mount: defaults for its keys, and the progress of an upgrade.
 import { formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
 import type { Random } from "#lib/base/random.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, jsonOf } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { ID_BYTES, newSecretKey, type SecretKey } from "./secret-key.ts";
 
 const STANDARD_MAX_VERSIONS = 10;
@@ -39,8 +39,8 @@ const upgradeRecord = jsonRecord<UpgradeProgress>("kv-upgrade", 1);
 const SETTINGS_KEY = "config";
 const UPGRADE_KEY = "upgrade";
 
-export function readSettings(settings: ReadView): MountSettings {
-  return settings.read(settingsRecord, SETTINGS_KEY) ?? mountSettings.first;
+export function readSettings(cachedStorage: ReadStorageView): MountSettings {
+  return cachedStorage.read(settingsRecord, SETTINGS_KEY) ?? mountSettings.first;
 }
 
 /** Exists while an upgrade from version 1 is running. */
@@ -50,14 +50,14 @@ interface UpgradeProgress {
   after?: string;
 }
 
-export function readUpgrade(settings: ReadView): UpgradeProgress | undefined {
-  return settings.read(upgradeRecord, UPGRADE_KEY);
+export function readUpgrade(cachedStorage: ReadStorageView): UpgradeProgress | undefined {
+  return cachedStorage.read(upgradeRecord, UPGRADE_KEY);
 }
 
 /** @param progress undefined: the upgrade is complete */
-export function writeUpgrade(settings: View, progress: UpgradeProgress | undefined): void {
-  if (progress) settings.write(upgradeRecord, UPGRADE_KEY, progress);
-  else settings.delete(UPGRADE_KEY);
+export function writeUpgrade(cachedStorage: StorageView, progress: UpgradeProgress | undefined): void {
+  if (progress) cachedStorage.write(upgradeRecord, UPGRADE_KEY, progress);
+  else cachedStorage.delete(UPGRADE_KEY);
 }
 
 /** The larger limit of mount and key: the smaller one would destroy versions that the other keeps. */
@@ -75,7 +75,7 @@ export function deletionOf(mount: MountSettings, keySeconds: number, nowMs: numb
 /** @throws VaultError invalid_request for a number that is not supported */
 export function checkedMaxVersions(maxVersions: number): number {
   if (maxVersions >= 0 && maxVersions <= MAX_VERSIONS) return maxVersions;
-  refuse(`max_versions: expected a number from 0 to ${MAX_VERSIONS}`);
+  throwInvalidRequest(`max_versions: expected a number from 0 to ${MAX_VERSIONS}`);
 }
 
 /** As answers show a duration. */
@@ -111,16 +111,16 @@ export const configPath = definePath<KvMount>()(configFields, {
   },
 });
 
-function readConfig(mount: KvMount, { settings }: ReadCall<typeof configFields>): Reply {
-  mount.requireReady(settings);
-  return { data: mountSettings.describe(readSettings(settings)) };
+function readConfig(mount: KvMount, { cachedStorage }: ReadCall<typeof configFields>): Response {
+  mount.requireReady(cachedStorage);
+  return { data: mountSettings.describe(readSettings(cachedStorage)) };
 }
 
 function writeConfig(mount: KvMount, call: WriteCall<typeof configFields>): undefined {
-  const { settings, fields } = call;
-  mount.requireReady(settings);
-  settings.write(settingsRecord, SETTINGS_KEY, mountSettings.after(readSettings(settings), fields));
-  call.announce("kv-v2/config-write");
+  const { cachedStorage, fields } = call;
+  mount.requireReady(cachedStorage);
+  cachedStorage.write(settingsRecord, SETTINGS_KEY, mountSettings.after(readSettings(cachedStorage), fields));
+  call.emitEvent("kv-v2/config-write");
 }
 
 export class KvMount {
@@ -133,10 +133,10 @@ export class KvMount {
   }
 
   /** @throws VaultError invalid_request while an upgrade from version 1 is running */
-  requireReady(settings: ReadView): void {
+  requireReady(cachedStorage: ReadStorageView): void {
     if (this.#isReady) return;
-    if (readUpgrade(settings)) {
-      refuse(
+    if (readUpgrade(cachedStorage)) {
+      throwInvalidRequest(
         "Upgrading from non-versioned to versioned data. This backend will be unavailable for a brief period and will resume service shortly.",
       );
     }

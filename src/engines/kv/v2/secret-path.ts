@@ -2,13 +2,13 @@
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { KvMount } from "./mount-settings.ts";
 import type { SecretKey } from "./secret-key.ts";
 import { keyPath } from "./stored-keys.ts";
 
 /** Vault's clients distinguish a missing secret from an unknown path by the empty body. */
-export function nothingToPatch(): Reply {
+export function nothingToPatch(): Response {
   return { status: 404, raw: { contentType: "application/json", body: EMPTY_BYTES } };
 }
 
@@ -36,16 +36,16 @@ export function eventVersions(
   };
 }
 
-interface SecretCall extends Pick<ReadCall, "settings" | "request"> {
+interface SecretCall extends Pick<ReadCall, "cachedStorage" | "request"> {
   readonly fields: NamesSecret;
 }
 
 /** A handler of requests that name a secret. Those for the root of a path are answered here. */
 export function forSecret<Call extends SecretCall>(
-  handle: (path: string, call: Call, mount: KvMount) => Reply | undefined,
-): (mount: KvMount, call: Call) => Reply | undefined {
+  handle: (path: string, call: Call, mount: KvMount) => Response | undefined,
+): (mount: KvMount, call: Call) => Response | undefined {
   return (mount, call) => {
-    mount.requireReady(call.settings);
+    mount.requireReady(call.cachedStorage);
     const path = pathOf(call);
     if (path !== "") return handle(path, call, mount);
     if (call.request.path.endsWith("/")) return undefined;

@@ -5,7 +5,7 @@ import { assert } from "#lib/base/assert.ts";
 import { encodeBase64Url } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { bytesCodec, bytesRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { keyRecord, type StoredKey, withNewest } from "./key-record.ts";
 import type { SecretKey } from "./secret-key.ts";
 import { type VersionInfo, VersionInfos } from "./version-infos.ts";
@@ -35,23 +35,23 @@ export function keyPath(path: string): string {
   return KEYS + path;
 }
 
-export function readKey(storage: ReadView, path: string): StoredKey | undefined {
+export function readKey(storage: ReadStorageView, path: string): StoredKey | undefined {
   return storage.read(keyRecord, keyPath(path));
 }
 
 /** @param described result of `describeNewest`, if the caller has it */
-export function writeKey(storage: View, path: string, key: SecretKey, described?: JsonObject): void {
+export function writeKey(storage: StorageView, path: string, key: SecretKey, described?: JsonObject): void {
   storage.write(keyRecord, keyPath(path), withNewest(key, described));
 }
 
 /** `undefined`: the version does not exist or was removed. */
-export function infoOf(storage: ReadView, key: SecretKey, version: number): VersionInfo | undefined {
+export function infoOf(storage: ReadStorageView, key: SecretKey, version: number): VersionInfo | undefined {
   if (version < key.oldestVersion || version > key.currentVersion) return undefined;
   return infosWith(storage, key, version).at(version);
 }
 
 /** Infos of all versions that are kept, in order. */
-export function* allInfos(storage: ReadView, key: SecretKey): Generator<[number, VersionInfo]> {
+export function* allInfos(storage: ReadStorageView, key: SecretKey): Generator<[number, VersionInfo]> {
   for (let version = key.oldestVersion; version <= key.currentVersion; ) {
     const infos = infosWith(storage, key, version).since(version);
     yield* infos;
@@ -60,7 +60,7 @@ export function* allInfos(storage: ReadView, key: SecretKey): Generator<[number,
 }
 
 /** The value of a version that is not destroyed, as the bytes that were written. */
-export function versionBytes(storage: ReadView, key: SecretKey, version: number): Uint8Array {
+export function versionBytes(storage: ReadStorageView, key: SecretKey, version: number): Uint8Array {
   if (version === key.currentVersion && key.inline) return key.inline;
   const value = key.earlier.at(version) ?? storage.read(valueRecord, valuePath(key, version));
   assert(value, "a version that is not destroyed has a value");
@@ -76,7 +76,7 @@ interface NewVersion {
 }
 
 /** Writes everything but the key's record. @returns the key with the new version, which the caller writes */
-export function addVersion(storage: View, key: SecretKey, added: NewVersion): SecretKey {
+export function addVersion(storage: StorageView, key: SecretKey, added: NewVersion): SecretKey {
   const version = key.currentVersion + 1;
   const oldest = oldestAfter(key, added.maxVersions);
   const earlier = key.earlier.append(key.currentVersion, key.inline).since(oldest);
@@ -99,7 +99,7 @@ export function addVersion(storage: View, key: SecretKey, added: NewVersion): Se
 }
 
 /** Moves values that no longer fit into the key's record to records of their own. @returns the others */
-function moveValues(storage: View, key: SecretKey, values: VersionValues): VersionValues {
+function moveValues(storage: StorageView, key: SecretKey, values: VersionValues): VersionValues {
   const first = values.firstWithin(EARLIER_BYTES);
   for (let version = values.from; version < first; version++) {
     const value = values.at(version);
@@ -113,7 +113,7 @@ function oldestAfter(key: SecretKey, maxVersions: number): number {
   return Math.max(key.oldestVersion, Math.min(wanted, key.oldestVersion + MAX_REMOVED_BY_WRITE));
 }
 
-function removeVersions(storage: View, key: SecretKey, oldest: number): void {
+function removeVersions(storage: StorageView, key: SecretKey, oldest: number): void {
   for (let version = key.oldestVersion; version < oldest; version++) {
     if (!holdsValue(key, version)) storage.delete(valuePath(key, version));
     const endsChunk = (version + 1) % CHUNK === 0 && version < key.infos.from;
@@ -122,7 +122,12 @@ function removeVersions(storage: View, key: SecretKey, oldest: number): void {
 }
 
 /** @returns the changed key, which the caller writes */
-export function changeInfo(storage: View, key: SecretKey, version: number, info: VersionInfo): SecretKey {
+export function changeInfo(
+  storage: StorageView,
+  key: SecretKey,
+  version: number,
+  info: VersionInfo,
+): SecretKey {
   if (key.infos.has(version)) return { ...key, infos: key.infos.with(version, info) };
   const infos = infosWith(storage, key, version).with(version, info);
   storage.write(chunkRecord, chunkPath(key, version), infos.bytes);
@@ -130,7 +135,7 @@ export function changeInfo(storage: View, key: SecretKey, version: number, info:
 }
 
 /** Deletes the value of a version that is kept. @returns the changed key, which the caller writes */
-export function removeValue(storage: View, key: SecretKey, version: number): SecretKey {
+export function removeValue(storage: StorageView, key: SecretKey, version: number): SecretKey {
   if (!holdsValue(key, version)) storage.delete(valuePath(key, version));
   else if (version === key.currentVersion) return { ...key, inline: undefined };
   else return { ...key, earlier: key.earlier.without(version) };
@@ -142,7 +147,12 @@ function holdsValue(key: SecretKey, version: number): boolean {
 }
 
 /** Copies what is in records of its own, as it is. @param to the same key with another id */
-export function copyVersions(from: ReadView, key: SecretKey, storage: View, to: SecretKey): void {
+export function copyVersions(
+  from: ReadStorageView,
+  key: SecretKey,
+  storage: StorageView,
+  to: SecretKey,
+): void {
   for (let version = key.oldestVersion; version <= key.currentVersion; version++) {
     const value = from.get(valuePath(key, version));
     if (value) storage.put(valuePath(to, version), value);
@@ -152,13 +162,13 @@ export function copyVersions(from: ReadView, key: SecretKey, storage: View, to: 
 }
 
 /** Deletes a key with all its versions, whose number is limited. */
-export function removeKey(storage: View, path: string, key: SecretKey): void {
+export function removeKey(storage: StorageView, path: string, key: SecretKey): void {
   removeVersions(storage, key, key.currentVersion + 1);
   storage.delete(keyPath(path));
 }
 
 /** The infos that contain `version`. */
-function infosWith(storage: ReadView, key: SecretKey, version: number): VersionInfos {
+function infosWith(storage: ReadStorageView, key: SecretKey, version: number): VersionInfos {
   if (version >= key.infos.from) return key.infos;
   const bytes = storage.read(chunkRecord, chunkPath(key, version));
   assert(bytes, "infos of a version that is kept are kept");
@@ -166,7 +176,7 @@ function infosWith(storage: ReadView, key: SecretKey, version: number): VersionI
 }
 
 /** Moves the oldest infos to a chunk. @returns the others */
-function moveChunk(storage: View, key: SecretKey, infos: VersionInfos): VersionInfos {
+function moveChunk(storage: StorageView, key: SecretKey, infos: VersionInfos): VersionInfos {
   const start = infos.from - (infos.from % CHUNK);
   const moved = infos.before(start + CHUNK);
   const padded = new Uint8Array(

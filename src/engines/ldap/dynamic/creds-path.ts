@@ -1,14 +1,14 @@
 // ldap/creds/:name makes a new account for each request.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { DIRECTORY, orRefused } from "#sdk/framework/directory/bind-password.ts";
+import { DIRECTORY, orRejected } from "#sdk/framework/directory/bind-password.ts";
 import { comparableDn } from "#sdk/framework/directory/names.ts";
 import { isMadeName } from "#sdk/framework/made-name.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { defineOutsideSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { type Directory, type DirectoryChange, EgressError } from "#sdk/logical/egress.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
-import { type Directory, type DirectoryChange, OutsideError } from "#sdk/logical/outside.ts";
 import { definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { LdapMount } from "../ldap-mount.ts";
 import { accountName, changesOf, type RoleRecord, storedRoles } from "./role-path.ts";
@@ -37,17 +37,21 @@ const KNOWN_AFTER_MS = 4 * 3_600_000;
 /** Where directories keep the names of accounts. */
 const NAMES = ["uid", "cn", "sAMAccountName"];
 
-export const account = defineOutsideSecret<LdapMount>()({
+export const account = defineExternalSecret<LdapMount>()({
   name: "creds",
   knownAfterMs: KNOWN_AFTER_MS,
-  terms: (_mount, { role }: LeasedAccount, settings) => storedRoles.find(settings, role),
-  async create(mount, wanted: { internal: LeasedAccount; plan: AccountPlan; untilWallMs: number }, act) {
+  terms: (_mount, { role }: LeasedAccount, cachedStorage) => storedRoles.find(cachedStorage, role),
+  async create(
+    mount,
+    wanted: { internal: LeasedAccount; plan: AccountPlan; untilWallMs: number },
+    externalCall,
+  ) {
     const { internal, plan, untilWallMs: untilMs } = wanted;
     const { role, password } = plan;
     const facts = { ...internal, password, untilMs };
     const changes = await changesOf("creation_ldif", role.creation, facts);
     const rollback = role.rollback === "" ? [] : await changesOf("rollback_ldif", role.rollback, facts);
-    await mount.withDirectory(act, async (directory) => {
+    await mount.withDirectory(externalCall, async (directory) => {
       const [first, ...others] = changes;
       if (first) await make(directory, first);
       try {
@@ -55,31 +59,34 @@ export const account = defineOutsideSecret<LdapMount>()({
           for (const change of others) await make(directory, change);
         });
       } catch (error) {
-        if (error instanceof RefusedAct) await takeBack(directory, rollback);
+        if (error instanceof RejectedCallError) await takeBack(directory, rollback);
         throw error;
       }
     });
     return { username: internal.username, password, distinguished_names: changes.map(({ name }) => name) };
   },
-  exists: (mount, { entries }, act) =>
-    mount.withDirectory(act, async (directory) => {
+  exists: (mount, { entries }, externalCall) =>
+    mount.withDirectory(externalCall, async (directory) => {
       for (const entry of entries) if (await isThere(directory, entry)) return true;
       // Rights that were given to something else cannot be looked for.
       return entries.length === 0;
     }),
   listing: {
     connections: () => [DIRECTORY],
-    names: (mount, _connection, act) =>
-      mount.withDirectory(act, async (directory, { directory: { userdn, max_page_size: pageSize } }) => {
-        const filter = `(|${NAMES.map((name) => `(${name}=v_*)`).join("")})`;
-        const found = await directory.search(userdn, { filter, attributes: NAMES, pageSize });
-        const names = found.flatMap(({ attributes }) => [...attributes.values()].flat());
-        return names.filter(isMadeName);
-      }),
+    names: (mount, _connection, externalCall) =>
+      mount.withDirectory(
+        externalCall,
+        async (directory, { directory: { userdn, max_page_size: pageSize } }) => {
+          const filter = `(|${NAMES.map((name) => `(${name}=v_*)`).join("")})`;
+          const found = await directory.search(userdn, { filter, attributes: NAMES, pageSize });
+          const names = found.flatMap(({ attributes }) => [...attributes.values()].flat());
+          return names.filter(isMadeName);
+        },
+      ),
   },
-  async revoke(mount, facts, act) {
-    const changes = await deletionOf(facts, storedRoles.find(act.settings, facts.role));
-    return mount.withDirectory(act, (directory) => applyAll(directory, changes, facts.entries));
+  async revoke(mount, facts, externalCall) {
+    const changes = await deletionOf(facts, storedRoles.find(externalCall.cachedStorage, facts.role));
+    return mount.withDirectory(externalCall, (directory) => applyAll(directory, changes, facts.entries));
   },
 });
 
@@ -93,11 +100,11 @@ export const credsPath = definePath<LdapMount>()(nameFields, {
 
 async function prepare(
   mount: LdapMount,
-  { settings, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
+  { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
-  const role = storedRoles.find(settings, name);
+  const role = storedRoles.find(cachedStorage, name);
   if (!role) throw new VaultError("not_found", "there is no such role");
-  const password = mount.newPassword(settings);
+  const password = mount.newPassword(cachedStorage);
   const { displayName = "" } = caller ?? {};
   const issuedAtMs = mount.context.wallMs();
   const facts = { displayName, role: name, issuedAtMs };
@@ -128,16 +135,17 @@ async function deletionOf(facts: LeasedAccount, role: RoleRecord | undefined): P
 }
 
 async function make(directory: Directory, change: DirectoryChange): Promise<void> {
-  const outcome = await orRefused(directory.change(change));
+  const outcome = await orRejected(directory.change(change));
   if (outcome === "exists" && change.kind === "add")
-    throw new RefusedAct("taken", `the directory already has an entry ${change.name}`);
-  if (outcome === "absent") throw new RefusedAct("refused", `the directory has no entry ${change.name}`);
+    throw new RejectedCallError("taken", `the directory already has an entry ${change.name}`);
+  if (outcome === "absent")
+    throw new RejectedCallError("refused", `the directory has no entry ${change.name}`);
 }
 
 /**
  * What is refused keeps nothing else: a group may not lose its last member, but his account goes.
  * @param entries made for the account; none: it only got rights. @returns whether one of them is absent
- * @throws OutsideError the first refusal, after all, unless the account is gone
+ * @throws EgressError the first refusal, after all, unless the account is gone
  */
 async function applyAll(
   directory: Directory,
@@ -146,7 +154,7 @@ async function applyAll(
 ): Promise<"absent" | undefined> {
   const own = new Set(entries.map(comparableDn));
   const left = new Set(own);
-  const refusals: OutsideError[] = [];
+  const rejections: EgressError[] = [];
   let isAbsent = false;
   for (const change of changes) {
     const name = comparableDn(change.name);
@@ -155,12 +163,12 @@ async function applyAll(
       if (outcome === "absent" && (own.size === 0 || own.has(name))) isAbsent = true;
       if (outcome === "done" && change.kind === "delete") left.delete(name);
     } catch (error) {
-      if (!(error instanceof OutsideError && error.failure === "refused")) throw error;
-      refusals.push(error);
+      if (!(error instanceof EgressError && error.failure === "refused")) throw error;
+      rejections.push(error);
     }
   }
   if (isAbsent) return "absent";
-  const [first] = refusals;
+  const [first] = rejections;
   if (first && (left.size > 0 || own.size === 0)) throw first;
   return undefined;
 }

@@ -1,6 +1,6 @@
 // LDIF: entries and changes of a directory as text (RFC 2849).
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
-import type { DirectoryChange, DirectoryStep } from "#sdk/logical/outside.ts";
+import type { DirectoryChange, DirectoryStep } from "#sdk/logical/egress.ts";
 
 /** No LDIF, or something that is not supported. The message has the number of a line and no value. */
 export class LdifError extends Error {}

@@ -1,14 +1,14 @@
 // ldap/role/:name: accounts that are made when they are needed.
 import { decodeBase64 } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName, renderText } from "#lib/templates/render-name.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import type { DirectoryChange } from "#sdk/logical/egress.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
-import type { DirectoryChange } from "#sdk/logical/outside.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type LdapMount, namesBelow } from "../ldap-mount.ts";
 import { LdifError, parseLdif } from "./ldif.ts";
 
@@ -42,37 +42,40 @@ export const rolePath = definePath<LdapMount>()(roleFields, {
   pattern: "role/:name*",
   takesBounds: true,
   summary: "A role for creating accounts.",
-  exists: (_mount, { settings, fields: { name = "" } }) => storedRoles.has(settings, name),
+  exists: (_mount, { cachedStorage, fields: { name = "" } }) => storedRoles.has(cachedStorage, name),
   operations: {
     list: reads((_mount, call) => namesBelow(storedRoles.folder, call), {
       summary: "List roles.",
     }),
     read: reads(showRole, { summary: "Read a role." }),
     update: writes(saveRole, { summary: "Create or change a role." }),
-    delete: writes((_mount, { settings, fields: { name = "" } }) => void storedRoles.delete(settings, name), {
-      summary: "Delete a role. Its accounts stay valid until their leases expire.",
-    }),
+    delete: writes(
+      (_mount, { cachedStorage, fields: { name = "" } }) => void storedRoles.delete(cachedStorage, name),
+      {
+        summary: "Delete a role. Its accounts stay valid until their leases expire.",
+      },
+    ),
   },
 });
 
 function showRole(
   _mount: LdapMount,
-  { settings, fields: { name = "" } }: ReadCall<RoleFields>,
-): Reply | undefined {
-  const role = storedRoles.find(settings, name);
+  { cachedStorage, fields: { name = "" } }: ReadCall<RoleFields>,
+): Response | undefined {
+  const role = storedRoles.find(cachedStorage, name);
   return role && { data: roleSettings.describe(role) };
 }
 
 async function saveRole(
   { context }: LdapMount,
-  { settings, fields: sent, warn }: WriteCall<RoleFields>,
+  { cachedStorage, fields: sent, warn }: WriteCall<RoleFields>,
 ): Promise<undefined> {
   const { name = "" } = sent;
-  if (name === "") refuse("missing role name");
-  const role = roleSettings.after(storedRoles.find(settings, name) ?? roleSettings.first, sent);
+  if (name === "") throwInvalidRequest("missing role name");
+  const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   const { creation, deletion, rollback, ttlSeconds, maxTtlSeconds } = role;
-  if (creation === "") refuse("missing creation_ldif");
-  if (deletion === "") refuse("missing deletion_ldif");
+  if (creation === "") throwInvalidRequest("missing creation_ldif");
+  if (deletion === "") throwInvalidRequest("missing deletion_ldif");
   const example = { username: "user", displayName: "token", role: name, issuedAtMs: context.wallMs() };
   for (const [field, ldif] of Object.entries({ creation, deletion, rollback })) {
     if (ldif !== "") await changesOf(`${field}_ldif`, ldif, example);
@@ -80,7 +83,7 @@ async function saveRole(
   await accountName(role, example);
   if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds)
     warn("default_ttl is longer than max_ttl: accounts are valid for max_ttl");
-  storedRoles.write(settings, name, role);
+  storedRoles.write(cachedStorage, name, role);
 }
 
 /** A text with several lines may come in base64. */
@@ -99,7 +102,7 @@ export async function accountName(
 ): Promise<string> {
   const facts = { DisplayName: plainName(displayName), RoleName: plainName(role) };
   const name = await renderName(usernameTemplate || DEFAULT_NAMES, facts, issuedAtMs);
-  return name || refuse("username_template: the resulting name is empty");
+  return name || throwInvalidRequest("username_template: the resulting name is empty");
 }
 
 export interface AccountFacts {
@@ -144,6 +147,6 @@ export async function changesOf(
     return parseLdif(text);
   } catch (error) {
     if (!(error instanceof LdifError)) throw error;
-    return refuse(`invalid ${field}: LDIF is invalid: ${error.message}`);
+    return throwInvalidRequest(`invalid ${field}: LDIF is invalid: ${error.message}`);
   }
 }

@@ -1,19 +1,19 @@
 // ldap/library/:name and its status
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
 import { comparable } from "#sdk/framework/directory/names.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
-import { queriesOutside } from "#sdk/logical/effects/query.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, namesBelow, release, requireFree, take } from "../ldap-mount.ts";
 import { LENT, lentAccountRecord, lentKey, readLent } from "./loans.ts";
 
@@ -51,12 +51,12 @@ export const libraryPath = definePath<LdapMount>()(fields, {
   pattern: "library/:name*",
   takesBounds: true,
   summary: "Manage a library: a set of accounts that one user at a time can check out.",
-  exists: (_mount, { settings, fields: { name = "" } }) => settings.has(LIBRARIES + name),
+  exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(LIBRARIES + name),
   operations: {
     list: reads((_mount, call) => namesBelow(LIBRARIES, call), { summary: "List libraries." }),
     read: reads(showLibrary, { summary: "Read a library." }),
-    update: queriesOutside<LdapMount, LibraryFields, void>(
-      { ask: requireAccounts, settle: saveLibrary },
+    update: queriesExternal<LdapMount, LibraryFields, void>(
+      { ask: requireAccounts, commitOutcome: saveLibrary },
       { summary: "Create or update a library. Added accounts get new passwords." },
     ),
     delete: writes(deleteLibrary, { summary: "Delete a library that has no checked-out accounts." }),
@@ -69,24 +69,27 @@ export const statusPath = definePath<LdapMount>()(nameFields, {
   operations: { read: reads(showStatus, { summary: "Read which accounts are available." }) },
 });
 
-export function requireLibrary(settings: ReadView, name: string): LibraryRecord {
-  return settings.read(libraryRecord, LIBRARIES + name) ?? refuse(`${JSON.stringify(name)} doesn't exist`);
+export function requireLibrary(cachedStorage: ReadStorageView, name: string): LibraryRecord {
+  return (
+    cachedStorage.read(libraryRecord, LIBRARIES + name) ??
+    throwInvalidRequest(`${JSON.stringify(name)} doesn't exist`)
+  );
 }
 
 function showLibrary(
   _mount: LdapMount,
-  { settings, fields: { name = "" } }: ReadCall<LibraryFields>,
-): Reply | undefined {
-  const library = settings.read(libraryRecord, LIBRARIES + name);
+  { cachedStorage, fields: { name = "" } }: ReadCall<LibraryFields>,
+): Response | undefined {
+  const library = cachedStorage.read(libraryRecord, LIBRARIES + name);
   return library && { data: librarySettings.describe(library) };
 }
 
 function showStatus(
   _mount: LdapMount,
-  { settings, fields: { name = "" } }: ReadCall<typeof nameFields>,
-): Reply {
-  const statuses = requireLibrary(settings, name).accounts.map((username) => {
-    const { loan } = readLent(settings, username) ?? {};
+  { cachedStorage, fields: { name = "" } }: ReadCall<typeof nameFields>,
+): Response {
+  const statuses = requireLibrary(cachedStorage, name).accounts.map((username) => {
+    const { loan } = readLent(cachedStorage, username) ?? {};
     if (!loan) return [username, { available: true }] as const;
     const { entityId, tokenDigest } = loan;
     const borrower = {
@@ -98,25 +101,25 @@ function showStatus(
   return { data: Object.fromEntries(statuses) };
 }
 
-function changed({ settings, fields: sent }: ReadCall<LibraryFields>): {
+function changed({ cachedStorage, fields: sent }: ReadCall<LibraryFields>): {
   library: LibraryRecord;
   added: readonly string[];
   removed: readonly string[];
 } {
   const { name = "" } = sent;
-  if (name === "") refuse("missing library name");
-  const before = settings.read(libraryRecord, LIBRARIES + name) ?? librarySettings.first;
+  if (name === "") throwInvalidRequest("missing library name");
+  const before = cachedStorage.read(libraryRecord, LIBRARIES + name) ?? librarySettings.first;
   const library = librarySettings.after(before, sent);
-  if (library.accounts.length === 0) refuse('"service_account_names" must be provided');
+  if (library.accounts.length === 0) throwInvalidRequest('"service_account_names" must be provided');
   if (library.maxTtlSeconds > 0 && library.maxTtlSeconds < library.ttlSeconds) {
-    refuse(
+    throwInvalidRequest(
       `max_ttl (${library.maxTtlSeconds} seconds) may not be less than ttl (${library.ttlSeconds} seconds)`,
     );
   }
   const added = library.accounts.filter((username) => !before.accounts.includes(username));
   const removed = before.accounts.filter((username) => !library.accounts.includes(username));
-  for (const username of added) requireFree(settings, { username }, LIBRARIES + name);
-  requireReturned(settings, removed);
+  for (const username of added) requireFree(cachedStorage, { username }, LIBRARIES + name);
+  requireReturned(cachedStorage, removed);
   return { library, added, removed };
 }
 
@@ -129,46 +132,51 @@ function withoutDoubles(usernames: readonly string[]): string[] {
     .map(([first = ""]) => first);
 }
 
-function requireReturned(settings: ReadView, usernames: readonly string[]): void {
-  const lent = usernames.find((username) => readLent(settings, username)?.loan);
+function requireReturned(cachedStorage: ReadStorageView, usernames: readonly string[]): void {
+  const lent = usernames.find((username) => readLent(cachedStorage, username)?.loan);
   if (lent !== undefined)
-    refuse(`${JSON.stringify(lent)} can't be deleted because it is currently checked out`);
+    throwInvalidRequest(`${JSON.stringify(lent)} can't be deleted because it is currently checked out`);
 }
 
-async function requireAccounts(mount: LdapMount, call: ReadCall<LibraryFields>, act: Act): Promise<void> {
+async function requireAccounts(
+  mount: LdapMount,
+  call: ReadCall<LibraryFields>,
+  externalCall: ExternalCall,
+): Promise<void> {
   const { added } = changed(call);
   if (added.length === 0) return;
-  await mount.withDirectory(act, async (directory, config) => {
-    const { settings } = act;
+  await mount.withDirectory(externalCall, async (directory, config) => {
+    const { cachedStorage } = externalCall;
     const owner = LIBRARIES + (call.fields.name ?? "");
-    for (const username of added) await findAccount(directory, { settings, config }, { username }, owner);
+    for (const username of added)
+      await findAccount(directory, { cachedStorage, config }, { username }, owner);
   });
 }
 
-function saveLibrary(_mount: LdapMount, _answer: unknown, call: WriteCall<LibraryFields>): undefined {
-  const { settings, credentials, fields } = call;
+function saveLibrary(_mount: LdapMount, _response: unknown, call: WriteCall<LibraryFields>): undefined {
+  const { cachedStorage, credentials, fields } = call;
   const { name = "" } = fields;
   const { library, added, removed } = changed(call);
-  settings.write(libraryRecord, LIBRARIES + name, library);
+  cachedStorage.write(libraryRecord, LIBRARIES + name, library);
   for (const username of removed) forget(call, username);
-  for (const username of library.accounts) take(settings, { username }, LIBRARIES + name);
+  for (const username of library.accounts) take(cachedStorage, { username }, LIBRARIES + name);
   for (const username of added) {
-    settings.write(lentAccountRecord, lentKey(username), { knownDigest: "" });
+    cachedStorage.write(lentAccountRecord, lentKey(username), { knownDigest: "" });
     credentials.put(LENT, username, { connection: DIRECTORY, value: Secret.ofText("") });
   }
 }
 
 function deleteLibrary(_mount: LdapMount, call: WriteCall<LibraryFields>): undefined {
-  const { settings, fields } = call;
+  const { cachedStorage, fields } = call;
   const { name = "" } = fields;
-  const { accounts = [] } = settings.read(libraryRecord, LIBRARIES + name) ?? {};
-  requireReturned(settings, accounts);
+  const { accounts = [] } = cachedStorage.read(libraryRecord, LIBRARIES + name) ?? {};
+  requireReturned(cachedStorage, accounts);
   for (const username of accounts) forget(call, username);
-  settings.delete(LIBRARIES + name);
+  cachedStorage.delete(LIBRARIES + name);
 }
 
-function forget({ settings, credentials, fields }: WriteCall<LibraryFields>, username: string): void {
-  release(settings, { username }, LIBRARIES + (fields.name ?? ""));
-  settings.delete(lentKey(username));
+function forget({ cachedStorage, credentials, fields }: WriteCall<LibraryFields>, username: string): void {
+  release(cachedStorage, { username }, LIBRARIES + (fields.name ?? ""));
+  cachedStorage.delete(lentKey(username));
   credentials.delete(LENT, username);
 }

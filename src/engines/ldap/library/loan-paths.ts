@@ -1,7 +1,7 @@
 // ldap/library/:name/check-out and check-in, and check-in for others at library/manage/:name
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
@@ -9,7 +9,7 @@ import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { LdapMount } from "../ldap-mount.ts";
 import { type LibraryRecord, requireLibrary } from "./library-paths.ts";
 import {
@@ -39,16 +39,16 @@ export const checkOutPath = definePath<LdapMount>()(checkOutFields, {
     update: {
       summary: "Check out an available account, with a new password.",
       writes: true,
-      isOutside: true,
+      isExternal: true,
       run(mount, call: CheckOutCall) {
         const username = freeAccount(call);
         const change = changesCredential<LdapMount, typeof checkOutFields>(lentCredential, {
-          prepare: (_mount, { settings }) => ({
+          prepare: (_mount, { cachedStorage }) => ({
             name: username,
             connection: DIRECTORY,
-            next: Secret.ofText(mount.newPassword(settings)),
+            next: Secret.ofText(mount.newPassword(cachedStorage)),
           }),
-          settle: (_mount, settled) => lend(username, settled),
+          commitOutcome: (_mount, settled) => lend(username, settled),
         });
         return change.run(mount, call);
       },
@@ -57,26 +57,29 @@ export const checkOutPath = definePath<LdapMount>()(checkOutFields, {
 });
 
 /** An account whose password is being changed comes last: whoever gets it has to wait for that. */
-function freeAccount({ settings, credentials, fields: { name = "" } }: CheckOutCall): string {
-  const free = requireLibrary(settings, name).accounts.filter(
-    (username) => !readLent(settings, username)?.loan,
+function freeAccount({ cachedStorage, credentials, fields: { name = "" } }: CheckOutCall): string {
+  const free = requireLibrary(cachedStorage, name).accounts.filter(
+    (username) => !readLent(cachedStorage, username)?.loan,
   );
   const isIdle = (username: string) => credentials.find(LENT, username)?.next === undefined;
-  return free.find(isIdle) ?? free[0] ?? refuse("No service accounts available for check-out.");
+  return free.find(isIdle) ?? free[0] ?? throwInvalidRequest("No service accounts available for check-out.");
 }
 
-function lend(username: string, call: CheckOutCall): Reply {
-  const { settings, credentials, fields } = call;
-  const { accounts, ttlSeconds, maxTtlSeconds } = requireLibrary(settings, fields.name ?? "");
+function lend(username: string, call: CheckOutCall): Response {
+  const { cachedStorage, credentials, fields } = call;
+  const { accounts, ttlSeconds, maxTtlSeconds } = requireLibrary(cachedStorage, fields.name ?? "");
   const password = credentials.find(LENT, username)?.current;
-  if (!password || !accounts.includes(username) || readLent(settings, username)?.loan)
+  if (!password || !accounts.includes(username) || readLent(cachedStorage, username)?.loan)
     throw new VaultError(
       "not_executed",
       "not executed: another request checked out the account first, try again",
     );
   const id = randomUuid();
   const knownDigest = digestOf(password);
-  settings.write(lentAccountRecord, lentKey(username), { knownDigest, loan: { id, ...borrowerOf(call) } });
+  cachedStorage.write(lentAccountRecord, lentKey(username), {
+    knownDigest,
+    loan: { id, ...borrowerOf(call) },
+  });
   return {
     data: { service_account_name: username, password: utf8Text(password.reveal()) },
     secret: {
@@ -114,22 +117,26 @@ function checkIn(isForAll: boolean): OperationDeclaration<LdapMount, CheckInFiel
   return {
     summary: "The account's password is rotated.",
     writes: true,
-    isOutside: true,
+    isExternal: true,
     run(mount, call) {
       const returned = returnedAccounts(call, isForAll);
       const [first] = returned;
-      const reply: Reply = { data: { check_ins: returned } };
-      if (first === undefined) return reply;
+      const response: Response = { data: { check_ins: returned } };
+      if (first === undefined) return response;
       const change = changesCredential<LdapMount, CheckInFields>(lentCredential, {
-        prepare(_mount, { settings, credentials }) {
+        prepare(_mount, { cachedStorage, credentials }) {
           for (const username of returned) {
-            const { knownDigest = "" } = readLent(settings, username) ?? {};
-            settings.write(lentAccountRecord, lentKey(username), { knownDigest });
+            const { knownDigest = "" } = readLent(cachedStorage, username) ?? {};
+            cachedStorage.write(lentAccountRecord, lentKey(username), { knownDigest });
             if (username !== first) credentials.reschedule(LENT, username);
           }
-          return { name: first, connection: DIRECTORY, next: Secret.ofText(mount.newPassword(settings)) };
+          return {
+            name: first,
+            connection: DIRECTORY,
+            next: Secret.ofText(mount.newPassword(cachedStorage)),
+          };
         },
-        settle: () => reply,
+        commitOutcome: () => response,
       });
       return change.run(mount, call);
     },
@@ -137,32 +144,34 @@ function checkIn(isForAll: boolean): OperationDeclaration<LdapMount, CheckInFiel
 }
 
 function returnedAccounts(call: WriteCall<CheckInFields>, isForAll: boolean): string[] {
-  const { settings, fields } = call;
-  const library = requireLibrary(settings, fields.name ?? "");
+  const { cachedStorage, fields } = call;
+  const library = requireLibrary(cachedStorage, fields.name ?? "");
   const named = fields.service_account_names ?? [];
   const mayReturn = (username: string) => isForAll || mayCheckIn(library, username, call);
   for (const username of named) {
     if (!library.accounts.includes(username))
-      refuse(`the library has no account ${JSON.stringify(username)}`);
-    if (isLent(settings, username) && !mayReturn(username))
-      refuse(`${JSON.stringify(username)} can't be checked in because it wasn't checked out by the caller`);
+      throwInvalidRequest(`the library has no account ${JSON.stringify(username)}`);
+    if (isLent(cachedStorage, username) && !mayReturn(username))
+      throwInvalidRequest(
+        `${JSON.stringify(username)} can't be checked in because it wasn't checked out by the caller`,
+      );
   }
-  if (named.length > 0) return named.filter((username) => isLent(settings, username));
-  const own = library.accounts.filter((username) => isLent(settings, username) && mayReturn(username));
+  if (named.length > 0) return named.filter((username) => isLent(cachedStorage, username));
+  const own = library.accounts.filter((username) => isLent(cachedStorage, username) && mayReturn(username));
   if (own.length > 1) {
-    refuse(
+    throwInvalidRequest(
       'when multiple service accounts are checked out, the "service_account_names" to check in must be provided',
     );
   }
   return own;
 }
 
-function isLent(settings: WriteCall["settings"], username: string): boolean {
-  return readLent(settings, username)?.loan !== undefined;
+function isLent(cachedStorage: WriteCall["cachedStorage"], username: string): boolean {
+  return readLent(cachedStorage, username)?.loan !== undefined;
 }
 
 function mayCheckIn({ isOpen }: LibraryRecord, username: string, call: WriteCall<CheckInFields>): boolean {
-  const borrower = readLent(call.settings, username)?.loan;
+  const borrower = readLent(call.cachedStorage, username)?.loan;
   if (isOpen || !borrower) return isOpen;
   const { entityId, tokenDigest } = borrowerOf(call);
   if (entityId !== "") return borrower.entityId === entityId;

@@ -3,11 +3,11 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { setPassword } from "#sdk/framework/directory/password.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, ownerOf } from "../ldap-mount.ts";
 
 export interface Borrower {
@@ -31,8 +31,8 @@ export function lentKey(username: string): string {
   return `lent-account/${encodeURIComponent(username)}`;
 }
 
-export function readLent(settings: ReadView, username: string): LentAccountRecord | undefined {
-  return settings.read(lentAccountRecord, lentKey(username));
+export function readLent(cachedStorage: ReadStorageView, username: string): LentAccountRecord | undefined {
+  return cachedStorage.read(lentAccountRecord, lentKey(username));
 }
 
 export function digestOf(value: Secret): string {
@@ -42,23 +42,23 @@ export function digestOf(value: Secret): string {
 export const lentCredential = defineCredential<LdapMount>({
   name: LENT,
   isLeased: true,
-  async apply(mount, username, { next }, act) {
-    if (!next) throw new RefusedAct("refused", "there is no new password");
-    await mount.withDirectory(act, async (directory, config) => {
-      const { settings } = act;
+  async apply(mount, username, { next }, externalCall) {
+    if (!next) throw new RejectedCallError("refused", "there is no new password");
+    await mount.withDirectory(externalCall, async (directory, config) => {
+      const { cachedStorage } = externalCall;
       const dn = await findAccount(
         directory,
-        { settings, config },
+        { cachedStorage, config },
         { username },
-        ownerOf(settings, username),
+        ownerOf(cachedStorage, username),
       );
       await setPassword(directory, dn, utf8Text(next.reveal()), config.directory);
     });
   },
-  makeNext: (mount, _username, { settings }) => Secret.ofText(mount.newPassword(settings)),
+  makeNext: (mount, _username, { cachedStorage }) => Secret.ofText(mount.newPassword(cachedStorage)),
   /** At once, while somebody knows the password who has no right to it any more. */
-  nextChange(_mount, username, { settings, current }) {
-    const account = readLent(settings, username);
+  nextChange(_mount, username, { cachedStorage, current }) {
+    const account = readLent(cachedStorage, username);
     if (!account || account.loan) return undefined;
     const isKnown =
       account.knownDigest === "" ? isUnset(current) : current && digestOf(current) === account.knownDigest;
@@ -72,11 +72,11 @@ function isUnset(current: Secret | undefined): boolean {
 
 export const loan = defineStoredSecret<LdapMount>({
   name: "loan",
-  revoke(_mount, { username, id }, { settings, credentials }) {
-    const account = readLent(settings, String(username));
+  revoke(_mount, { username, id }, { cachedStorage, credentials }) {
+    const account = readLent(cachedStorage, String(username));
     // It may have been returned, and lent to somebody else.
     if (account?.loan?.id !== id || !account) return;
-    settings.write(lentAccountRecord, lentKey(String(username)), { knownDigest: account.knownDigest });
+    cachedStorage.write(lentAccountRecord, lentKey(String(username)), { knownDigest: account.knownDigest });
     credentials.reschedule(LENT, String(username));
   },
 });

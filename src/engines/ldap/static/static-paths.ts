@@ -1,7 +1,7 @@
 // ldap/static-role/:name, static-cred/:name and rotate-role/:name
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
 import { setPassword } from "#sdk/framework/directory/password.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
@@ -13,14 +13,14 @@ import {
   type RotationSchedule,
   withRotationFields,
 } from "#sdk/framework/rotation-schedule.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
 import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, namesBelow, release, requireConfig, take } from "../ldap-mount.ts";
 
 const nameFields = { name: text("Name of the role.") };
@@ -48,25 +48,31 @@ const staticRoleRecord = jsonRecord<StaticRoleRecord>("ldap-static-role", 1);
 const STATIC_ROLES = "static-role/";
 export const STATIC = "static";
 
-function readStaticRole(settings: ReadView, name: string): StaticRoleRecord | undefined {
-  return settings.read(staticRoleRecord, STATIC_ROLES + name);
+function readStaticRole(cachedStorage: ReadStorageView, name: string): StaticRoleRecord | undefined {
+  return cachedStorage.read(staticRoleRecord, STATIC_ROLES + name);
 }
 
 export const staticCredential = defineCredential<LdapMount>({
   name: STATIC,
   describedAt: (name) => [`static-role/${name}`, `static-cred/${name}`],
   event: (name) => ({ type: "ldap/rotate", path: `rotate-role/${name}`, dataPath: `static-cred/${name}` }),
-  async apply(mount, name, { next }, act) {
-    const role = readStaticRole(act.settings, name);
-    if (!role || !next) throw new RefusedAct("refused", `there is no static role ${JSON.stringify(name)}`);
-    await mount.withDirectory(act, async (directory, config) => {
-      const dn = await findAccount(directory, { settings: act.settings, config }, role, STATIC_ROLES + name);
+  async apply(mount, name, { next }, externalCall) {
+    const role = readStaticRole(externalCall.cachedStorage, name);
+    if (!role || !next)
+      throw new RejectedCallError("refused", `there is no static role ${JSON.stringify(name)}`);
+    await mount.withDirectory(externalCall, async (directory, config) => {
+      const dn = await findAccount(
+        directory,
+        { cachedStorage: externalCall.cachedStorage, config },
+        role,
+        STATIC_ROLES + name,
+      );
       await setPassword(directory, dn, utf8Text(next.reveal()), config.directory);
     });
   },
-  makeNext: (mount, _name, { settings }) => Secret.ofText(mount.newPassword(settings)),
-  nextChange(_mount, name, { settings, changedAtWallMs, wallMs }) {
-    const role = readStaticRole(settings, name);
+  makeNext: (mount, _name, { cachedStorage }) => Secret.ofText(mount.newPassword(cachedStorage)),
+  nextChange(_mount, name, { cachedStorage, changedAtWallMs, wallMs }) {
+    const role = readStaticRole(cachedStorage, name);
     return role && nextRotationMs(role.rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
   },
 });
@@ -76,7 +82,7 @@ export const staticPaths = [
     pattern: "static-role/:name*",
     takesBounds: true,
     summary: "Manage a static role: an account whose password is rotated automatically.",
-    exists: (_mount, { settings, fields: { name = "" } }) => settings.has(STATIC_ROLES + name),
+    exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(STATIC_ROLES + name),
     operations: {
       list: reads((_mount, call) => namesBelow(STATIC_ROLES, call), { summary: "List roles." }),
       read: reads(showRole, { summary: "Read a static role, without its password." }),
@@ -102,9 +108,9 @@ export const staticPaths = [
       update: changesCredential<LdapMount, typeof nameFields>(
         staticCredential,
         {
-          prepare(mount, { settings, fields: { name = "" } }) {
-            if (!readStaticRole(settings, name)) refuse(`role doesn't exist: ${name}`);
-            return changeOf(mount, name, settings);
+          prepare(mount, { cachedStorage, fields: { name = "" } }) {
+            if (!readStaticRole(cachedStorage, name)) throwInvalidRequest(`role doesn't exist: ${name}`);
+            return changeOf(mount, name, cachedStorage);
           },
         },
         { summary: "Rotate the password now." },
@@ -115,9 +121,9 @@ export const staticPaths = [
 
 function showRole(
   _mount: LdapMount,
-  { settings, credentials, fields: { name = "" } }: ReadCall<RoleFields>,
-): Reply | undefined {
-  const role = readStaticRole(settings, name);
+  { cachedStorage, credentials, fields: { name = "" } }: ReadCall<RoleFields>,
+): Response | undefined {
+  const role = readStaticRole(cachedStorage, name);
   if (!role) return undefined;
   const { current, changedAtWallMs = 0 } = credentials.find(STATIC, name) ?? {};
   const isKnown = current !== undefined && current.reveal().length > 0;
@@ -136,30 +142,34 @@ function timeOf(wallMs: number): string {
 
 /** Only a new role changes the password. */
 function saveRole(mount: LdapMount, call: WriteCall<RoleFields>): CredentialChange | undefined {
-  const { settings, credentials, fields: sent } = call;
+  const { cachedStorage, credentials, fields: sent } = call;
   const { name = "" } = sent;
-  if (name === "") refuse("missing role name");
-  const before = readStaticRole(settings, name);
+  if (name === "") throwInvalidRequest("missing role name");
+  const before = readStaticRole(cachedStorage, name);
   const username = sent.username ?? before?.username ?? "";
-  if (username === "") refuse("username is a required field to manage a static account");
-  if (before && before.username !== username) refuse("cannot update static account username");
+  if (username === "") throwInvalidRequest("username is a required field to manage a static account");
+  if (before && before.username !== username) throwInvalidRequest("cannot update static account username");
   const dn = sent.dn ?? before?.dn ?? "";
-  if (before && before.dn !== dn) refuse("cannot update static account distinguished name (dn)");
+  if (before && before.dn !== dn) throwInvalidRequest("cannot update static account distinguished name (dn)");
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
   if (rotation.periodSeconds === 0 && rotation.cron === "")
-    refuse("rotation_period or rotation_schedule is required to create static accounts");
+    throwInvalidRequest("rotation_period or rotation_schedule is required to create static accounts");
   // In earlier releases a role's dn could change to somebody else's account: only a new role takes it.
-  take(settings, { username, ...(!before && { dn }) }, STATIC_ROLES + name);
-  settings.write(staticRoleRecord, STATIC_ROLES + name, { username, dn, rotation });
+  take(cachedStorage, { username, ...(!before && { dn }) }, STATIC_ROLES + name);
+  cachedStorage.write(staticRoleRecord, STATIC_ROLES + name, { username, dn, rotation });
   if (before) credentials.reschedule(STATIC, name);
-  else if (sent.skip_import_rotation ?? requireConfig(settings).skipsImportRotation) {
+  else if (sent.skip_import_rotation ?? requireConfig(cachedStorage).skipsImportRotation) {
     credentials.put(STATIC, name, { connection: DIRECTORY, value: Secret.ofText("") });
-  } else return changeOf(mount, name, settings);
+  } else return changeOf(mount, name, cachedStorage);
   return undefined;
 }
 
-function changeOf(mount: LdapMount, name: string, settings: ReadCall["settings"]): CredentialChange {
-  return { name, connection: DIRECTORY, next: Secret.ofText(mount.newPassword(settings)) };
+function changeOf(
+  mount: LdapMount,
+  name: string,
+  cachedStorage: ReadCall["cachedStorage"],
+): CredentialChange {
+  return { name, connection: DIRECTORY, next: Secret.ofText(mount.newPassword(cachedStorage)) };
 }
 
 function deleteRole(mount: LdapMount, call: WriteCall<typeof nameFields>): undefined {
@@ -170,20 +180,20 @@ function deleteRole(mount: LdapMount, call: WriteCall<typeof nameFields>): undef
 
 function forgetRole(
   _mount: LdapMount,
-  { settings, credentials, fields: { name = "" } }: WriteCall<typeof nameFields>,
+  { cachedStorage, credentials, fields: { name = "" } }: WriteCall<typeof nameFields>,
 ): undefined {
-  const role = readStaticRole(settings, name);
-  if (role) release(settings, role, STATIC_ROLES + name);
-  settings.delete(STATIC_ROLES + name);
+  const role = readStaticRole(cachedStorage, name);
+  if (role) release(cachedStorage, role, STATIC_ROLES + name);
+  cachedStorage.delete(STATIC_ROLES + name);
   credentials.delete(STATIC, name);
 }
 
 function showCredential(
   { context }: LdapMount,
-  { settings, credentials, fields: { name = "" } }: ReadCall<typeof nameFields>,
-): Reply {
-  const role = readStaticRole(settings, name);
-  if (!role) refuse(`unknown role: ${name}`);
+  { cachedStorage, credentials, fields: { name = "" } }: ReadCall<typeof nameFields>,
+): Response {
+  const role = readStaticRole(cachedStorage, name);
+  if (!role) throwInvalidRequest(`unknown role: ${name}`);
   const {
     current,
     previous,

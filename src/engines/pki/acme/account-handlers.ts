@@ -14,8 +14,8 @@ import { useBinding } from "./external-binding.ts";
 import { findOrder, hasProven, issuedTo, listOrders, namesIn, statusOf } from "./orders.ts";
 import { AcmeProblem } from "./problem.ts";
 import {
-  type AcmeAnswer,
   type AcmeCall,
+  type AcmeResponse,
   accountOf,
   headerOf,
   type JwsValues,
@@ -27,7 +27,7 @@ import {
 const MAX_CONTACTS = 10;
 const MAX_LISTED = 100;
 
-function shown({ directory }: AcmeCall, account: Account, status: number): AcmeAnswer {
+function shown({ directory }: AcmeCall, account: Account, status: number): AcmeResponse {
   const place = `account/${account.id}`;
   const body = {
     status: account.status,
@@ -38,7 +38,7 @@ function shown({ directory }: AcmeCall, account: Account, status: number): AcmeA
   return { status, body, location: place };
 }
 
-export async function newAccount(call: AcmeCall): Promise<AcmeAnswer> {
+export async function newAccount(call: AcmeCall): Promise<AcmeResponse> {
   const { storage, directory, signed, nowMs } = call;
   const payload = signed.payload ?? {};
   if (signed.account)
@@ -85,7 +85,7 @@ function contactsOf(value: JsonValue): readonly string[] {
   );
 }
 
-export function changeAccount(call: AcmeCall): AcmeAnswer {
+export function changeAccount(call: AcmeCall): AcmeResponse {
   const account = ownAccount(call);
   const { payload } = call.signed;
   if (!payload) return shown(call, account, 200);
@@ -106,7 +106,7 @@ function ownAccount(call: AcmeCall): Account {
   throw new AcmeProblem("unauthorized", "the request is signed by a different account");
 }
 
-export async function listOwnOrders(call: AcmeCall): Promise<AcmeAnswer> {
+export async function listOwnOrders(call: AcmeCall): Promise<AcmeResponse> {
   const { storage, nowMs } = call;
   const account = accountOf(call).id;
   const ids = (await listOrders(storage, account, MAX_LISTED)).filter((id) => {
@@ -117,7 +117,7 @@ export async function listOwnOrders(call: AcmeCall): Promise<AcmeAnswer> {
 }
 
 /** The new key signs that it takes the account over from the old one (RFC 8555 §7.3.5). */
-export async function changeAccountKey(call: AcmeCall): Promise<AcmeAnswer> {
+export async function changeAccountKey(call: AcmeCall): Promise<AcmeResponse> {
   const { storage, directory, signed } = call;
   const account = accountOf(call);
   const inner = (signed.payload ?? {}) as JwsValues;
@@ -140,7 +140,7 @@ export async function changeAccountKey(call: AcmeCall): Promise<AcmeAnswer> {
 const REASONS: readonly unknown[] = [undefined, 0, 1, 3, 4, 5, 9];
 
 /** By the account that got it, by one that has proven all of its names, or by whoever has its key. */
-export async function revokeByClient(call: AcmeCall): Promise<AcmeAnswer> {
+export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
   const { signed, mount, storage, nowMs } = call;
   const { certificate: text, reason } = signed.payload ?? {};
   if (!REASONS.includes(reason))
@@ -157,7 +157,7 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeAnswer> {
     throw new AcmeProblem("unauthorized", "neither the account nor the key belongs to the certificate");
   if (findRevocation(storage, certificate.serialNumber))
     throw new AcmeProblem("alreadyRevoked", "the certificate is already revoked");
-  await parsedIssuers(call.settings);
+  await parsedIssuers(call.cachedStorage);
   try {
     revokeCertificate(mount, call, { certificate, reason: Number(reason ?? 0) });
   } catch (error) {

@@ -1,5 +1,5 @@
 // config/acme: whether clients of ACME get certificates, and of which kinds.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
@@ -8,7 +8,7 @@ import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { clusterOf } from "../issuers/authority-urls.ts";
 import { findIssuer } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
@@ -62,23 +62,23 @@ export const acmeConfigPath = definePath<PkiMount>()(fields, {
   takesBounds: true,
   summary: "ACME configuration.",
   operations: {
-    read: reads((_mount, { settings, warn }) => {
-      if (clusterOf(settings).path === "") warn("ACME requires path to be set in config/cluster");
-      return { data: { ...acmeConfigOf(settings) } };
+    read: reads((_mount, { cachedStorage, warn }) => {
+      if (clusterOf(cachedStorage).path === "") warn("ACME requires path to be set in config/cluster");
+      return { data: { ...acmeConfigOf(cachedStorage) } };
     }),
     update: writes((_mount, call) => configure(call)),
   },
 });
 
-export function acmeConfigOf(settings: ReadView): AcmeConfig {
-  return settings.read(configRecord, KEY) ?? DEFAULT;
+export function acmeConfigOf(cachedStorage: ReadStorageView): AcmeConfig {
+  return cachedStorage.read(configRecord, KEY) ?? DEFAULT;
 }
 
-function configure({ settings, fields: given, warn }: WriteCall<typeof fields>) {
-  const config: AcmeConfig = { ...acmeConfigOf(settings), ...given };
+function configure({ cachedStorage, fields: given, warn }: WriteCall<typeof fields>) {
+  const config: AcmeConfig = { ...acmeConfigOf(cachedStorage), ...given };
   requireValid(config);
-  requireKnownNames(settings, given);
-  if (config.enabled && clusterOf(settings).path === "") {
+  requireKnownNames(cachedStorage, given);
+  if (config.enabled && clusterOf(cachedStorage).path === "") {
     warn(
       "ACME is unavailable until config/cluster has a path: the URL of this mount, like " +
         "https://vault.example.org/v1/pki",
@@ -86,8 +86,8 @@ function configure({ settings, fields: given, warn }: WriteCall<typeof fields>) 
   }
   parseCidrs("challenge_permitted_ip_ranges", config.challenge_permitted_ip_ranges);
   parseCidrs("challenge_excluded_ip_ranges", config.challenge_excluded_ip_ranges);
-  settings.write(configRecord, KEY, config);
-  if (nonceKey(settings) === undefined) writeNonceKey(settings);
+  cachedStorage.write(configRecord, KEY, config);
+  if (nonceKey(cachedStorage) === undefined) writeNonceKey(cachedStorage);
   return { data: { ...config } };
 }
 
@@ -97,39 +97,40 @@ function requireValid({
   dns_resolver: resolver,
   max_ttl,
 }: AcmeConfig): void {
-  if (max_ttl < 1) refuse("max_ttl must be greater than zero");
-  if (!EAB_POLICIES.includes(eab_policy)) refuse(`eab_policy must be one of ${EAB_POLICIES.join(", ")}`);
+  if (max_ttl < 1) throwInvalidRequest("max_ttl must be greater than zero");
+  if (!EAB_POLICIES.includes(eab_policy))
+    throwInvalidRequest(`eab_policy must be one of ${EAB_POLICIES.join(", ")}`);
   if (policy.startsWith("external-policy"))
-    refuse("default_directory_policy: external-policy is not supported");
+    throwInvalidRequest("default_directory_policy: external-policy is not supported");
   if (!/^(?:sign-verbatim|forbid|role:\w[\w.-]*)$/.test(policy))
-    refuse("default_directory_policy must be sign-verbatim, forbid or role:<name>");
+    throwInvalidRequest("default_directory_policy must be sign-verbatim, forbid or role:<name>");
   if (resolver !== "" && !/^(?:[\d.]+|\[[\da-f:.]+\]):\d{1,5}$/i.test(resolver))
-    refuse("dns_resolver must be an address and a port, like 10.0.0.2:53");
+    throwInvalidRequest("dns_resolver must be an address and a port, like 10.0.0.2:53");
 }
 
 /** A name that was misspelt would close the directories without a word. */
-function requireKnownNames(settings: ReadView, given: Partial<AcmeConfig>): void {
+function requireKnownNames(cachedStorage: ReadStorageView, given: Partial<AcmeConfig>): void {
   const {
     allowed_roles: roles = [],
     allowed_issuers: issuers = [],
     default_directory_policy: policy = "",
   } = given;
   const prefix = "role:";
-  if (roles.some((role) => role !== "*" && !storedRoles.has(settings, role)))
-    refuse("allowed_roles names a role that does not exist");
-  if (policy.startsWith(prefix) && !storedRoles.has(settings, policy.slice(prefix.length)))
-    refuse("default_directory_policy names a role that does not exist");
-  if (issuers.some((issuer) => issuer !== "*" && !findIssuer(settings, issuer)))
-    refuse("allowed_issuers names an issuer that does not exist");
+  if (roles.some((role) => role !== "*" && !storedRoles.has(cachedStorage, role)))
+    throwInvalidRequest("allowed_roles names a role that does not exist");
+  if (policy.startsWith(prefix) && !storedRoles.has(cachedStorage, policy.slice(prefix.length)))
+    throwInvalidRequest("default_directory_policy names a role that does not exist");
+  if (issuers.some((issuer) => issuer !== "*" && !findIssuer(cachedStorage, issuer)))
+    throwInvalidRequest("allowed_issuers names an issuer that does not exist");
 }
 
 const NONCE_KEY = "acme/nonce-key";
 
-export function nonceKey(settings: ReadView): Uint8Array | undefined {
-  const record = settings.read(nonceKeyRecord, NONCE_KEY);
+export function nonceKey(cachedStorage: ReadStorageView): Uint8Array | undefined {
+  const record = cachedStorage.read(nonceKeyRecord, NONCE_KEY);
   return record && Uint8Array.fromHex(record.key);
 }
 
-function writeNonceKey(settings: View): void {
-  settings.write(nonceKeyRecord, NONCE_KEY, { key: secureRandom.bytes(32).toHex() });
+function writeNonceKey(cachedStorage: StorageView): void {
+  cachedStorage.write(nonceKeyRecord, NONCE_KEY, { key: secureRandom.bytes(32).toHex() });
 }

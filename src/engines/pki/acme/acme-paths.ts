@@ -6,7 +6,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import {
   changeAccount,
@@ -19,9 +19,9 @@ import { answerChallenge, showAuthorization } from "./authorization-handlers.ts"
 import { type Directory, directoryFields, directoryOf, PREFIXES } from "./directory.ts";
 import { newNonce } from "./nonces.ts";
 import { finalizeOrder, newOrder, showCertificate, showOrder } from "./order-handlers.ts";
-import { AcmeProblem, problemReply } from "./problem.ts";
+import { AcmeProblem, problemResponse } from "./problem.ts";
 import { renewalInfo } from "./renewal.ts";
-import { type AcmeAnswer, type AcmeHandler, jwsFields, verifiedRequest } from "./signed-request.ts";
+import { type AcmeHandler, type AcmeResponse, jwsFields, verifiedRequest } from "./signed-request.ts";
 
 const HANDLERS: readonly (readonly [path: string, summary: string, handler: AcmeHandler])[] = [
   ["new-account", "Register an ACME account.", newAccount],
@@ -55,12 +55,12 @@ function fieldsOf<F extends Fields>(prefix: string, others: F): DirectoryFields 
 const HEADERS = ["Replay-Nonce", "Location", "Link", "Retry-After", "Cache-Control"];
 
 /** They are read without a signature, and with one (RFC 8555 §6.3). */
-const OPEN_HANDLERS: readonly (readonly [path: string, summary: string, answer: OpenHandler])[] = [
+const OPEN_HANDLERS: readonly (readonly [path: string, summary: string, handler: OpenHandler])[] = [
   ["directory", "The ACME directory.", showDirectory],
   // RFC 8555 §7.2.
   ["new-nonce", "A nonce for the next request.", (_directory, isHead) => ({ status: isHead ? 200 : 204 })],
 ];
-type OpenHandler = (directory: Directory, isHead: boolean) => AcmeAnswer;
+type OpenHandler = (directory: Directory, isHead: boolean) => AcmeResponse;
 
 export const acmePaths = PREFIXES.flatMap((prefix) => [
   ...OPEN_HANDLERS.map(([path, summary, handler]) =>
@@ -68,12 +68,12 @@ export const acmePaths = PREFIXES.flatMap((prefix) => [
       pattern: `${prefix}/${path}`,
       access: "none",
       isRepeatable: true,
-      answersHead: true,
-      answerHeaders: HEADERS,
+      supportsHead: true,
+      responseHeaders: HEADERS,
       summary,
       operations: {
         read: reads((_mount, call) =>
-          answered(call, (directory) => handler(directory, call.request.isHead === true)),
+          responded(call, (directory) => handler(directory, call.request.isHead === true)),
         ),
         update: writes((mount, call) =>
           handleSigned(mount, call, ({ directory }) => handler(directory, false)),
@@ -85,11 +85,11 @@ export const acmePaths = PREFIXES.flatMap((prefix) => [
     pattern: `${prefix}/renewal-info/:cert_id*`,
     access: "none",
     isRepeatable: true,
-    answerHeaders: HEADERS,
+    responseHeaders: HEADERS,
     summary: "When to renew a certificate.",
     operations: {
       read: reads((_mount, call) =>
-        answered(call, () => renewalInfo(call.storage, call.fields.cert_id ?? "")),
+        responded(call, () => renewalInfo(call.storage, call.fields.cert_id ?? "")),
       ),
     },
   }),
@@ -98,7 +98,7 @@ export const acmePaths = PREFIXES.flatMap((prefix) => [
       pattern: `${prefix}/${path}`,
       access: "none",
       isRepeatable: true,
-      answerHeaders: HEADERS,
+      responseHeaders: HEADERS,
       summary,
       operations: {
         update: writes((mount, call) => handleSigned(mount, call, handler)),
@@ -107,7 +107,7 @@ export const acmePaths = PREFIXES.flatMap((prefix) => [
   ),
 ]);
 
-function showDirectory({ url, config }: Directory): AcmeAnswer {
+function showDirectory({ url, config }: Directory): AcmeResponse {
   return {
     body: {
       newNonce: `${url}/new-nonce`,
@@ -123,30 +123,30 @@ function showDirectory({ url, config }: Directory): AcmeAnswer {
 
 type AnyCall = ReadCall<DirectoryFields>;
 
-async function answered(
+async function responded(
   call: AnyCall,
-  answer: (directory: Directory) => AcmeAnswer | Promise<AcmeAnswer>,
-): Promise<Reply> {
-  const nonce = newNonce(call.settings, call.nowMs);
+  respond: (directory: Directory) => AcmeResponse | Promise<AcmeResponse>,
+): Promise<Response> {
+  const nonce = newNonce(call.cachedStorage, call.nowMs);
   let headers: Readonly<Record<string, string>> = {
     "Cache-Control": "no-store",
     ...(nonce !== "" && { "Replay-Nonce": nonce }),
   };
   try {
-    const directory = directoryOf(call.settings, call.fields);
+    const directory = directoryOf(call.cachedStorage, call.fields);
     headers = { ...headers, Link: `<${directory.url}/directory>;rel="index"` };
-    return replyOf(directory, await answer(directory), headers);
+    return responseOf(directory, await respond(directory), headers);
   } catch (error) {
-    if (error instanceof AcmeProblem) return problemReply(error, headers);
+    if (error instanceof AcmeProblem) return problemResponse(error, headers);
     throw error;
   }
 }
 
-function replyOf(
+function responseOf(
   { url }: Directory,
-  { status = 200, body, pem, location, up, headers = {} }: AcmeAnswer,
+  { status = 200, body, pem, location, up, headers = {} }: AcmeResponse,
   common: Readonly<Record<string, string>>,
-): Reply {
+): Response {
   const all = {
     ...common,
     ...headers,
@@ -158,14 +158,18 @@ function replyOf(
   return { status, headers: all, raw: { contentType, body: utf8(text) } };
 }
 
-function handleSigned(mount: PkiMount, call: WriteCall<RequestFields>, handler: AcmeHandler): Promise<Reply> {
-  const { settings, storage, nowMs, fields, request, warn } = call;
-  return answered(call, async (directory) => {
+function handleSigned(
+  mount: PkiMount,
+  call: WriteCall<RequestFields>,
+  handler: AcmeHandler,
+): Promise<Response> {
+  const { cachedStorage, storage, nowMs, fields, request, warn } = call;
+  return responded(call, async (directory) => {
     const relative = request.path.slice(
       request.path.indexOf(`${directory.name}/`) + directory.name.length + 1,
     );
     const url = `${directory.url}/${relative}`;
-    const signed = await verifiedRequest({ settings, storage, nowMs, directory, url }, fields);
-    return handler({ mount, settings, storage, nowMs, warn, directory, signed, names: fields });
+    const signed = await verifiedRequest({ cachedStorage, storage, nowMs, directory, url }, fields);
+    return handler({ mount, cachedStorage, storage, nowMs, warn, directory, signed, names: fields });
   });
 }

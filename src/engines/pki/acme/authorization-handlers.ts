@@ -9,7 +9,7 @@ import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
 import { addressBytes, addressText } from "#lib/crypto/x509/ip-address.ts";
-import { type HostProof, OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError, type HostProof } from "#sdk/logical/egress.ts";
 import type { Account } from "./accounts.ts";
 import {
   type Authorization,
@@ -19,7 +19,7 @@ import {
   writeAuthorization,
 } from "./orders.ts";
 import { AcmeProblem, type ProblemType } from "./problem.ts";
-import { type AcmeAnswer, type AcmeCall, accountOf } from "./signed-request.ts";
+import { type AcmeCall, type AcmeResponse, accountOf } from "./signed-request.ts";
 
 const MAX_TRIES = 5;
 /** Between two tries; clients ask more often. */
@@ -32,7 +32,7 @@ function ownAuthorization(call: AcmeCall): Authorization {
   throw new AcmeProblem("malformed", "the account has no such authorization, or it has expired", 404);
 }
 
-export async function showAuthorization(call: AcmeCall): Promise<AcmeAnswer> {
+export async function showAuthorization(call: AcmeCall): Promise<AcmeResponse> {
   const before = ownAuthorization(call);
   const { payload } = call.signed;
   if (payload?.status === "deactivated") {
@@ -44,7 +44,7 @@ export async function showAuthorization(call: AcmeCall): Promise<AcmeAnswer> {
   return { body: described(call, after), headers: laterThan(after) };
 }
 
-export async function answerChallenge(call: AcmeCall): Promise<AcmeAnswer> {
+export async function answerChallenge(call: AcmeCall): Promise<AcmeResponse> {
   const { signed, names, storage } = call;
   const before = ownAuthorization(call);
   const wanted = before.challenges.find(({ type }) => type === names.challenge_type);
@@ -131,7 +131,7 @@ async function proveName(
   const expected = `${token}.${thumbprintOf(jwk)}`;
   const { config } = directory;
   try {
-    const found = await mount.outside.readProof(proofFor(type, token, identifier), {
+    const found = await mount.egress.readProof(proofFor(type, token, identifier), {
       dnsResolver: config.dns_resolver,
       permittedNetworks: config.challenge_permitted_ip_ranges,
       excludedNetworks: config.challenge_excluded_ip_ranges,
@@ -141,7 +141,7 @@ async function proveName(
       ? undefined
       : new AcmeProblem("incorrectResponse", `${identifier.value} returned an unexpected value`);
   } catch (error) {
-    if (!(error instanceof OutsideError)) throw error;
+    if (!(error instanceof EgressError)) throw error;
     return new AcmeProblem(problemOf(error, type), error.message);
   }
 }
@@ -203,7 +203,7 @@ function isProvingCertificate({ type, value }: Identifier, der: Uint8Array, expe
   }
 }
 
-function problemOf({ failure }: OutsideError, type: Challenge["type"]): ProblemType {
+function problemOf({ failure }: EgressError, type: Challenge["type"]): ProblemType {
   if (failure === "forbidden") return "rejectedIdentifier";
   if (type === "dns-01") return "dns";
   if (failure === "unusable answer") return type === "tls-alpn-01" ? "tls" : "incorrectResponse";

@@ -1,7 +1,7 @@
 // The four directories of ACME: of the mount, a role, an issuer, and both. They differ in who signs what.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { clusterOf } from "../issuers/authority-urls.ts";
 import { findIssuer, type Issuer } from "../issuers/stored-issuers.ts";
 import { FREE_ROLE, type Role, storedRoles } from "../roles/role.ts";
@@ -48,15 +48,15 @@ export function directoryName({ issuer_ref: issuer, role }: DirectoryNames): str
 }
 
 /** @throws AcmeProblem when there is no such directory */
-export function directoryOf(settings: ReadView, names: DirectoryNames): Directory {
-  const config = acmeConfigOf(settings);
-  const { path } = clusterOf(settings);
+export function directoryOf(cachedStorage: ReadStorageView, names: DirectoryNames): Directory {
+  const config = acmeConfigOf(cachedStorage);
+  const { path } = clusterOf(cachedStorage);
   if (!config.enabled || path === "")
     throw new AcmeProblem("malformed", "ACME is not enabled: see config/acme", 404);
   const roleName = names.role ?? defaultRole(config);
-  const role = roleFor(settings, config, roleName);
+  const role = roleFor(cachedStorage, config, roleName);
   const reference = names.issuer_ref ?? role.issuer_ref;
-  const issuer = findIssuer(settings, reference);
+  const issuer = findIssuer(cachedStorage, reference);
   const isAllowed = [reference, issuer?.id, issuer?.name, "*"].some(
     (one) => one && config.allowed_issuers.includes(one),
   );
@@ -72,10 +72,10 @@ function defaultRole({ default_directory_policy: policy }: AcmeConfig): string {
   throw new AcmeProblem("malformed", "this directory is closed: default_directory_policy = forbid", 404);
 }
 
-function roleFor(settings: ReadView, config: AcmeConfig, name: string): Role {
+function roleFor(cachedStorage: ReadStorageView, config: AcmeConfig, name: string): Role {
   const isAllowed =
     config.allowed_roles.includes("*") || (name !== "" && config.allowed_roles.includes(name));
-  const role = name === "" ? FREE_ROLE : storedRoles.find(settings, name);
+  const role = name === "" ? FREE_ROLE : storedRoles.find(cachedStorage, name);
   if (!role || !isAllowed)
     throw new AcmeProblem("malformed", "the role is unknown or not in allowed_roles", 404);
   // The client has proven that it controls the name of a server, so the certificate is for servers only.

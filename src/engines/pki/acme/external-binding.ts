@@ -7,8 +7,8 @@ import { listFields } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { type Directory, directoryFields, directoryName, PREFIXES } from "./directory.ts";
 import { AcmeProblem } from "./problem.ts";
@@ -72,7 +72,7 @@ export function keyText([first = 0, ...rest]: Uint8Array): string {
 function makeBinding(
   mount: PkiMount,
   { storage, fields, nowMs }: WriteCall<ReturnType<typeof directoryFields>>,
-): Reply {
+): Response {
   const id = randomUuid();
   const binding: Binding = {
     key: keyText(mount.random.bytes(32)),
@@ -83,13 +83,13 @@ function makeBinding(
   return { data: { id, key: binding.key, ...described(binding) } };
 }
 
-export function writeBinding(storage: View, id: string, binding: Binding): void {
+export function writeBinding(storage: StorageView, id: string, binding: Binding): void {
   storage.write(bindingRecord, FOLDER + id, binding);
 }
 
 /** The id of the binding, which is used up. @throws AcmeProblem */
 export async function useBinding(
-  storage: View,
+  storage: StorageView,
   directory: Directory,
   given: JsonObject,
   key: Jwk,

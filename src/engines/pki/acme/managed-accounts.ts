@@ -1,12 +1,12 @@
 // acme/mgmt/account/keyid: the accounts of ACME for operators, who may shut one out.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { type Account, accountById, listAccounts, writeAccount } from "./accounts.ts";
@@ -43,10 +43,10 @@ export const managedAccountPaths = [
 function requireAccount({ storage, fields }: Pick<Call, "storage" | "fields">): Account {
   const { keyid = "" } = fields;
   const account = /^[\w-]{1,64}$/.test(keyid) ? accountById(storage, keyid) : undefined;
-  return account ?? refuse("there is no ACME account with this ID");
+  return account ?? throwInvalidRequest("there is no ACME account with this ID");
 }
 
-async function showAccount(_mount: PkiMount, call: Call): Promise<Reply> {
+async function showAccount(_mount: PkiMount, call: Call): Promise<Response> {
   const { storage, nowMs } = call;
   const account = requireAccount(call);
   const ids = await listOrders(storage, account.id, MAX_ORDERS);
@@ -57,13 +57,13 @@ async function showAccount(_mount: PkiMount, call: Call): Promise<Reply> {
   return { data: { ...describeAccount(account), orders } };
 }
 
-function changeStatus(_mount: PkiMount, call: WriteCall<typeof FIELDS>): Reply {
+function changeStatus(_mount: PkiMount, call: WriteCall<typeof FIELDS>): Response {
   const { storage, fields, nowMs } = call;
   const { status } = fields;
   const account = requireAccount(call);
-  if (status !== "valid" && status !== "revoked") refuse("status must be valid or revoked");
+  if (status !== "valid" && status !== "revoked") throwInvalidRequest("status must be valid or revoked");
   if (account.status === "deactivated")
-    refuse("the account's owner has deactivated it; this cannot be undone");
+    throwInvalidRequest("the account's owner has deactivated it; this cannot be undone");
   const { revokedMs: _, ...rest } = account;
   const changed: Account = { ...rest, status, ...(status === "revoked" && { revokedMs: nowMs }) };
   writeAccount(storage, changed);

@@ -5,7 +5,7 @@ import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { nonceKey } from "./acme-config.ts";
 
 const FOLDER = "acme/nonce/";
@@ -17,8 +17,8 @@ const PART = 500;
 const usedRecord = jsonRecord<Record<string, never>>("pki-acme-nonce", 1);
 
 /** @param nowMs log time, as below. "": ACME was never configured */
-export function newNonce(settings: ReadView, nowMs: number): string {
-  const key = nonceKey(settings);
+export function newNonce(cachedStorage: ReadStorageView, nowMs: number): string {
+  const key = nonceKey(cachedStorage);
   if (!key) return "";
   const text = `${timeText(nowMs)}${secureRandom.bytes(RANDOM_BYTES).toHex()}`;
   return `${text}${codeOf(key, text)}`;
@@ -36,8 +36,13 @@ function codeOf(key: Uint8Array, text: string): string {
 }
 
 /** @returns whether the nonce was good. From then on it is not. */
-export function useNonce(settings: ReadView, storage: View, nonce: string, nowMs: number): boolean {
-  const key = nonceKey(settings);
+export function useNonce(
+  cachedStorage: ReadStorageView,
+  storage: StorageView,
+  nonce: string,
+  nowMs: number,
+): boolean {
+  const key = nonceKey(cachedStorage);
   const text = nonce.slice(0, TIME_DIGITS + 2 * RANDOM_BYTES);
   if (!key || !/^[0-9a-f]+$/.test(nonce) || !equalSecrets(codeOf(key, text), nonce.slice(text.length)))
     return false;
@@ -48,7 +53,7 @@ export function useNonce(settings: ReadView, storage: View, nonce: string, nowMs
 }
 
 /** @returns whether there may be more */
-export async function forgetNonces(storage: View, nowMs: number): Promise<boolean> {
+export async function forgetNonces(storage: StorageView, nowMs: number): Promise<boolean> {
   const oldest = timeText(nowMs - LIFE_MS);
   const names = await storage.list(FOLDER, { limit: PART });
   const old = names.filter((name) => name < oldest);

@@ -35,13 +35,13 @@ import {
 } from "./orders.ts";
 import { AcmeProblem } from "./problem.ts";
 import { noteReplaced, replacedBy } from "./renewal.ts";
-import { type AcmeAnswer, type AcmeCall, accountOf } from "./signed-request.ts";
+import { type AcmeCall, type AcmeResponse, accountOf } from "./signed-request.ts";
 
 const DAY_MS = 86_400_000;
 const MAX_IDENTIFIERS = 100;
 const TOKEN_BYTES = 24;
 
-export function newOrder(call: AcmeCall): AcmeAnswer {
+export function newOrder(call: AcmeCall): AcmeResponse {
   const { storage, nowMs, signed } = call;
   const { id: accountId } = accountOf(call);
   const { identifiers: given, notBefore, notAfter, replaces } = signed.payload ?? {};
@@ -129,7 +129,7 @@ function ownOrder(call: AcmeCall): Order {
   throw new AcmeProblem("malformed", "the account has no such order", 404);
 }
 
-function shown(call: AcmeCall, order: Order, status = 200): AcmeAnswer {
+function shown(call: AcmeCall, order: Order, status = 200): AcmeResponse {
   const { storage, directory, nowMs } = call;
   const place = `order/${order.id}`;
   const current = statusOf(storage, accountOf(call).id, order, nowMs);
@@ -147,11 +147,11 @@ function shown(call: AcmeCall, order: Order, status = 200): AcmeAnswer {
   return { status, body, location: place };
 }
 
-export function showOrder(call: AcmeCall): AcmeAnswer {
+export function showOrder(call: AcmeCall): AcmeResponse {
   return shown(call, ownOrder(call));
 }
 
-export async function finalizeOrder(call: AcmeCall): Promise<AcmeAnswer> {
+export async function finalizeOrder(call: AcmeCall): Promise<AcmeResponse> {
   const { storage, signed, nowMs } = call;
   const order = ownOrder(call);
   const { id: accountId } = accountOf(call);
@@ -167,7 +167,7 @@ export async function finalizeOrder(call: AcmeCall): Promise<AcmeAnswer> {
   return shown(call, done);
 }
 
-export function showCertificate(call: AcmeCall): AcmeAnswer {
+export function showCertificate(call: AcmeCall): AcmeResponse {
   const { chain } = ownOrder(call);
   if (chain.length === 0) throw new AcmeProblem("orderNotReady", "the order has no certificate yet");
   const pem = chain.map((text) => pemOf("CERTIFICATE", decodeBase64(text) ?? new Uint8Array()));
@@ -179,7 +179,7 @@ const MAX_COMMON_NAME = 64;
 
 /** DER of the certificate, then of those above it. @throws AcmeProblem */
 async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise<readonly Uint8Array[]> {
-  const { mount, settings, storage, directory, warn } = call;
+  const { mount, cachedStorage, storage, directory, warn } = call;
   const account = accountOf(call);
   const csr = readCertificateRequest(Buffer.from(csrText, "base64url"));
   if (!csr?.isSigned)
@@ -201,15 +201,15 @@ async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise
   try {
     if (asksForCa(csr)) throw new AcmeProblem("badCSR", "csr asks for a CA");
     requireAllowedKey(role, csr.key);
-    requireIssuer(settings, issuer.id, "issuing-certificates");
+    requireIssuer(cachedStorage, issuer.id, "issuing-certificates");
     const requestedBy = `acme ${account.contact.join(" ") || account.id}`;
     const leaf = await issueLeaf(
       mount,
-      { settings, storage, fields, caller: undefined, warn },
+      { cachedStorage, storage, fields, caller: undefined, warn },
       { role, roleName, issuer, key: csr.key, csr, requestedBy, endsWithIssuer: true },
     );
     if (!role.no_store) noteIssued(storage, leaf.serial, { accountId: account.id });
-    const intermediates = chainOf(settings, issuer)
+    const intermediates = chainOf(cachedStorage, issuer)
       .map(certificateOf)
       .filter((one) => !isSelfIssued(one));
     // Certbot takes no chain of one certificate, so below a root the root is in it.

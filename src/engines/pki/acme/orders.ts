@@ -4,7 +4,7 @@ import type { Extension } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { serialKey } from "../certificates/stored-certificates.ts";
 import type { ProblemDocument } from "./problem.ts";
 
@@ -64,16 +64,16 @@ const AUTHORIZATIONS = "acme/authorization/";
 const orderRecord = jsonRecord<Order>("pki-acme-order", 1);
 const authorizationRecord = jsonRecord<Authorization>("pki-acme-authorization", 1);
 
-export function findOrder(storage: ReadView, accountId: string, id: string): Order | undefined {
+export function findOrder(storage: ReadStorageView, accountId: string, id: string): Order | undefined {
   return storage.read(orderRecord, `${ORDERS}${accountId}/${id}`);
 }
 
-export function writeOrder(storage: View, accountId: string, order: Order): void {
+export function writeOrder(storage: StorageView, accountId: string, order: Order): void {
   storage.write(orderRecord, `${ORDERS}${accountId}/${order.id}`, order);
 }
 
 export function listOrders(
-  storage: ReadView,
+  storage: ReadStorageView,
   accountId: string,
   limit: number,
   after = "",
@@ -81,13 +81,13 @@ export function listOrders(
   return storage.list(`${ORDERS}${accountId}/`, { limit, after });
 }
 
-export function deleteOrder(storage: View, accountId: string, order: Order): void {
+export function deleteOrder(storage: StorageView, accountId: string, order: Order): void {
   storage.delete(`${ORDERS}${accountId}/${order.id}`);
   for (const id of order.authorizations) storage.delete(`${AUTHORIZATIONS}${accountId}/${id}`);
 }
 
 export function findAuthorization(
-  storage: ReadView,
+  storage: ReadStorageView,
   accountId: string,
   id: string,
 ): Authorization | undefined {
@@ -96,7 +96,7 @@ export function findAuthorization(
 
 /** Whether the account has proven all these names, and the proofs still count. */
 export async function hasProven(
-  storage: ReadView,
+  storage: ReadStorageView,
   accountId: string,
   { names, nowMs }: { readonly names: readonly string[]; readonly nowMs: number },
 ): Promise<boolean> {
@@ -112,12 +112,16 @@ export async function hasProven(
   return false;
 }
 
-export function writeAuthorization(storage: View, accountId: string, authorization: Authorization): void {
+export function writeAuthorization(
+  storage: StorageView,
+  accountId: string,
+  authorization: Authorization,
+): void {
   storage.write(authorizationRecord, `${AUTHORIZATIONS}${accountId}/${authorization.id}`, authorization);
 }
 
 /** An order's status follows from its authorizations. */
-export function statusOf(storage: ReadView, accountId: string, order: Order, nowMs: number): string {
+export function statusOf(storage: ReadStorageView, accountId: string, order: Order, nowMs: number): string {
   if (order.chain.length > 0) return "valid";
   if (order.expiresMs < nowMs) return "invalid";
   const statuses = order.authorizations.map((id) => {
@@ -139,14 +143,14 @@ interface Issued {
 const issuedRecord = jsonRecord<Issued>("pki-acme-certificate", 1);
 
 /** @param serial hexadecimal */
-export function issuedTo(storage: ReadView, serial: string): Issued | undefined {
+export function issuedTo(storage: ReadStorageView, serial: string): Issued | undefined {
   return storage.read(issuedRecord, FOLDER + serialKey(serial));
 }
 
-export function noteIssued(storage: View, serial: string, issued: Issued): void {
+export function noteIssued(storage: StorageView, serial: string, issued: Issued): void {
   storage.write(issuedRecord, FOLDER + serialKey(serial), issued);
 }
 
-export function forgetIssued(storage: View, serial: string): void {
+export function forgetIssued(storage: StorageView, serial: string): void {
   storage.delete(FOLDER + serialKey(serial));
 }

@@ -1,7 +1,7 @@
 // Refusals of ACME (RFC 8555 §6.7).
 import { utf8 } from "#lib/base/bytes.ts";
 import { SIGNATURE_ALGORITHMS } from "#lib/crypto/jws.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 const STATUS = {
   accountDoesNotExist: 400,
@@ -57,7 +57,7 @@ export class AcmeProblem extends Error {
   }
 }
 
-export function problemReply(problem: AcmeProblem, headers: Readonly<Record<string, string>>): Reply {
+export function problemResponse(problem: AcmeProblem, headers: Readonly<Record<string, string>>): Response {
   const body = utf8(JSON.stringify(problem.document));
   return { status: problem.status, headers, raw: { contentType: "application/problem+json", body } };
 }

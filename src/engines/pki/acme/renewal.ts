@@ -2,12 +2,12 @@
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { findCertificate, plainSerial } from "../certificates/stored-certificates.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import { findOrder, type Identifier, issuedTo, namesIn, noteIssued, statusOf } from "./orders.ts";
 import { AcmeProblem } from "./problem.ts";
-import { type AcmeAnswer, type AcmeCall, accountOf } from "./signed-request.ts";
+import { type AcmeCall, type AcmeResponse, accountOf } from "./signed-request.ts";
 
 /** Of a certificate's name: two numbers of 20 bytes in base64url, with a dot. */
 const MAX_ID_LENGTH = 100;
@@ -19,7 +19,7 @@ function serialIn(id: string): string | undefined {
 }
 
 /** In the last third of its life, at once when it is revoked. @param id key id and serial number */
-export function renewalInfo(storage: ReadView, id: string): AcmeAnswer {
+export function renewalInfo(storage: ReadStorageView, id: string): AcmeResponse {
   const serial = serialIn(id);
   const stored = serial === undefined ? undefined : findCertificate(storage, serial);
   const certificate = stored && readCertificate(stored.der);
@@ -67,7 +67,7 @@ export function replacedBy(call: AcmeCall, id: JsonValue, identifiers: readonly 
 }
 
 /** Until the order fails, no other one may take the certificate's place. */
-export function noteReplaced(storage: View, { serial }: Replaced, orderId: string): void {
+export function noteReplaced(storage: StorageView, { serial }: Replaced, orderId: string): void {
   const issued = issuedTo(storage, serial);
   if (issued) noteIssued(storage, serial, { ...issued, replacedBy: orderId });
 }

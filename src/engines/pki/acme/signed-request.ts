@@ -26,18 +26,18 @@ export interface SignedRequest {
   readonly payload: JsonObject | undefined;
 }
 
-interface SignedCall extends Pick<WriteCall, "settings" | "storage" | "nowMs"> {
+interface SignedCall extends Pick<WriteCall, "cachedStorage" | "storage" | "nowMs"> {
   readonly directory: Directory;
   /** Of this request. */
   readonly url: string;
 }
 
 export async function verifiedRequest(call: SignedCall, values: JwsValues): Promise<SignedRequest> {
-  const { settings, storage, nowMs, url, directory } = call;
+  const { cachedStorage, storage, nowMs, url, directory } = call;
   const header = headerOf(values);
   // First, so that a request which fails further on needs a new nonce as well.
   const nonce = typeof header.nonce === "string" ? header.nonce : "";
-  if (!useNonce(settings, storage, nonce, nowMs))
+  if (!useNonce(cachedStorage, storage, nonce, nowMs))
     throw new AcmeProblem("badNonce", "the nonce is unknown, old or used");
   if (header.url !== url)
     throw new AcmeProblem("unauthorized", "url in the header does not match the request URL");
@@ -101,7 +101,7 @@ export function jsonInBase64url(text: string): JsonObject | undefined {
   }
 }
 
-export interface AcmeCall extends Pick<WriteCall, "settings" | "storage" | "nowMs" | "warn"> {
+export interface AcmeCall extends Pick<WriteCall, "cachedStorage" | "storage" | "nowMs" | "warn"> {
   readonly mount: PkiMount;
   readonly directory: Directory;
   readonly signed: SignedRequest;
@@ -109,7 +109,7 @@ export interface AcmeCall extends Pick<WriteCall, "settings" | "storage" | "nowM
   readonly names: Readonly<Record<string, string | undefined>>;
 }
 
-export interface AcmeAnswer {
+export interface AcmeResponse {
   readonly status?: number;
   readonly body?: JsonObject;
   /** A chain of certificates in PEM, instead of JSON. */
@@ -122,7 +122,7 @@ export interface AcmeAnswer {
 }
 
 /** Refuses before it writes: what was written stays, whatever the answer. @throws AcmeProblem */
-export type AcmeHandler = (call: AcmeCall) => MaybePromise<AcmeAnswer>;
+export type AcmeHandler = (call: AcmeCall) => MaybePromise<AcmeResponse>;
 
 /** @throws AcmeProblem when the request was not signed by an account */
 export function accountOf({ signed }: AcmeCall): Account {

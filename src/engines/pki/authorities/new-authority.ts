@@ -2,7 +2,7 @@
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import {
   basicConstraintsExtension,
@@ -16,10 +16,10 @@ import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
-import { type AnswerFormat, certificateText, formatOf, privateKeyText } from "../certificates/answer.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { newCertificate } from "../certificates/make-certificate.ts";
+import { certificateText, formatOf, privateKeyText, type ResponseFormat } from "../certificates/response.ts";
 import { holderFor, serialWithColons, storeCertificate } from "../certificates/stored-certificates.ts";
 import { subjectOf } from "../certificates/subject.ts";
 import { validityFor } from "../certificates/validity.ts";
@@ -62,24 +62,24 @@ export const newRootPaths = [
   }),
 );
 
-function nameFor(pattern: string, { settings, fields }: RootCall): string {
+function nameFor(pattern: string, { cachedStorage, fields }: RootCall): string {
   const { issuer_name: name = "" } = fields;
   if (name !== "" || !pattern.startsWith("root/rotate/")) return name;
-  return resolve(catalogueOf(settings).issuers, "", NEXT_REFERENCE) === undefined ? NEXT_REFERENCE : "";
+  return resolve(catalogueOf(cachedStorage).issuers, "", NEXT_REFERENCE) === undefined ? NEXT_REFERENCE : "";
 }
 
-async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Promise<Reply> {
-  const { settings, storage, fields, caller, warn } = call;
+async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Promise<Response> {
+  const { cachedStorage, storage, fields, caller, warn } = call;
   const format = formatOf(fields);
   const role = caRole(fields);
   const requested = requestedNames({ role, roleName: "", caller, fields });
   const validity = validityFor({ fields, role, limits: mount.limits, nowMs: mount.wallMs(), warn });
-  const urls = rootUrls(settings, warn);
+  const urls = rootUrls(cachedStorage, warn);
   const ca = constraintsOf(fields);
   const usages = caUsages(fields, warn);
   const subject = subjectOf(role, requested);
   requireSubject(subject);
-  const caKey = await caKeyFor(mount, settings, fields);
+  const caKey = await caKeyFor(mount, cachedStorage, fields);
   const publicKey = caKey.key.publicDer();
   const choice = signatureChoice(role);
   const { der, serial } = await newCertificate(
@@ -96,9 +96,9 @@ async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Pr
     },
     { name: subject, keyId: keyIdOf(publicKey), signer: mount.signerOf(caKey.key, choice) },
   );
-  await loadKeys(settings);
-  const key = addKey(settings, caKey.key, fields.key_name ?? "");
-  const { issuer } = await addIssuer(settings, { name: issuerName, keyId: key.id, der });
+  await loadKeys(cachedStorage);
+  const key = addKey(cachedStorage, caKey.key, fields.key_name ?? "");
+  const { issuer } = await addIssuer(cachedStorage, { name: issuerName, keyId: key.id, der });
   const holder = holderFor(caller, { commonName: requested.commonName, role: "" });
   storeCertificate(storage, { serial, notAfterMs: validity.notAfterMs, holder, issuerId: issuer.id, der });
   if (ca.maxPathLength === 0) warn(NO_PATH_WARNING);
@@ -118,9 +118,9 @@ async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Pr
 }
 
 /** Addresses of its own matter little to a root, so templates that need its id are no obstacle. */
-function rootUrls(settings: ReadView, warn: (warning: string) => void): UrlSettings {
+function rootUrls(cachedStorage: ReadStorageView, warn: (warning: string) => void): UrlSettings {
   try {
-    const urls = urlsFor(settings, undefined);
+    const urls = urlsFor(cachedStorage, undefined);
     if (!hasUrls(urls)) warn(NO_URLS_WARNING);
     return urls;
   } catch (error) {
@@ -161,12 +161,12 @@ function withExistingKey(call: IntermediateCall): IntermediateCall {
   return { ...call, fields: { ...call.fields, exported: "existing" } };
 }
 
-async function makeRequest(mount: PkiMount, call: IntermediateCall): Promise<Reply> {
-  const { settings, fields, caller } = call;
+async function makeRequest(mount: PkiMount, call: IntermediateCall): Promise<Response> {
+  const { cachedStorage, fields, caller } = call;
   const format = formatOf(fields);
   const role = caRole(fields);
   const requested = requestedNames({ role, roleName: "", caller, fields });
-  const caKey = await caKeyFor(mount, settings, fields);
+  const caKey = await caKeyFor(mount, cachedStorage, fields);
   const names = subjectNamesExtension(requested.names, false);
   warnOfUnknownUsages(fields, call.warn);
   const usages = keyUsagesOf(fields.key_usage ?? []);
@@ -180,8 +180,8 @@ async function makeRequest(mount: PkiMount, call: IntermediateCall): Promise<Rep
     { subject: subjectOf(role, requested), publicKey: caKey.key.publicDer(), extensions },
     mount.signerOf(caKey.key, choice),
   );
-  await loadKeys(settings);
-  const { id } = addKey(settings, caKey.key, fields.key_name ?? "");
+  await loadKeys(cachedStorage);
+  const { id } = addKey(cachedStorage, caKey.key, fields.key_name ?? "");
   const text = format.format === "der" ? encodeBase64(der) : pemOf("CERTIFICATE REQUEST", der);
   return { data: { ...besideKey(caKey, format, { name: "csr", text }), key_id: id } };
 }
@@ -193,7 +193,7 @@ interface CaKey {
 
 async function caKeyFor(
   mount: PkiMount,
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   fields: FieldValues<typeof newKeyFields>,
 ): Promise<CaKey> {
   const { exported = "", key_type: type = "", key_bits: bits = 0, key_ref: reference = "" } = fields;
@@ -202,12 +202,13 @@ async function caKeyFor(
     case "exported":
       return { key: await mount.makeKey(newKeyShape(type, bits)), isExported: exported === "exported" };
     case "existing":
-      if (type !== "" || bits !== 0) refuse("key_type and key_bits cannot be combined with an existing key");
-      return { key: openKey(requireKey(settings, reference || "default")), isExported: false };
+      if (type !== "" || bits !== 0)
+        throwInvalidRequest("key_type and key_bits cannot be combined with an existing key");
+      return { key: openKey(requireKey(cachedStorage, reference || "default")), isExported: false };
     case "kms":
       return { key: await mount.managedPair(managedKeyIn(fields)), isExported: false };
     default:
-      return refuse("the last part of the path must be internal, exported, existing or kms");
+      return throwInvalidRequest("the last part of the path must be internal, exported, existing or kms");
   }
 }
 
@@ -216,7 +217,7 @@ async function caKeyFor(
  */
 function besideKey(
   { key, isExported }: CaKey,
-  { format, isPkcs8 }: AnswerFormat,
+  { format, isPkcs8 }: ResponseFormat,
   made: { readonly name: "certificate" | "csr"; readonly text: string },
 ): JsonObject {
   if (!isExported) return { [made.name]: made.text };

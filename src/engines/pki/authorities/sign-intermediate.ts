@@ -1,6 +1,6 @@
 // root/sign-intermediate, issuer/:ref/sign-intermediate: certificates for CAs below.
 import { pemOf } from "#lib/base/pem.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, EXTENSIONS, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
@@ -8,9 +8,9 @@ import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import { formatOf, issuedAnswer } from "../certificates/answer.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type CaConstraints, makeCertificate, newCertificate } from "../certificates/make-certificate.ts";
+import { formatOf, issuedResponse } from "../certificates/response.ts";
 import { copiedExtensions, requireSigningRequest } from "../certificates/signing-request.ts";
 import {
   holderFor,
@@ -74,8 +74,8 @@ export const signIntermediatePaths = ["root/sign-intermediate", "issuer/:issuer_
     }),
 );
 
-async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Reply> {
-  const { settings, storage, fields, caller, warn } = call;
+async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Response> {
+  const { cachedStorage, storage, fields, caller, warn } = call;
   const format = formatOf(fields);
   const csr = requireSigningRequest(fields.csr ?? "");
   const { use_csr_values: usesCsr = false } = fields;
@@ -85,7 +85,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Reply>
     use_csr_sans: usesCsr,
   };
   requireAllowedKey(role, csr.key);
-  const issuer = requireIssuer(settings, fields.issuer_ref || "default", "issuing-certificates");
+  const issuer = requireIssuer(cachedStorage, fields.issuer_ref || "default", "issuing-certificates");
   const signing = certificateOf(issuer);
   const behavior = fields.enforce_leaf_not_after_behavior ? issuer.leafNotAfterBehavior : "permit";
   const hasOwnNames = usesCsr || fields.exclude_cn_from_sans === true;
@@ -102,7 +102,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Reply>
   if (validity.notAfterMs > signing.notAfterMs) warn("The certificate expires later than its issuer");
   const subject = usesCsr ? csr.subject : subjectOf(role, requested);
   requireSubject(subject);
-  const urls = urlsFor(settings, issuer);
+  const urls = urlsFor(cachedStorage, issuer);
   if (!hasUrls(urls)) warn(NO_URLS_WARNING);
   const ca = constraintsBelow(signing, constraintsOf(fields));
   if (ca.maxPathLength === 0) warn(NO_PATH_WARNING);
@@ -119,13 +119,17 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Reply>
     ...(usesCsr && { further: copiedExtensions(csr.extensions, FROM_PARAMETERS) }),
   };
   const choice = signatureChoice(role);
-  const { der, serial } = await newCertificate(mount, plan, authorityOf(mount, settings, issuer, choice));
+  const { der, serial } = await newCertificate(
+    mount,
+    plan,
+    authorityOf(mount, cachedStorage, issuer, choice),
+  );
   const holder = holderFor(caller, { commonName: requested.commonName, role: "" });
   storeCertificate(storage, { serial, notAfterMs: validity.notAfterMs, holder, issuerId: issuer.id, der });
-  const chain = [der, ...chainOf(settings, issuer).map((one) => certificateOf(one).der)];
+  const chain = [der, ...chainOf(cachedStorage, issuer).map((one) => certificateOf(one).der)];
   return {
     data: {
-      ...issuedAnswer({ certificate: der, issuingCa: signing.der, chain }, format),
+      ...issuedResponse({ certificate: der, issuingCa: signing.der, chain }, format),
       expiration: Math.floor(validity.notAfterMs / 1000),
       serial_number: serialWithColons(serial),
     },
@@ -134,10 +138,11 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Reply>
 
 /** A CA may have fewer CAs below it than its issuer. */
 export function constraintsBelow({ maxPathLength: most }: Certificate, ca: CaConstraints): CaConstraints {
-  if (most === 0) refuse("the issuer has max_path_length = 0, so it cannot have intermediates");
+  if (most === 0) throwInvalidRequest("the issuer has max_path_length = 0, so it cannot have intermediates");
   if (!Number.isFinite(most)) return ca;
   const { maxPathLength = most - 1 } = ca;
-  if (maxPathLength >= most) refuse(`max_path_length must be less than ${most}, which is the issuer's`);
+  if (maxPathLength >= most)
+    throwInvalidRequest(`max_path_length must be less than ${most}, which is the issuer's`);
   return { ...ca, maxPathLength };
 }
 
@@ -145,7 +150,7 @@ function keyIdFrom(hex: string): Uint8Array | undefined {
   if (hex === "") return undefined;
   const digits = hex.replaceAll(/[:\- ]/g, "");
   const isHex = digits.length % 2 === 0 && /^[0-9a-f]{2,128}$/i.test(digits);
-  return isHex ? Uint8Array.fromHex(digits) : refuse("skid must be hexadecimal");
+  return isHex ? Uint8Array.fromHex(digits) : throwInvalidRequest("skid must be hexadecimal");
 }
 
 // root/sign-self-issued: signs another root as it is, so that clients that trust this CA trust that one too.
@@ -168,16 +173,17 @@ export const signSelfIssuedPaths = [
   }),
 );
 
-async function signSelfIssued(mount: PkiMount, { settings, fields }: SelfIssuedCall): Promise<Reply> {
+async function signSelfIssued(mount: PkiMount, { cachedStorage, fields }: SelfIssuedCall): Promise<Response> {
   const root =
-    readCertificate(fields.certificate ?? "") ?? refuse("certificate must be one certificate in PEM");
-  if (!root.isCa) refuse("certificate is not a CA certificate");
-  if (!isSelfIssued(root)) refuse("certificate is not self-issued: its issuer is another CA");
-  const issuer = requireIssuer(settings, fields.issuer_ref || "default", "issuing-certificates");
+    readCertificate(fields.certificate ?? "") ??
+    throwInvalidRequest("certificate must be one certificate in PEM");
+  if (!root.isCa) throwInvalidRequest("certificate is not a CA certificate");
+  if (!isSelfIssued(root)) throwInvalidRequest("certificate is not self-issued: its issuer is another CA");
+  const issuer = requireIssuer(cachedStorage, fields.issuer_ref || "default", "issuing-certificates");
   const signing = certificateOf(issuer);
   const typeOf = ({ native }: Certificate) => shapeOf(AsymmetricKey.ofCertificate(native))?.type;
   if (fields.require_matching_certificate_algorithms && typeOf(root) !== typeOf(signing))
-    refuse("certificate: its key type differs from the issuer's");
+    throwInvalidRequest("certificate: its key type differs from the issuer's");
   const der = await makeCertificate(
     {
       serialNumber: serialBytes(root.serialNumber),
@@ -189,10 +195,10 @@ async function signSelfIssued(mount: PkiMount, { settings, fields }: SelfIssuedC
       keyUsages: [],
       extendedUsages: [],
       policies: [],
-      urls: urlsFor(settings, issuer),
+      urls: urlsFor(cachedStorage, issuer),
       further: copiedExtensions(root.extensions, [EXTENSIONS.authorityKeyId]),
     },
-    authorityOf(mount, settings, issuer),
+    authorityOf(mount, cachedStorage, issuer),
   );
   return { data: { certificate: pemOf("CERTIFICATE", der), issuing_ca: issuer.certificate } };
 }

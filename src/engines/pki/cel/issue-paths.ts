@@ -1,6 +1,6 @@
 // cel/issue/:role and cel/sign/:role: certificates as a role's program makes them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
 import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
@@ -8,9 +8,9 @@ import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { runProgram } from "#sdk/framework/cel/cel-program.ts";
 import { boolean, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { constraintsBelow } from "../authorities/sign-intermediate.ts";
-import { leafReply } from "../certificates/issue-paths.ts";
+import { leafResponse } from "../certificates/issue-paths.ts";
 import { requireNamesOfIssuer } from "../certificates/issuer-limits.ts";
 import { newCertificate } from "../certificates/make-certificate.ts";
 import { requireSigningRequest } from "../certificates/signing-request.ts";
@@ -55,14 +55,14 @@ export const programIssuePaths = [
   }),
 );
 
-async function issue(mount: PkiMount, call: IssueCall, isSigning: boolean): Promise<Reply> {
-  const { settings, request } = call;
+async function issue(mount: PkiMount, call: IssueCall, isSigning: boolean): Promise<Response> {
+  const { cachedStorage, request } = call;
   const { csr: pem } = parametersOf(call);
   const csr = isSigning ? requireSigningRequest(typeof pem === "string" ? pem : "") : undefined;
   const output = await outputOf(mount, call, csr);
-  const template = output.template ?? refuse("the role's program returned no template");
+  const template = output.template ?? throwInvalidRequest("the role's program returned no template");
   for (const warning of output.warnings ?? []) if (warning !== "") call.warn(warning);
-  const issuer = requireIssuer(settings, output.issuer_ref || "default", "issuing-certificates");
+  const issuer = requireIssuer(cachedStorage, output.issuer_ref || "default", "issuing-certificates");
   const validity = validityOf(mount, call, template, issuer);
   const key =
     csr?.key ?? (await mount.makeKey(newKeyShape(output.key_type ?? "", output.key_bits ?? 0), request));
@@ -77,19 +77,19 @@ async function issue(mount: PkiMount, call: IssueCall, isSigning: boolean): Prom
       names: namesOfMessage(template),
       publicKey: key.publicDer(),
       policies: policiesOfMessage(template),
-      urls: urlsFor(settings, issuer),
+      urls: urlsFor(cachedStorage, issuer),
       ca: ca && constraintsBelow(certificateOf(issuer), ca),
       deniesCa: template.BasicConstraintsValid ?? false,
       subjectKeyId: output.subject_key_id,
       further: extensionsOfMessage(template),
     },
-    authorityOf(mount, settings, issuer, choice),
+    authorityOf(mount, cachedStorage, issuer, choice),
   );
   requireNamesOfIssuer(issuer, der);
   const leaf = { ...validity, der, key, serial };
   if (!output.no_store) store(call, issuer, template, leaf);
   const rootsParameter = request.parameters.get("remove_roots_from_chain");
-  return leafReply(mount, settings, {
+  return leafResponse(mount, cachedStorage, {
     issuer,
     leaf,
     showsKey: !isSigning,
@@ -109,9 +109,9 @@ async function outputOf(
   call: IssueCall,
   csr: CertificateRequest | undefined,
 ): Promise<OutputMessage> {
-  const { settings, caller } = call;
+  const { cachedStorage, caller } = call;
   const { role = "" } = call.fields;
-  const verdict = await runProgram(requireProgram(settings, role), {
+  const verdict = await runProgram(requireProgram(cachedStorage, role), {
     types: CERTIFICATE_TYPES,
     variables: {
       request: parametersOf(call),
@@ -123,8 +123,8 @@ async function outputOf(
     identity: (expression) => caller?.identityValue(expression),
   });
   if ("message" in verdict) return verdict.message as OutputMessage;
-  return refuse(
-    `role ${JSON.stringify(role)} rejected this certificate: ${verdict.refusal || "request denied"}`,
+  return throwInvalidRequest(
+    `role ${JSON.stringify(role)} rejected this certificate: ${verdict.rejection || "request denied"}`,
   );
 }
 

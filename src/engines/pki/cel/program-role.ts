@@ -1,13 +1,13 @@
 // cel/roles: roles whose program in CEL says what a certificate is to be. No other rule limits them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { type CelProgram, checkedProgram, programField } from "#sdk/framework/cel/cel-program.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 
 interface ProgramRole {
@@ -21,32 +21,35 @@ type RoleWrite = WriteCall<typeof roleFields>;
 const rolesPath = namesPath<PkiMount>({
   pattern: "cel/roles",
   summary: "List CEL roles.",
-  list: ({ settings, fields }) => settings.list(FOLDER, fields),
+  list: ({ cachedStorage, fields }) => cachedStorage.list(FOLDER, fields),
 });
 
 const rolePath = definePath<PkiMount>()(roleFields, {
   takesBounds: true,
   pattern: "cel/roles/:name",
   summary: "Manage a CEL role, whose program decides which certificates to issue.",
-  exists: (_mount, { settings, fields }) => settings.has(FOLDER + (fields.name ?? "")),
+  exists: (_mount, { cachedStorage, fields }) => cachedStorage.has(FOLDER + (fields.name ?? "")),
   operations: {
-    read: reads((_mount, { settings, fields: { name = "" } }) => {
-      const role = settings.read(roleRecord, FOLDER + name);
+    read: reads((_mount, { cachedStorage, fields: { name = "" } }) => {
+      const role = cachedStorage.read(roleRecord, FOLDER + name);
       return role && { data: shown(name, role) };
     }),
     update: writes((_mount, call) => save(call), { summary: "Create or replace a role." }),
     patch: writes(
       (_mount, call) => {
         const { name = "", cel_program: given } = call.fields;
-        const before = call.settings.read(roleRecord, FOLDER + name);
+        const before = call.cachedStorage.read(roleRecord, FOLDER + name);
         if (!before) throw new VaultError("not_found", "there is no such role");
         return given === undefined ? { data: shown(name, before) } : save(call);
       },
       { summary: "Change the program of a role." },
     ),
-    delete: writes((_mount, { settings, fields }) => void settings.delete(FOLDER + (fields.name ?? "")), {
-      summary: "Delete a role. Its certificates stay valid.",
-    }),
+    delete: writes(
+      (_mount, { cachedStorage, fields }) => void cachedStorage.delete(FOLDER + (fields.name ?? "")),
+      {
+        summary: "Delete a role. Its certificates stay valid.",
+      },
+    ),
   },
 });
 
@@ -56,14 +59,14 @@ function shown(name: string, { program }: ProgramRole): JsonObject {
   return { name, cel_program: program as unknown as JsonObject };
 }
 
-async function save({ settings, fields }: RoleWrite): Promise<Reply> {
+async function save({ cachedStorage, fields }: RoleWrite): Promise<Response> {
   const { name = "" } = fields;
   const role = { program: await checkedProgram(fields.cel_program) };
-  settings.write(roleRecord, FOLDER + name, role);
+  cachedStorage.write(roleRecord, FOLDER + name, role);
   return { data: shown(name, role) };
 }
 
-export function requireProgram(settings: ReadView, name: string): CelProgram {
-  const role = settings.read(roleRecord, FOLDER + name);
-  return role?.program ?? refuse("unknown role: write it to cel/roles/<name> first");
+export function requireProgram(cachedStorage: ReadStorageView, name: string): CelProgram {
+  const role = cachedStorage.read(roleRecord, FOLDER + name);
+  return role?.program ?? throwInvalidRequest("unknown role: write it to cel/roles/<name> first");
 }

@@ -4,12 +4,12 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { catalogueOf } from "../issuers/catalogue.ts";
 import {
   certificateOf,
@@ -31,7 +31,7 @@ const LAST_MODIFIED = "Last-Modified";
 /** For the declaration of a path that answers so. */
 export const CONDITIONAL_HEADERS = {
   requestHeaders: [IF_MODIFIED_SINCE],
-  answerHeaders: [LAST_MODIFIED],
+  responseHeaders: [LAST_MODIFIED],
 } as const;
 
 const SECOND_MS = 1000;
@@ -43,48 +43,48 @@ const DER_TYPE = "application/pkix-cert";
 const CHAIN_TYPE = "application/pem-certificate-chain";
 
 /** An open path that is only read. */
-function openPath(pattern: string, summary: string, read: (settings: ReadView) => Reply) {
+function openPath(pattern: string, summary: string, read: (cachedStorage: ReadStorageView) => Response) {
   return definePath<PkiMount>()({
     pattern,
     access: "none",
-    answersHead: true,
+    supportsHead: true,
     ...CONDITIONAL_HEADERS,
     summary,
     operations: {
       read: reads((_mount, call) =>
-        unlessNotModified(call, lastChange(call.settings), () => read(call.settings)),
+        unlessNotModified(call, lastChange(call.cachedStorage), () => read(call.cachedStorage)),
       ),
     },
   });
 }
 
 /** Any change of issuers may change what is shown of one: its name, its place as the default, its chain. */
-function lastChange(settings: ReadView): { modifiedMs: number | undefined } {
-  return { modifiedMs: catalogueOf(settings).changedMs };
+function lastChange(cachedStorage: ReadStorageView): { modifiedMs: number | undefined } {
+  return { modifiedMs: catalogueOf(cachedStorage).changedMs };
 }
 
-export function rawReply(contentType: string, body: Uint8Array | string): Reply {
+export function rawResponse(contentType: string, body: Uint8Array | string): Response {
   return { raw: { contentType, body: typeof body === "string" ? utf8(body) : body } };
 }
 
-const NOTHING: Reply = { status: 204 };
+const NOTHING: Response = { status: 204 };
 
 /** These open paths answer without content while the mount has no CA, as in Vault. */
-function ofDefault(settings: ReadView, show: (issuer: Issuer) => Reply): Reply {
-  const issuer = findIssuer(settings, "default");
+function ofDefault(cachedStorage: ReadStorageView, show: (issuer: Issuer) => Response): Response {
+  const issuer = findIssuer(cachedStorage, "default");
   return issuer ? show(issuer) : NOTHING;
 }
 
-function chainText(settings: ReadView, issuer: Issuer): string {
-  return chainOf(settings, issuer)
+function chainText(cachedStorage: ReadStorageView, issuer: Issuer): string {
+  return chainOf(cachedStorage, issuer)
     .map(({ certificate }) => certificate)
     .join("\n");
 }
 
-const asDer = (settings: ReadView) =>
-  ofDefault(settings, (issuer) => rawReply(DER_TYPE, certificateOf(issuer).der));
-const asPem = (settings: ReadView) =>
-  ofDefault(settings, ({ certificate }) => rawReply(CHAIN_TYPE, certificate));
+const asDer = (cachedStorage: ReadStorageView) =>
+  ofDefault(cachedStorage, (issuer) => rawResponse(DER_TYPE, certificateOf(issuer).der));
+const asPem = (cachedStorage: ReadStorageView) =>
+  ofDefault(cachedStorage, ({ certificate }) => rawResponse(CHAIN_TYPE, certificate));
 
 const caPaths = [
   ...["ca", "cert/ca/raw"].map((pattern) =>
@@ -93,15 +93,15 @@ const caPaths = [
   ...["ca/pem", "cert/ca/raw/pem"].map((pattern) =>
     openPath(pattern, "The default issuer's certificate as PEM.", asPem),
   ),
-  openPath("ca_chain", "The default issuer's certificate and its chain, as PEM.", (settings) =>
-    ofDefault(settings, (issuer) => rawReply(DER_TYPE, chainText(settings, issuer))),
+  openPath("ca_chain", "The default issuer's certificate and its chain, as PEM.", (cachedStorage) =>
+    ofDefault(cachedStorage, (issuer) => rawResponse(DER_TYPE, chainText(cachedStorage, issuer))),
   ),
-  openPath("cert/ca", "The default issuer's certificate.", (settings) => {
-    const issuer = requireIssuer(settings, "default");
+  openPath("cert/ca", "The default issuer's certificate.", (cachedStorage) => {
+    const issuer = requireIssuer(cachedStorage, "default");
     return { data: shown(issuer.certificate) };
   }),
-  openPath("cert/ca_chain", "The default issuer's certificate and its chain.", (settings) => {
-    const chain = chainText(settings, requireIssuer(settings, "default"));
+  openPath("cert/ca_chain", "The default issuer's certificate and its chain.", (cachedStorage) => {
+    const chain = chainText(cachedStorage, requireIssuer(cachedStorage, "default"));
     return { data: { ...shown(chain), ca_chain: chain } };
   }),
 ];
@@ -121,7 +121,7 @@ type SerialCall = ReadCall<typeof serialField>;
 const certificatePath = definePath<PkiMount>()(serialField, {
   pattern: "cert/:serial",
   access: "none",
-  answersHead: true,
+  supportsHead: true,
   colons: ["serial"],
   summary: "A certificate of this mount, and the time of its revocation.",
   operations: { read: reads(showCertificate) },
@@ -134,24 +134,27 @@ const rawPaths = [
   definePath<PkiMount>()(serialField, {
     pattern,
     access: "none",
-    answersHead: true,
+    supportsHead: true,
     colons: ["serial"],
     summary: `A certificate that this mount has issued, as ${isPem ? "PEM" : "DER"}.`,
     operations: {
       read: reads((_mount, call) => {
         const der = findCertificate(call.storage, serialOf(call))?.der;
         if (!der) return NOTHING;
-        return isPem ? rawReply(CHAIN_TYPE, pemOf("CERTIFICATE", der)) : rawReply(DER_TYPE, der);
+        return isPem ? rawResponse(CHAIN_TYPE, pemOf("CERTIFICATE", der)) : rawResponse(DER_TYPE, der);
       }),
     },
   }),
 );
 
 function serialOf({ fields }: SerialCall): string {
-  return plainSerial(fields.serial ?? "") ?? refuse("the serial number must be hexadecimal, like 17:a4:0c");
+  return (
+    plainSerial(fields.serial ?? "") ??
+    throwInvalidRequest("the serial number must be hexadecimal, like 17:a4:0c")
+  );
 }
 
-function showCertificate(_mount: PkiMount, call: SerialCall): Reply | undefined {
+function showCertificate(_mount: PkiMount, call: SerialCall): Response | undefined {
   const serial = serialOf(call);
   const stored = findCertificate(call.storage, serial);
   if (!stored) return undefined;
@@ -172,29 +175,35 @@ function showCertificate(_mount: PkiMount, call: SerialCall): Reply | undefined 
 const issuerForms = [
   {
     form: "json",
-    show: (settings: ReadView, issuer: Issuer): Reply => ({
+    show: (cachedStorage: ReadStorageView, issuer: Issuer): Response => ({
       data: {
         issuer_id: issuer.id,
         issuer_name: issuer.name,
         certificate: `${issuer.certificate}\n`,
-        ca_chain: chainOf(settings, issuer).map(({ certificate }) => `${certificate}\n`),
+        ca_chain: chainOf(cachedStorage, issuer).map(({ certificate }) => `${certificate}\n`),
       },
     }),
   },
-  { form: "der", show: (_: ReadView, issuer: Issuer) => rawReply(DER_TYPE, certificateOf(issuer).der) },
-  { form: "pem", show: (_: ReadView, issuer: Issuer) => rawReply(CHAIN_TYPE, `${issuer.certificate}\n`) },
+  {
+    form: "der",
+    show: (_: ReadStorageView, issuer: Issuer) => rawResponse(DER_TYPE, certificateOf(issuer).der),
+  },
+  {
+    form: "pem",
+    show: (_: ReadStorageView, issuer: Issuer) => rawResponse(CHAIN_TYPE, `${issuer.certificate}\n`),
+  },
 ].map(({ form, show }) =>
   definePath<PkiMount>()(issuerField, {
     pattern: `issuer/:issuer_ref/${form}`,
     access: "none",
-    answersHead: true,
+    supportsHead: true,
     ...CONDITIONAL_HEADERS,
     summary: `An issuer's certificate as ${form.toUpperCase()}.`,
     operations: {
       read: reads((_mount, call) => {
-        const { settings, fields } = call;
-        const issuer = findIssuer(settings, fields.issuer_ref ?? "") ?? unknownIssuer();
-        return unlessNotModified(call, lastChange(settings), () => show(settings, issuer));
+        const { cachedStorage, fields } = call;
+        const issuer = findIssuer(cachedStorage, fields.issuer_ref ?? "") ?? unknownIssuer();
+        return unlessNotModified(call, lastChange(cachedStorage), () => show(cachedStorage, issuer));
       }),
     },
   }),
@@ -213,13 +222,13 @@ interface LastChange {
 export function unlessNotModified(
   { request, nowMs }: Pick<ReadCall, "request" | "nowMs">,
   { modifiedMs, lateMs = 0 }: LastChange,
-  make: () => MaybePromise<Reply | undefined>,
-): MaybePromise<Reply | undefined> {
+  make: () => MaybePromise<Response | undefined>,
+): MaybePromise<Response | undefined> {
   const shownMs = Math.ceil((modifiedMs ?? 0) / SECOND_MS) * SECOND_MS;
   // Within its second the content may change once more, which the time could not tell.
   if (modifiedMs === undefined || nowMs <= shownMs + lateMs) return make();
   const headers = { [LAST_MODIFIED]: new Date(shownMs).toUTCString() };
   const knownMs = Date.parse(request.headers.get(IF_MODIFIED_SINCE) ?? "");
   if (knownMs >= shownMs) return { status: 304, headers };
-  return andThen(make(), (reply) => reply && { ...reply, headers });
+  return andThen(make(), (response) => response && { ...response, headers });
 }

@@ -7,7 +7,7 @@ import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
 import { type KeyShape, type PublicKeyType, shapeOf } from "#lib/crypto/x509/signer.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import type { Caller, Request } from "#sdk/logical/request.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { authorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, type Issuer, type LeafNotAfterBehavior } from "../issuers/stored-issuers.ts";
@@ -25,8 +25,8 @@ import { type Validity, type validityFields, validityFor } from "./validity.ts";
 
 /** The parts of a request that issuing needs. Requests of the API and of ACME both have them. */
 export interface IssueCall {
-  readonly settings: ReadView;
-  readonly storage: View;
+  readonly cachedStorage: ReadStorageView;
+  readonly storage: StorageView;
   readonly caller: Caller | undefined;
   readonly fields: NameValues & FieldValues<typeof validityFields>;
   readonly request?: Request;
@@ -60,14 +60,14 @@ export interface Leaf extends Validity {
 }
 
 /** A certificate takes a part of a millisecond. Reads of the same turn do not wait for it. */
-const othersAnswered = () => new Promise<void>((resolve) => process.nextTick(resolve));
+const othersResponded = () => new Promise<void>((resolve) => process.nextTick(resolve));
 
 /** It is stored unless the role says otherwise. @throws VaultError invalid_request, naming the rule */
 export async function issueLeaf(mount: PkiMount, call: IssueCall, request: LeafRequest): Promise<Leaf> {
-  const { settings, fields, caller } = call;
+  const { cachedStorage, fields, caller } = call;
   const { role, roleName, issuer, csr } = request;
   const isVerbatim = csr !== undefined && request.isVerbatim === true;
-  await othersAnswered();
+  await othersResponded();
   const names = isVerbatim ? { ...fields, exclude_cn_from_sans: true } : fields;
   const requested = requestedNames({ role, roleName, caller, fields: names, csr });
   if (role.server_flag && requested.names.addresses.length === 0 && addressBytes(requested.commonName))
@@ -81,7 +81,7 @@ export async function issueLeaf(mount: PkiMount, call: IssueCall, request: LeafR
     warn: call.warn,
   });
   const { keyUsages, extendedUsages } = usagesOfRole(role);
-  const urls = urlsFor(settings, issuer);
+  const urls = urlsFor(cachedStorage, issuer);
   // Last, since new keys may take long.
   const key =
     request.key instanceof AsymmetricKey ? request.key : await mount.makeKey(request.key, call.request);
@@ -99,7 +99,7 @@ export async function issueLeaf(mount: PkiMount, call: IssueCall, request: LeafR
       deniesCa: role.basic_constraints_valid_for_non_ca,
       ...(isVerbatim && { further: verbatimExtensions(csr) }),
     },
-    authorityOf(mount, settings, issuer, signatureChoice(role)),
+    authorityOf(mount, cachedStorage, issuer, signatureChoice(role)),
   );
   requireNamesOfIssuer(issuer, der);
   const leaf = { ...validity, der, serial, key };

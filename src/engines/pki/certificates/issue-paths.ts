@@ -1,12 +1,12 @@
 // issue/:role makes key and certificate, sign/:role signs a client's key, sign-verbatim whatever is asked.
 
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { isSelfIssued } from "../issuers/chains.ts";
 import { certificateOf, chainOf, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";
 import { keyForRole, requireAllowedKey } from "../keys/key-shape.ts";
@@ -15,8 +15,8 @@ import type { PkiMount } from "../pki-mount.ts";
 import { certificateSecret } from "../revocation/revoke-paths.ts";
 import { warnOfUnknownUsages } from "../roles/key-usages.ts";
 import { FREE_ROLE, type Role, requireRole } from "../roles/role.ts";
-import { type AnswerFormat, formatFields, formatOf, issuedAnswer } from "./answer.ts";
 import { issueLeaf, type Leaf, type LeafRequest } from "./issue-leaf.ts";
+import { formatFields, formatOf, issuedResponse, type ResponseFormat } from "./response.ts";
 import { asksForCa, requireSigningRequest } from "./signing-request.ts";
 import { keyIdWithColons, serialWithColons } from "./stored-certificates.ts";
 import { validityFields } from "./validity.ts";
@@ -100,18 +100,19 @@ function issuerChoice(pattern: string, { fields }: CommonCall): string | undefin
   return pattern.startsWith("issuer/") ? (fields.issuer_ref ?? "") : undefined;
 }
 
-function issue(mount: PkiMount, call: WriteCall<typeof issueFields>, issuerRef?: string): Promise<Reply> {
+function issue(mount: PkiMount, call: WriteCall<typeof issueFields>, issuerRef?: string): Promise<Response> {
   const roleName = call.fields.role ?? "";
-  const role = requireRole(call.settings, roleName);
+  const role = requireRole(call.cachedStorage, roleName);
   const issuer = issuerFor(call, role, issuerRef);
-  return answerWith(mount, call, { role, roleName, issuer, key: keyForRole(role, call.fields, call.warn) });
+  return respondWith(mount, call, { role, roleName, issuer, key: keyForRole(role, call.fields, call.warn) });
 }
 
-function sign(mount: PkiMount, call: WriteCall<typeof signFields>, issuerRef?: string): Promise<Reply> {
-  const { settings, fields, warn } = call;
-  const role = requireRole(settings, fields.role ?? "");
+function sign(mount: PkiMount, call: WriteCall<typeof signFields>, issuerRef?: string): Promise<Response> {
+  const { cachedStorage, fields, warn } = call;
+  const role = requireRole(cachedStorage, fields.role ?? "");
   const csr = requireSigningRequest(fields.csr ?? "");
-  if (asksForCa(csr)) refuse("csr asks for a CA, which a role does not allow: use sign-intermediate");
+  if (asksForCa(csr))
+    throwInvalidRequest("csr asks for a CA, which a role does not allow: use sign-intermediate");
   requireAllowedKey(role, csr.key);
   if (role.use_csr_common_name && fields.common_name) {
     warn("common_name is used only if the CSR has none: the role has use_csr_common_name = true");
@@ -119,23 +120,23 @@ function sign(mount: PkiMount, call: WriteCall<typeof signFields>, issuerRef?: s
   if (role.use_csr_sans && fields.alt_names?.length)
     warn("alt_names are ignored: the role has use_csr_sans = true");
   const issuer = issuerFor(call, role, issuerRef);
-  return answerWith(mount, call, { role, roleName: fields.role ?? "", issuer, key: csr.key, csr });
+  return respondWith(mount, call, { role, roleName: fields.role ?? "", issuer, key: csr.key, csr });
 }
 
 function signVerbatim(
   mount: PkiMount,
   call: WriteCall<typeof verbatimFields>,
   issuerRef?: string,
-): Promise<Reply> {
-  const { settings, fields, warn } = call;
+): Promise<Response> {
+  const { cachedStorage, fields, warn } = call;
   const csr = requireSigningRequest(fields.csr ?? "");
-  if (asksForCa(csr)) refuse("csr asks for a CA: use sign-intermediate");
+  if (asksForCa(csr)) throwInvalidRequest("csr asks for a CA: use sign-intermediate");
   warnOfUnknownUsages(fields, warn);
-  const role = verbatimRole(fields.role ? requireRole(settings, fields.role) : undefined, fields);
+  const role = verbatimRole(fields.role ? requireRole(cachedStorage, fields.role) : undefined, fields);
   requireAllowedKey(role, csr.key);
   const issuer = issuerFor(call, role, issuerRef);
   const roleName = fields.role ?? "";
-  return answerWith(mount, call, { role, roleName, issuer, key: csr.key, csr, isVerbatim: true });
+  return respondWith(mount, call, { role, roleName, issuer, key: csr.key, csr, isVerbatim: true });
 }
 
 /** Of a role only times, storage and issuer count. */
@@ -163,15 +164,15 @@ function verbatimRole(role: Role | undefined, fields: WriteCall<typeof verbatimF
   };
 }
 
-function issuerFor({ settings }: CommonCall, role: Role, reference = role.issuer_ref): Issuer {
-  return requireIssuer(settings, reference, "issuing-certificates");
+function issuerFor({ cachedStorage }: CommonCall, role: Role, reference = role.issuer_ref): Issuer {
+  return requireIssuer(cachedStorage, reference, "issuing-certificates");
 }
 
-async function answerWith(mount: PkiMount, call: CommonCall, request: LeafRequest): Promise<Reply> {
-  const { settings, fields } = call;
+async function respondWith(mount: PkiMount, call: CommonCall, request: LeafRequest): Promise<Response> {
+  const { cachedStorage, fields } = call;
   const format = formatOf(fields);
   const leaf = await issueLeaf(mount, call, request);
-  return leafReply(mount, settings, {
+  return leafResponse(mount, cachedStorage, {
     issuer: request.issuer,
     leaf,
     showsKey: request.csr === undefined,
@@ -188,17 +189,17 @@ interface IssuedLeaf {
   readonly showsKey: boolean;
   readonly hasLease: boolean;
   readonly removesRoots: boolean;
-  readonly format: AnswerFormat;
+  readonly format: ResponseFormat;
 }
 
-export function leafReply(mount: PkiMount, settings: ReadView, issued: IssuedLeaf): Reply {
+export function leafResponse(mount: PkiMount, cachedStorage: ReadStorageView, issued: IssuedLeaf): Response {
   const { issuer, leaf, showsKey, format } = issued;
-  const chain = chainOf(settings, issuer).map(certificateOf);
+  const chain = chainOf(cachedStorage, issuer).map(certificateOf);
   const shown = issued.removesRoots ? chain.filter((one) => !isSelfIssued(one)) : chain;
   const issuingCa = certificateOf(issuer).der;
   const key = showsKey ? leaf.key : undefined;
   const data = {
-    ...issuedAnswer({ certificate: leaf.der, issuingCa, chain: shown.map(({ der }) => der), key }, format),
+    ...issuedResponse({ certificate: leaf.der, issuingCa, chain: shown.map(({ der }) => der), key }, format),
     authority_key_id: keyIdWithColons(keyIdOfCa(certificateOf(issuer))),
     serial_number: serialWithColons(leaf.serial),
     not_before: Math.floor(leaf.notBeforeMs / 1000),

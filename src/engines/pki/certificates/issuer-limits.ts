@@ -1,5 +1,5 @@
 // Name constraints of the issuer (RFC 5280 §4.2.1.10), by which clients refuse what it signs for other names.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { allowsNames, describeConstraints } from "#lib/crypto/x509/name-constraints.ts";
 import { certificateOf, type Issuer } from "../issuers/stored-issuers.ts";
@@ -10,5 +10,7 @@ export function requireNamesOfIssuer(issuer: Issuer, der: Uint8Array): void {
   if (!extensionValue(ca.extensions, "nameConstraints")) return;
   const certificate = readCertificate(der);
   if (certificate && allowsNames(ca, certificate)) return;
-  refuse(`a name is not allowed by the name constraints of the issuer: ${describeConstraints(ca)}`);
+  throwInvalidRequest(
+    `a name is not allowed by the name constraints of the issuer: ${describeConstraints(ca)}`,
+  );
 }

@@ -9,8 +9,8 @@ import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { listFields, namesPath } from "#sdk/framework/list-names.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ListedItem, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ListOptions } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import {
@@ -72,7 +72,7 @@ export function pageFrom({ after, limit }: ListOptions): ListOptions {
 async function listDetailed(
   _mount: PkiMount,
   { storage, fields }: ReadCall<typeof listFields>,
-): Promise<Reply> {
+): Promise<Response> {
   const names = await listCertificates(storage, pageFrom(fields));
   const infos = names.flatMap((name) => {
     const stored = findCertificate(storage, plainSerial(name) ?? "");
@@ -99,7 +99,7 @@ function describe(der: Uint8Array): JsonObject | undefined {
   };
 }
 
-async function listSoonEnding(mount: PkiMount, call: ReadCall<typeof endingFields>): Promise<Reply> {
+async function listSoonEnding(mount: PkiMount, call: ReadCall<typeof endingFields>): Promise<Response> {
   const { storage, fields } = call;
   const { within = MONTH_SECONDS, limit = 0, after = "" } = fields;
   const fromMs = mount.wallMs();

@@ -1,5 +1,5 @@
 // Signing requests (CSR) as clients send them, and the extensions that are taken from them.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { EXTENSIONS, type Extension, extensionValue } from "#lib/crypto/x509/certificate.ts";
 import { derValue, derValues } from "#lib/crypto/x509/der.ts";
 import { extension } from "#lib/crypto/x509/extensions.ts";
@@ -7,11 +7,13 @@ import { type CertificateRequest, readCertificateRequest } from "#lib/crypto/x50
 
 /** @throws VaultError invalid_request unless `pem` is a request that its key has signed */
 export function requireSigningRequest(pem: string): CertificateRequest {
-  if (pem.trim() === "") refuse("csr is missing: it must be a certificate request in PEM");
+  if (pem.trim() === "") throwInvalidRequest("csr is missing: it must be a certificate request in PEM");
   const request =
     readCertificateRequest(pem) ??
-    refuse("csr must be a certificate request in PEM, the only one, with a key of type rsa, ec or ed25519");
-  return request.isSigned ? request : refuse("csr: its signature does not match its key");
+    throwInvalidRequest(
+      "csr must be a certificate request in PEM, the only one, with a key of type rsa, ec or ed25519",
+    );
+  return request.isSigned ? request : throwInvalidRequest("csr: its signature does not match its key");
 }
 
 /** Whether the client wants a CA, which only those may make who may sign intermediates. */
@@ -22,7 +24,7 @@ export function asksForCa({ extensions }: CertificateRequest): boolean {
     const [first] = derValues(derValue(constraints).content);
     return first?.tag === 0x01 && first.content[0] !== 0;
   } catch {
-    return refuse("csr: its basic constraints cannot be read");
+    return throwInvalidRequest("csr: its basic constraints cannot be read");
   }
 }
 
@@ -49,7 +51,9 @@ const CA_USAGES = 0x06;
 export function verbatimExtensions({ extensions }: CertificateRequest): ReadonlyMap<string, Uint8Array> {
   const usage = extensionValue(extensions, "keyUsage");
   if (usage && hasCaUsage(usage))
-    refuse("csr: its key usage has CertSign or CRLSign, which only a CA may have: use sign-intermediate");
+    throwInvalidRequest(
+      "csr: its key usage has CertSign or CRLSign, which only a CA may have: use sign-intermediate",
+    );
   return copiedExtensions(extensions, OF_ISSUER);
 }
 
@@ -57,6 +61,6 @@ function hasCaUsage(value: Uint8Array): boolean {
   try {
     return ((derValue(value).content[1] ?? 0) & CA_USAGES) !== 0;
   } catch {
-    return refuse("csr: its key usage cannot be read");
+    return throwInvalidRequest("csr: its key usage cannot be read");
   }
 }

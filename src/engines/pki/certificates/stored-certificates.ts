@@ -2,7 +2,7 @@
 import { encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { bytesCodec, jsonRecord } from "#sdk/logical/record.ts";
 import type { Caller } from "#sdk/logical/request.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export interface StoredCertificate {
   /** Id of the issuer; "": it is not an issuer of this mount. */
@@ -33,7 +33,7 @@ const certificateRecord = bytesCodec<StoredCertificate>("pki-certificate", 1, {
 const holderRecord = jsonRecord<Holder>("pki-holder", 1);
 
 /** @param serial hexadecimal, here as in all functions below */
-export function findCertificate(storage: ReadView, serial: string): StoredCertificate | undefined {
+export function findCertificate(storage: ReadStorageView, serial: string): StoredCertificate | undefined {
   return storage.read(certificateRecord, CERTIFICATES + serialKey(serial));
 }
 
@@ -56,19 +56,19 @@ export interface NewCertificate extends StoredCertificate {
   readonly holder: Holder;
 }
 
-export function storeCertificate(storage: View, certificate: NewCertificate): void {
+export function storeCertificate(storage: StorageView, certificate: NewCertificate): void {
   const { serial, notAfterMs, holder, issuerId, der } = certificate;
   storage.write(certificateRecord, CERTIFICATES + serialKey(serial), { issuerId, der });
   storage.write(holderRecord, ENDS + endKey(notAfterMs, serial), holder);
 }
 
-export function deleteCertificate(storage: View, serial: string, notAfterMs: number): void {
+export function deleteCertificate(storage: StorageView, serial: string, notAfterMs: number): void {
   storage.delete(CERTIFICATES + serialKey(serial));
   storage.delete(ENDS + endKey(notAfterMs, serial));
 }
 
 /** Stored names of serial numbers. */
-export function listCertificates(storage: ReadView, options?: ListOptions): Promise<string[]> {
+export function listCertificates(storage: ReadStorageView, options?: ListOptions): Promise<string[]> {
   return storage.list(CERTIFICATES, options);
 }
 
@@ -95,7 +95,7 @@ export interface EndingRange {
 }
 
 /** Certificates that end within a period, the first to end first. */
-export async function listEnding(storage: ReadView, range: EndingRange): Promise<EndingCertificate[]> {
+export async function listEnding(storage: ReadStorageView, range: EndingRange): Promise<EndingCertificate[]> {
   const { fromMs, untilMs, limit, afterSerial } = range;
   const keys = await storage.list(ENDS, { after: endKey(fromMs, afterSerial), limit });
   return keys
@@ -107,7 +107,7 @@ export async function listEnding(storage: ReadView, range: EndingRange): Promise
     .filter(({ notAfterMs }) => notAfterMs <= untilMs);
 }
 
-export function holderOf(storage: ReadView, { key }: EndingCertificate): Holder | undefined {
+export function holderOf(storage: ReadStorageView, { key }: EndingCertificate): Holder | undefined {
   return storage.read(holderRecord, ENDS + key);
 }
 

@@ -1,13 +1,13 @@
 // Addresses in certificates at which clients find the issuer, its revocation lists and its OCSP responder.
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { rotateAfterChange } from "../revocation/crl-config.ts";
 
@@ -37,20 +37,20 @@ const EXAMPLE_ID = "00000000-0000-0000-0000-000000000000";
 const urlsRecord = jsonRecord<UrlSettings>("pki-urls", 1);
 const clusterRecord = jsonRecord<ClusterSettings>("pki-cluster", 1);
 
-export function urlsOf(settings: ReadView): UrlSettings {
-  return settings.read(urlsRecord, "config/urls") ?? NO_URLS;
+export function urlsOf(cachedStorage: ReadStorageView): UrlSettings {
+  return cachedStorage.read(urlsRecord, "config/urls") ?? NO_URLS;
 }
 
-export function writeUrls(settings: View, urls: UrlSettings): void {
-  settings.write(urlsRecord, "config/urls", urls);
+export function writeUrls(cachedStorage: StorageView, urls: UrlSettings): void {
+  cachedStorage.write(urlsRecord, "config/urls", urls);
 }
 
-export function clusterOf(settings: ReadView): ClusterSettings {
-  return settings.read(clusterRecord, "config/cluster") ?? { path: "", aia_path: "" };
+export function clusterOf(cachedStorage: ReadStorageView): ClusterSettings {
+  return cachedStorage.read(clusterRecord, "config/cluster") ?? { path: "", aia_path: "" };
 }
 
-export function writeCluster(settings: View, cluster: ClusterSettings): void {
-  settings.write(clusterRecord, "config/cluster", cluster);
+export function writeCluster(cachedStorage: StorageView, cluster: ClusterSettings): void {
+  cachedStorage.write(clusterRecord, "config/cluster", cluster);
 }
 
 /** Settings with what a request changes. @throws VaultError invalid_request for what is no address */
@@ -62,7 +62,7 @@ export function changedUrls(
   const values = URL_NAMES.map((name) => [name, fields[name] ?? before?.[name] ?? []] as const);
   for (const [name, urls] of values) {
     if (!isTemplate && !urls.every(isAddress)) {
-      refuse(`${name} must contain URLs like http://pki.example.org/v1/pki/ca`);
+      throwInvalidRequest(`${name} must contain URLs like http://pki.example.org/v1/pki/ca`);
     }
   }
   return { ...NO_URLS, ...Object.fromEntries(values), enable_templating: isTemplate };
@@ -82,13 +82,13 @@ export function hasUrls(urls: UrlSettings | null): urls is UrlSettings {
  * @throws VaultError invalid_request when a template lacks its value
  */
 export function urlsFor(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   issuer: { readonly id: string; readonly urls: UrlSettings | null } | undefined,
 ): UrlSettings {
   const own = issuer?.urls ?? null;
-  const urls = hasUrls(own) ? own : urlsOf(settings);
+  const urls = hasUrls(own) ? own : urlsOf(cachedStorage);
   if (!urls.enable_templating) return urls;
-  const cluster = clusterOf(settings);
+  const cluster = clusterOf(cachedStorage);
   const values: Readonly<Record<string, string>> = {
     issuer_id: issuer?.id ?? "",
     cluster_path: cluster.path,
@@ -99,9 +99,9 @@ export function urlsFor(
 }
 
 /** Why no certificate can have these addresses now. */
-export function faultOfTemplates(settings: ReadView, urls: UrlSettings): string | undefined {
+export function faultOfTemplates(cachedStorage: ReadStorageView, urls: UrlSettings): string | undefined {
   try {
-    urlsFor(settings, { id: EXAMPLE_ID, urls });
+    urlsFor(cachedStorage, { id: EXAMPLE_ID, urls });
     return undefined;
   } catch (error) {
     if (error instanceof VaultError) return error.message;
@@ -114,11 +114,11 @@ function fill(field: string, url: string, values: Readonly<Record<string, string
     const value = values[name];
     if (value) return value;
     const place = name === "issuer_id" ? "a root has no issuer yet" : "set it in config/cluster";
-    return refuse(
+    return throwInvalidRequest(
       value === undefined ? `${field} has an unknown template` : `${field}: {{${name}}} is empty: ${place}`,
     );
   });
-  return isAddress(text) ? text : refuse(`${field}: a template does not produce a URL`);
+  return isAddress(text) ? text : throwInvalidRequest(`${field}: a template does not produce a URL`);
 }
 
 // config/urls and config/cluster: the addresses that certificates name, and that of the mount.
@@ -135,13 +135,13 @@ const urlsConfig = definePath<PkiMount>()(allUrlFields, {
   pattern: "config/urls",
   summary: "URLs to embed in issued certificates.",
   operations: {
-    read: reads((_mount, { settings }) => ({ data: { ...urlsOf(settings) } })),
-    update: writes((_mount, { settings, storage, fields, warn }) => {
-      const before = urlsOf(settings);
+    read: reads((_mount, { cachedStorage }) => ({ data: { ...urlsOf(cachedStorage) } })),
+    update: writes((_mount, { cachedStorage, storage, fields, warn }) => {
+      const before = urlsOf(cachedStorage);
       const urls = changedUrls(before, fields, fields.enable_templating);
       rotateAfterChange(storage, before, urls);
-      writeUrls(settings, urls);
-      const fault = faultOfTemplates(settings, urls);
+      writeUrls(cachedStorage, urls);
+      const fault = faultOfTemplates(cachedStorage, urls);
       if (fault !== undefined) warn(`No certificates can be issued yet. ${fault}`);
       return { data: { ...urls } };
     }),
@@ -152,20 +152,20 @@ const clusterConfig = definePath<PkiMount>()(clusterFields, {
   pattern: "config/cluster",
   summary: "URL at which clients reach this mount.",
   operations: {
-    read: reads((_mount, { settings }) => ({ data: { ...clusterOf(settings) } })),
+    read: reads((_mount, { cachedStorage }) => ({ data: { ...clusterOf(cachedStorage) } })),
     update: writes(setCluster),
   },
 });
 
 export const urlPaths = [urlsConfig, clusterConfig];
 
-function setCluster(_mount: PkiMount, { settings, fields }: WriteCall<typeof clusterFields>): Reply {
-  const before = clusterOf(settings);
+function setCluster(_mount: PkiMount, { cachedStorage, fields }: WriteCall<typeof clusterFields>): Response {
+  const before = clusterOf(cachedStorage);
   const cluster = { path: fields.path ?? before.path, aia_path: fields.aia_path ?? before.aia_path };
   for (const [name, value] of Object.entries(cluster)) {
     if (value !== "" && !isAddress(value))
-      refuse(`${name} must be a URL like https://vault.example.org/v1/pki`);
+      throwInvalidRequest(`${name} must be a URL like https://vault.example.org/v1/pki`);
   }
-  writeCluster(settings, cluster);
+  writeCluster(cachedStorage, cluster);
   return { data: cluster };
 }

@@ -1,8 +1,8 @@
 // The names of the mount's issuers and keys, in one record: to find one by its name is one lookup, and two
 // requests cannot give one name twice.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export interface Named {
   readonly id: string;
@@ -40,14 +40,16 @@ const EMPTY: Catalogue = {
   defaultFollowsLatest: false,
 };
 
-export function catalogueOf(settings: ReadView): Catalogue {
-  return settings.read(catalogueRecord, KEY) ?? EMPTY;
+export function catalogueOf(cachedStorage: ReadStorageView): Catalogue {
+  return cachedStorage.read(catalogueRecord, KEY) ?? EMPTY;
 }
 
-export function writeCatalogue(settings: View, catalogue: Catalogue): void {
+export function writeCatalogue(cachedStorage: StorageView, catalogue: Catalogue): void {
   if (Math.max(catalogue.issuers.length, catalogue.keys.length) > MAX_ENTRIES)
-    refuse(`a mount has at most ${MAX_ENTRIES} issuers and keys: delete those that are no longer used`);
-  settings.write(catalogueRecord, KEY, { ...catalogue, changedMs: settings.nowMs });
+    throwInvalidRequest(
+      `a mount has at most ${MAX_ENTRIES} issuers and keys: delete those that are no longer used`,
+    );
+  cachedStorage.write(catalogueRecord, KEY, { ...catalogue, changedMs: cachedStorage.nowMs });
 }
 
 /** The id that a reference means. @param reference `default`, an id or a name */
@@ -60,10 +62,12 @@ export function resolve(entries: readonly Named[], defaultId: string, reference:
 /** @throws VaultError invalid_request when another one has the name, or nothing may have it */
 export function requireFreeName(field: string, entries: readonly Named[], { id, name }: Named): void {
   if (name === "") return;
-  if (name === DEFAULT_REFERENCE) refuse(`${field} must not be "default", which means the default one`);
-  if (!NAME.test(name)) refuse(`${field} must consist of letters, digits, and dots or hyphens between them`);
+  if (name === DEFAULT_REFERENCE)
+    throwInvalidRequest(`${field} must not be "default", which means the default one`);
+  if (!NAME.test(name))
+    throwInvalidRequest(`${field} must consist of letters, digits, and dots or hyphens between them`);
   const isTaken = entries.some((other) => other.id !== id && (other.name === name || other.id === name));
-  if (isTaken) refuse(`${field} is already in use`);
+  if (isTaken) throwInvalidRequest(`${field} is already in use`);
 }
 
 /** Part of a list, the oldest first. */

@@ -1,9 +1,9 @@
 // Which issuer is the default: config/issuers, and root/replace at the end of a rotation.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { catalogueOf, NEXT_REFERENCE, writeCatalogue } from "./catalogue.ts";
 import { requireIssuer } from "./stored-issuers.ts";
@@ -17,7 +17,7 @@ const issuersConfig = definePath<PkiMount>()(defaultFields, {
   pattern: "config/issuers",
   summary: "The default issuer.",
   operations: {
-    read: reads((_mount, { settings }) => ({ data: shownDefault(settings) })),
+    read: reads((_mount, { cachedStorage }) => ({ data: shownDefault(cachedStorage) })),
     update: writes(chooseDefault, { summary: "Choose the default issuer." }),
   },
 });
@@ -32,31 +32,32 @@ const replacePath = definePath<PkiMount>()(replaceField, {
 
 export const defaultIssuerPaths = [issuersConfig, replacePath];
 
-function shownDefault(settings: ReadView) {
-  const { defaultIssuer, defaultFollowsLatest } = catalogueOf(settings);
+function shownDefault(cachedStorage: ReadStorageView) {
+  const { defaultIssuer, defaultFollowsLatest } = catalogueOf(cachedStorage);
   return { default: defaultIssuer, default_follows_latest_issuer: defaultFollowsLatest };
 }
 
-function replaceRoot(mount: PkiMount, call: WriteCall, reference: string): Reply {
-  const { defaultIssuer } = catalogueOf(call.settings);
-  if (requireIssuer(call.settings, reference).id === defaultIssuer)
+function replaceRoot(mount: PkiMount, call: WriteCall, reference: string): Response {
+  const { defaultIssuer } = catalogueOf(call.cachedStorage);
+  if (requireIssuer(call.cachedStorage, reference).id === defaultIssuer)
     call.warn(
       "Nothing changed: this issuer is already the default. Specify the new root with default=<id or name>",
     );
   return chooseDefault(mount, { ...call, fields: { default: reference } });
 }
 
-function chooseDefault(_mount: PkiMount, call: WriteCall<typeof defaultFields>): Reply {
-  const { settings, fields, warn } = call;
+function chooseDefault(_mount: PkiMount, call: WriteCall<typeof defaultFields>): Response {
+  const { cachedStorage, fields, warn } = call;
   const { default: reference = "", default_follows_latest_issuer: follows } = fields;
-  const catalogue = catalogueOf(settings);
-  if (reference === "" && follows === undefined) refuse("default must be the ID or name of an issuer");
-  const issuer = reference === "" ? undefined : requireIssuer(settings, reference);
+  const catalogue = catalogueOf(cachedStorage);
+  if (reference === "" && follows === undefined)
+    throwInvalidRequest("default must be the ID or name of an issuer");
+  const issuer = reference === "" ? undefined : requireIssuer(cachedStorage, reference);
   if (issuer?.keyId === "") warn("The new default issuer has no private key here: it cannot sign");
-  writeCatalogue(settings, {
+  writeCatalogue(cachedStorage, {
     ...catalogue,
     defaultIssuer: issuer?.id ?? catalogue.defaultIssuer,
     defaultFollowsLatest: follows ?? catalogue.defaultFollowsLatest,
   });
-  return { data: shownDefault(settings) };
+  return { data: shownDefault(cachedStorage) };
 }

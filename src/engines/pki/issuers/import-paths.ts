@@ -1,14 +1,14 @@
 // Certificates of CAs, and their keys, that come from elsewhere.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type PemBlock, pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { addKey, entryOfKey, loadKeys, readPrivateKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { hasUrls, NO_URLS_WARNING, urlsOf } from "./authority-urls.ts";
@@ -33,8 +33,8 @@ const bundlePaths = ["issuers/import/bundle", "config/ca"].map((pattern) =>
     pattern,
     summary: "Import CAs with their keys.",
     operations: {
-      update: writes((_mount, { settings, fields, warn }) =>
-        importBundle(settings, blocksOf("pem_bundle", fields.pem_bundle, true), warn),
+      update: writes((_mount, { cachedStorage, fields, warn }) =>
+        importBundle(cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, true), warn),
       ),
     },
   }),
@@ -44,8 +44,8 @@ const certificatesPath = definePath<PkiMount>()(certificatesField, {
   pattern: "issuers/import/cert",
   summary: "Import certificates of CAs.",
   operations: {
-    update: writes((_mount, { settings, fields, warn }) =>
-      importBundle(settings, blocksOf("pem_bundle", fields.pem_bundle, false), warn),
+    update: writes((_mount, { cachedStorage, fields, warn }) =>
+      importBundle(cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, false), warn),
     ),
   },
 });
@@ -55,8 +55,8 @@ const signedPath = definePath<PkiMount>()(signedField, {
   summary: "The signed certificate of an intermediate CA.",
   operations: {
     update: writes(
-      (_mount, { settings, fields, warn }) =>
-        importBundle(settings, blocksOf("certificate", fields.certificate, false), warn),
+      (_mount, { cachedStorage, fields, warn }) =>
+        importBundle(cachedStorage, blocksOf("certificate", fields.certificate, false), warn),
       { summary: "Import the certificate of an intermediate whose key this mount has." },
     ),
   },
@@ -67,39 +67,39 @@ export const importPaths = [...bundlePaths, certificatesPath, signedPath];
 function blocksOf(field: string, pem: string | undefined, mayHaveKeys: boolean): readonly PemBlock[] {
   const blocks = bundleBlocks(field, pem);
   if (!mayHaveKeys && blocks.some(({ label }) => label.includes("KEY")))
-    refuse(`${field} contains a private key: use issuers/import/bundle for those`);
+    throwInvalidRequest(`${field} contains a private key: use issuers/import/bundle for those`);
   return blocks;
 }
 
 async function importBundle(
-  settings: View,
+  cachedStorage: StorageView,
   blocks: readonly PemBlock[],
   warn: (warning: string) => void,
-): Promise<Reply> {
-  const hadDefault = catalogueOf(settings).defaultIssuer !== "";
+): Promise<Response> {
+  const hadDefault = catalogueOf(cachedStorage).defaultIssuer !== "";
   const isCertificate = ({ label }: PemBlock) => /^(?:X509 |TRUSTED )?CERTIFICATE$/.test(label);
-  await loadKeys(settings);
+  await loadKeys(cachedStorage);
   const keys = await mapInSlices(
     blocks.filter((block) => !isCertificate(block)),
-    (block) => importKey(settings, block, ""),
+    (block) => importKey(cachedStorage, block, ""),
   );
   const certificates = await mapInSlices(blocks.filter(isCertificate), ({ der }, at) => {
-    const certificate = readCertificate(der) ?? refuse(`certificate ${at + 1} cannot be read`);
-    if (!certificate.isCa) refuse(`certificate ${at + 1} is not a CA certificate`);
+    const certificate = readCertificate(der) ?? throwInvalidRequest(`certificate ${at + 1} cannot be read`);
+    if (!certificate.isCa) throwInvalidRequest(`certificate ${at + 1} is not a CA certificate`);
     return certificate;
   });
   const issuers = await mapInSlices(certificates, (certificate) => {
-    const keyId = keyIdFor(settings, certificate);
-    return addIssuerWithoutChain(settings, { name: "", keyId, der: certificate.der });
+    const keyId = keyIdFor(cachedStorage, certificate);
+    return addIssuerWithoutChain(cachedStorage, { name: "", keyId, der: certificate.der });
   });
-  if (issuers.some(({ isNew }) => isNew)) await renewChains(settings);
-  await connectKeys(settings);
+  if (issuers.some(({ isNew }) => isNew)) await renewChains(cachedStorage);
+  await connectKeys(cachedStorage);
   if (!hadDefault)
     chooseDefault(
-      settings,
+      cachedStorage,
       issuers.map(({ issuer }) => issuer.id),
     );
-  const mapping = issuers.map(({ issuer }) => [issuer.id, issuerById(settings, issuer.id)?.keyId ?? ""]);
+  const mapping = issuers.map(({ issuer }) => [issuer.id, issuerById(cachedStorage, issuer.id)?.keyId ?? ""]);
   const idsOf = (isNew: boolean) =>
     issuers.filter((one) => one.isNew === isNew).map(({ issuer }) => issuer.id);
   const keyIdsOf = (isNew: boolean) => keys.filter((key) => key.isNew === isNew).map(({ id }) => id);
@@ -110,35 +110,39 @@ async function importBundle(
     existing_keys: keyIdsOf(false),
     existing_issuers: idsOf(false),
   };
-  const standard = issuerById(settings, catalogueOf(settings).defaultIssuer);
+  const standard = issuerById(cachedStorage, catalogueOf(cachedStorage).defaultIssuer);
   if (standard?.keyId === "")
     warn("The default issuer has no private key here: it cannot sign. See config/issuers");
-  if (!hasUrls(urlsOf(settings))) warn(NO_URLS_WARNING);
+  if (!hasUrls(urlsOf(cachedStorage))) warn(NO_URLS_WARNING);
   return { data };
 }
 
 /** A chain may begin with its root, which cannot sign here. */
-function chooseDefault(settings: View, imported: readonly string[]): void {
-  const signing = imported.find((id) => issuerById(settings, id)?.keyId);
-  if (signing) writeCatalogue(settings, { ...catalogueOf(settings), defaultIssuer: signing });
+function chooseDefault(cachedStorage: StorageView, imported: readonly string[]): void {
+  const signing = imported.find((id) => issuerById(cachedStorage, id)?.keyId);
+  if (signing) writeCatalogue(cachedStorage, { ...catalogueOf(cachedStorage), defaultIssuer: signing });
 }
 
-export function importKey(settings: View, { label, der }: PemBlock, name: string): ReturnType<typeof addKey> {
-  const key = readPrivateKey(pemOf(label, der)) ?? refuse("a private key cannot be read");
-  return addKey(settings, key, name);
+export function importKey(
+  cachedStorage: StorageView,
+  { label, der }: PemBlock,
+  name: string,
+): ReturnType<typeof addKey> {
+  const key = readPrivateKey(pemOf(label, der)) ?? throwInvalidRequest("a private key cannot be read");
+  return addKey(cachedStorage, key, name);
 }
 
 /** The key of the mount that belongs to a certificate; "": none. */
-function keyIdFor(settings: View, { native }: Certificate): string {
-  return entryOfKey(settings, AsymmetricKey.ofCertificate(native))?.id ?? "";
+function keyIdFor(cachedStorage: StorageView, { native }: Certificate): string {
+  return entryOfKey(cachedStorage, AsymmetricKey.ofCertificate(native))?.id ?? "";
 }
 
 /** A key may come after its certificate. */
-export async function connectKeys(settings: View): Promise<void> {
-  await mapInSlices(allIssuers(settings), (issuer) => {
+export async function connectKeys(cachedStorage: StorageView): Promise<void> {
+  await mapInSlices(allIssuers(cachedStorage), (issuer) => {
     if (issuer.keyId !== "") return;
-    const keyId = keyIdFor(settings, certificateOf(issuer));
-    if (keyId !== "") writeIssuer(settings, { ...issuer, keyId });
+    const keyId = keyIdFor(cachedStorage, certificateOf(issuer));
+    if (keyId !== "") writeIssuer(cachedStorage, { ...issuer, keyId });
   });
 }
 
@@ -155,14 +159,14 @@ const OTHERS: readonly (readonly [label: RegExp, advice: string])[] = [
  */
 export function bundleBlocks(field: string, pem = ""): readonly PemBlock[] {
   const at = readPem(pem).findIndex(({ der }) => der === undefined);
-  if (at >= 0) refuse(`${field}: block ${at + 1} of the PEM is corrupt or incomplete`);
+  if (at >= 0) throwInvalidRequest(`${field}: block ${at + 1} of the PEM is corrupt or incomplete`);
   const wanted = pemBlocks(pem).filter(({ label }) => !/CRL$|PARAM/.test(label));
-  if (wanted.length === 0) refuse(`${field} must contain PEM data, not DER or a file name`);
+  if (wanted.length === 0) throwInvalidRequest(`${field} must contain PEM data, not DER or a file name`);
   for (const { label, headers } of wanted) {
     const advice = OTHERS.find(([other]) => other.test(label))?.[1];
-    if (advice) refuse(`${field} holds ${advice}`);
+    if (advice) throwInvalidRequest(`${field} holds ${advice}`);
     if (label === "ENCRYPTED PRIVATE KEY" || headers)
-      refuse(`${field}: a private key is encrypted: remove its passphrase first`);
+      throwInvalidRequest(`${field}: a private key is encrypted: remove its passphrase first`);
   }
   return wanted;
 }

@@ -2,14 +2,14 @@
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import { deleteKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
@@ -74,9 +74,9 @@ const issuerPath = definePath<PkiMount>()(issuerFields, {
   takesBounds: true,
   summary: "An issuer.",
   operations: {
-    read: reads((_mount, { settings, fields }) => {
-      const issuer = findIssuer(settings, fields.issuer_ref ?? "") ?? unknownIssuer();
-      return { data: describeIssuer(settings, issuer) };
+    read: reads((_mount, { cachedStorage, fields }) => {
+      const issuer = findIssuer(cachedStorage, fields.issuer_ref ?? "") ?? unknownIssuer();
+      return { data: describeIssuer(cachedStorage, issuer) };
     }),
     update: writes((_mount, call) => changeIssuer(call, false), {
       summary: "Set the issuer's name and settings.",
@@ -99,12 +99,12 @@ export const issuerPaths = [issuersPath, issuerPath, rootPath];
 
 async function listIssuers(
   _mount: PkiMount,
-  { settings, fields }: ReadCall<typeof listFields>,
-): Promise<Reply> {
-  const { issuers, defaultIssuer } = catalogueOf(settings);
+  { cachedStorage, fields }: ReadCall<typeof listFields>,
+): Promise<Response> {
+  const { issuers, defaultIssuer } = catalogueOf(cachedStorage);
   const page = pageOfEntries(issuers, fields).map(({ id }) => id);
   const infos = await mapInSlices(page, (id) => {
-    const issuer = issuerById(settings, id);
+    const issuer = issuerById(cachedStorage, id);
     if (!issuer) return [];
     const certificate = certificateOf(issuer);
     const info = {
@@ -118,7 +118,7 @@ async function listIssuers(
   return { data: { keys: page, key_info: Object.fromEntries(infos.flat()) } };
 }
 
-export function describeIssuer(settings: ReadView, issuer: Issuer): JsonObject {
+export function describeIssuer(cachedStorage: ReadStorageView, issuer: Issuer): JsonObject {
   const urls = issuer.urls ?? NO_URLS;
   const isRevoked = issuer.revokedAtMs > 0;
   return {
@@ -126,7 +126,7 @@ export function describeIssuer(settings: ReadView, issuer: Issuer): JsonObject {
     issuer_name: issuer.name,
     key_id: issuer.keyId,
     certificate: `${issuer.certificate}\n`,
-    ca_chain: chainOf(settings, issuer).map(({ certificate }) => `${certificate}\n`),
+    ca_chain: chainOf(cachedStorage, issuer).map(({ certificate }) => `${certificate}\n`),
     manual_chain: issuer.manualChain,
     leaf_not_after_behavior: issuer.leafNotAfterBehavior,
     usage: issuer.usage.toSorted().join(),
@@ -145,28 +145,31 @@ export function describeIssuer(settings: ReadView, issuer: Issuer): JsonObject {
 }
 
 /** @param isPatch what is absent stays; else it gets its default */
-async function changeIssuer({ settings, storage, fields }: IssuerWrite, isPatch: boolean): Promise<Reply> {
-  const before = findIssuer(settings, fields.issuer_ref ?? "");
+async function changeIssuer(
+  { cachedStorage, storage, fields }: IssuerWrite,
+  isPatch: boolean,
+): Promise<Response> {
+  const before = findIssuer(cachedStorage, fields.issuer_ref ?? "");
   if (!before) throw new VaultError("not_found", "issuer_ref names no issuer of this mount");
   const name = fields.issuer_name ?? (isPatch ? before.name : "");
   const algorithm = fields.revocation_signature_algorithm ?? (isPatch ? before.revocationAlgorithm : "");
   const urls = changedUrls(isPatch ? before.urls : null, fields, fields.enable_aia_url_templating);
-  const renamed = renameIssuer(settings, before, name);
+  const renamed = renameIssuer(cachedStorage, before, name);
   const isRenamed = before.name !== "" && name !== before.name;
-  const warnings = isRenamed ? await stranded(settings, [before.name]) : [];
+  const warnings = isRenamed ? await stranded(cachedStorage, [before.name]) : [];
   const issuer: Issuer = {
     ...renamed,
     leafNotAfterBehavior: behaviorOf(fields, isPatch ? before.leafNotAfterBehavior : "err"),
-    manualChain: chainFrom(settings, before, fields.manual_chain ?? (isPatch ? before.manualChain : [])),
+    manualChain: chainFrom(cachedStorage, before, fields.manual_chain ?? (isPatch ? before.manualChain : [])),
     usage: usageFor(before, fields.usage, isPatch),
     revocationAlgorithm: requireAlgorithm(before, algorithm),
     urls: hasUrls(urls) ? urls : null,
   };
-  writeIssuer(settings, issuer);
+  writeIssuer(cachedStorage, issuer);
   rotateAfterChange(storage, before.urls, issuer.urls);
   // Clients that keep the chain ask whether it has changed.
-  writeCatalogue(settings, catalogueOf(settings));
-  return { data: describeIssuer(settings, issuer), warnings };
+  writeCatalogue(cachedStorage, catalogueOf(cachedStorage));
+  return { data: describeIssuer(cachedStorage, issuer), warnings };
 }
 
 function behaviorOf(
@@ -175,15 +178,19 @@ function behaviorOf(
 ): Issuer["leafNotAfterBehavior"] {
   if (value === undefined || value === "") return otherwise;
   if (value === "err" || value === "truncate" || value === "permit") return value;
-  return refuse("leaf_not_after_behavior must be err, truncate or permit");
+  return throwInvalidRequest("leaf_not_after_behavior must be err, truncate or permit");
 }
 
 /** @throws VaultError invalid_request unless the chain begins with the issuer itself */
-function chainFrom(settings: ReadView, { id }: Issuer, references: readonly string[]): readonly string[] {
+function chainFrom(
+  cachedStorage: ReadStorageView,
+  { id }: Issuer,
+  references: readonly string[],
+): readonly string[] {
   const ids = references.map((reference, at) =>
-    at === 0 && reference === "self" ? id : requireIssuer(settings, reference).id,
+    at === 0 && reference === "self" ? id : requireIssuer(cachedStorage, reference).id,
   );
-  if (ids.length > 0 && ids[0] !== id) refuse("manual_chain must begin with the issuer itself");
+  if (ids.length > 0 && ids[0] !== id) throwInvalidRequest("manual_chain must begin with the issuer itself");
   return ids;
 }
 
@@ -193,13 +200,15 @@ function usageFor(issuer: Issuer, names: readonly string[] | undefined, isPatch:
   const possible = usagesOfCertificate(certificateOf(issuer));
   const isRevoked = issuer.revokedAtMs > 0;
   if (names && isRevoked && wanted.includes("issuing-certificates"))
-    refuse(
+    throwInvalidRequest(
       "usage must not include issuing-certificates: the issuer is revoked. Generate a new issuer with " +
         "a new key",
     );
   const missing = names && wanted.find((usage) => !possible.includes(usage));
   if (missing)
-    refuse(`usage must not include ${missing}: the issuer's certificate does not have that key usage`);
+    throwInvalidRequest(
+      `usage must not include ${missing}: the issuer's certificate does not have that key usage`,
+    );
   return wanted.filter(
     (usage) => possible.includes(usage) && !(isRevoked && usage === "issuing-certificates"),
   );
@@ -209,7 +218,7 @@ function usageOf(names: readonly string[]): readonly Usage[] {
   const known = names.map(
     (name) =>
       USAGES.find((usage) => usage === name) ??
-      refuse(`usage must include one or more of ${USAGES.join(", ")}`),
+      throwInvalidRequest(`usage must include one or more of ${USAGES.join(", ")}`),
   );
   return USAGES.filter((usage) => usage === "read-only" || known.includes(usage));
 }
@@ -218,15 +227,18 @@ function usageOf(names: readonly string[]): readonly Usage[] {
 function requireAlgorithm(issuer: Issuer, value: string): string {
   const known = revocationAlgorithms(certificateOf(issuer));
   if (value === "" || known.includes(value)) return value;
-  return refuse(`revocation_signature_algorithm must be one of ${known.join(", ")}`);
+  return throwInvalidRequest(`revocation_signature_algorithm must be one of ${known.join(", ")}`);
 }
 
-async function removeIssuer(_mount: PkiMount, { settings, fields }: IssuerWrite): Promise<Reply | undefined> {
-  const issuer = findIssuer(settings, fields.issuer_ref ?? "");
+async function removeIssuer(
+  _mount: PkiMount,
+  { cachedStorage, fields }: IssuerWrite,
+): Promise<Response | undefined> {
+  const issuer = findIssuer(cachedStorage, fields.issuer_ref ?? "");
   if (!issuer) return undefined;
-  const warnings = await stranded(settings, [issuer.id, issuer.name]);
-  const wasDefault = deleteIssuer(settings, issuer.id);
-  await renewChains(settings);
+  const warnings = await stranded(cachedStorage, [issuer.id, issuer.name]);
+  const wasDefault = deleteIssuer(cachedStorage, issuer.id);
+  await renewChains(cachedStorage);
   if (wasDefault) {
     warnings.push(
       "This was the default issuer: roles that use it cannot sign until config/issuers names another one",
@@ -238,20 +250,20 @@ async function removeIssuer(_mount: PkiMount, { settings, fields }: IssuerWrite)
 const SHOWN_ROLES = 5;
 
 /** A warning if there are roles whose issuer is not found any more. */
-async function stranded(settings: ReadView, references: readonly string[]): Promise<string[]> {
-  const names = await storedRoles.list(settings);
+async function stranded(cachedStorage: ReadStorageView, references: readonly string[]): Promise<string[]> {
+  const names = await storedRoles.list(cachedStorage);
   const users = names.filter((name) =>
-    references.includes(storedRoles.find(settings, name)?.issuer_ref || "default"),
+    references.includes(storedRoles.find(cachedStorage, name)?.issuer_ref || "default"),
   );
   if (users.length === 0) return [];
   const shown = users.slice(0, SHOWN_ROLES).join(", ");
   return [`${users.length} roles can no longer sign, because their issuer_ref names this issuer: ${shown}`];
 }
 
-async function deleteAll(_mount: PkiMount, { settings }: ReadCall & WriteCall): Promise<Reply> {
-  const { issuers, keys } = catalogueOf(settings);
-  await mapInSlices(issuers, ({ id }) => deleteIssuer(settings, id));
-  await mapInSlices(keys, ({ id }) => deleteKey(settings, id));
+async function deleteAll(_mount: PkiMount, { cachedStorage }: ReadCall & WriteCall): Promise<Response> {
+  const { issuers, keys } = catalogueOf(cachedStorage);
+  await mapInSlices(issuers, ({ id }) => deleteIssuer(cachedStorage, id));
+  await mapInSlices(keys, ({ id }) => deleteKey(cachedStorage, id));
   return {
     warnings: ["All issuers and keys are deleted. To delete a single one, use issuer/<ref> or key/<ref>"],
   };

@@ -1,10 +1,10 @@
 // How an issuer signs certificates with its key, and revocation lists with an algorithm that may be chosen.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { keyIdOfCa, type SignatureBits, type SignatureChoice, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Authority } from "../certificates/make-certificate.ts";
 import { keyById, openKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
@@ -13,11 +13,13 @@ import { certificateOf, type Issuer } from "./stored-issuers.ts";
 /** @throws VaultError invalid_request when the issuer has no key */
 export function authorityOf(
   mount: PkiMount,
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   issuer: Issuer,
   choice: SignatureChoice = {},
 ): Authority {
-  const stored = keyById(settings, issuer.keyId) ?? refuse("the issuer has no private key in this mount");
+  const stored =
+    keyById(cachedStorage, issuer.keyId) ??
+    throwInvalidRequest("the issuer has no private key in this mount");
   const certificate = certificateOf(issuer);
   return {
     name: sequence(certificate.subject),
@@ -27,8 +29,12 @@ export function authorityOf(
 }
 
 /** For revocation lists and OCSP answers, with the issuer's algorithm for them. @throws as above */
-export function revocationAuthorityOf(mount: PkiMount, settings: ReadView, issuer: Issuer): Authority {
-  return authorityOf(mount, settings, issuer, revocationChoice(issuer.revocationAlgorithm));
+export function revocationAuthorityOf(
+  mount: PkiMount,
+  cachedStorage: ReadStorageView,
+  issuer: Issuer,
+): Authority {
+  return authorityOf(mount, cachedStorage, issuer, revocationChoice(issuer.revocationAlgorithm));
 }
 
 /** By the names of Go's crypto/x509, which the API uses. */

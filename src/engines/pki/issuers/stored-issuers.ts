@@ -1,13 +1,13 @@
 // The mount's issuers: certificates of CAs, most of them with a key that signs.
 import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { type Certificate, extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { UrlSettings } from "./authority-urls.ts";
 import {
   catalogueOf,
@@ -54,31 +54,32 @@ export function certificateOf(issuer: Issuer): Certificate {
   const known = parsed.get(issuer);
   if (known) return known;
   const certificate =
-    readCertificate(issuer.certificate) ?? refuse("a stored issuer is corrupt: delete and import it again");
+    readCertificate(issuer.certificate) ??
+    throwInvalidRequest("a stored issuer is corrupt: delete and import it again");
   parsed.set(issuer, certificate);
   return certificate;
 }
 
-export function issuerById(settings: ReadView, id: string): Issuer | undefined {
-  return settings.read(issuerRecord, FOLDER + id);
+export function issuerById(cachedStorage: ReadStorageView, id: string): Issuer | undefined {
+  return cachedStorage.read(issuerRecord, FOLDER + id);
 }
 
-export function allIssuers(settings: ReadView): Issuer[] {
-  return catalogueOf(settings).issuers.flatMap(({ id }) => issuerById(settings, id) ?? []);
+export function allIssuers(cachedStorage: ReadStorageView): Issuer[] {
+  return catalogueOf(cachedStorage).issuers.flatMap(({ id }) => issuerById(cachedStorage, id) ?? []);
 }
 
 /** Parsing 1,000 uncached certificates in one go would block the thread. */
-export async function parsedIssuers(settings: ReadView): Promise<Issuer[]> {
-  const issuers = allIssuers(settings);
+export async function parsedIssuers(cachedStorage: ReadStorageView): Promise<Issuer[]> {
+  const issuers = allIssuers(cachedStorage);
   await mapInSlices(issuers, certificateOf);
   return issuers;
 }
 
 /** @param reference `default`, an id or a name */
-export function findIssuer(settings: ReadView, reference: string): Issuer | undefined {
-  const { issuers, defaultIssuer } = catalogueOf(settings);
+export function findIssuer(cachedStorage: ReadStorageView, reference: string): Issuer | undefined {
+  const { issuers, defaultIssuer } = catalogueOf(cachedStorage);
   const id = resolve(issuers, defaultIssuer, reference);
-  return id === undefined ? undefined : issuerById(settings, id);
+  return id === undefined ? undefined : issuerById(cachedStorage, id);
 }
 
 /** Terraform's provider knows by this status and text that an issuer was deleted, and makes it anew. */
@@ -90,16 +91,26 @@ export function unknownIssuer(): never {
 }
 
 /** @throws VaultError invalid_request when there is none, or it may not be used so */
-export function requireIssuer(settings: ReadView, reference: string, usage: Usage = "read-only"): Issuer {
-  const issuer = findIssuer(settings, reference);
+export function requireIssuer(
+  cachedStorage: ReadStorageView,
+  reference: string,
+  usage: Usage = "read-only",
+): Issuer {
+  const issuer = findIssuer(cachedStorage, reference);
   if (!issuer) {
-    if (reference === NEXT_REFERENCE) return refuse("no issuer is named next: create one with root/rotate");
-    if (reference !== DEFAULT_REFERENCE) return refuse("no issuer of this mount has this ID or name");
-    return refuse("no default issuer currently configured: generate or import one, or set config/issuers");
+    if (reference === NEXT_REFERENCE)
+      return throwInvalidRequest("no issuer is named next: create one with root/rotate");
+    if (reference !== DEFAULT_REFERENCE)
+      return throwInvalidRequest("no issuer of this mount has this ID or name");
+    return throwInvalidRequest(
+      "no default issuer currently configured: generate or import one, or set config/issuers",
+    );
   }
   if (usage === "read-only") return issuer;
-  if (!issuer.usage.includes(usage)) refuse(`the issuer may not be used for this: its usage lacks ${usage}`);
-  if (issuer.keyId === "") refuse("the issuer has no private key in this mount, so it cannot sign");
+  if (!issuer.usage.includes(usage))
+    throwInvalidRequest(`the issuer may not be used for this: its usage lacks ${usage}`);
+  if (issuer.keyId === "")
+    throwInvalidRequest("the issuer has no private key in this mount, so it cannot sign");
   return issuer;
 }
 
@@ -128,24 +139,24 @@ export interface NewIssuer {
 
 /** Stores the certificate, unless the mount has it already. @throws VaultError for a name that is taken */
 export async function addIssuer(
-  settings: View,
+  cachedStorage: StorageView,
   given: NewIssuer,
 ): Promise<{ issuer: Issuer; isNew: boolean }> {
-  const { issuer, isNew } = addIssuerWithoutChain(settings, given);
-  if (isNew) await renewChains(settings);
-  return { issuer: issuerById(settings, issuer.id) ?? issuer, isNew };
+  const { issuer, isNew } = addIssuerWithoutChain(cachedStorage, given);
+  if (isNew) await renewChains(cachedStorage);
+  return { issuer: issuerById(cachedStorage, issuer.id) ?? issuer, isNew };
 }
 
 /** For bundles: the caller calls `renewChains` once, since that parses and verifies every issuer. */
 export function addIssuerWithoutChain(
-  settings: View,
+  cachedStorage: StorageView,
   { id = randomUuid(), name, keyId, der }: NewIssuer,
 ): { issuer: Issuer; isNew: boolean } {
-  const known = allIssuers(settings).find((issuer) =>
+  const known = allIssuers(cachedStorage).find((issuer) =>
     pemBlocks(issuer.certificate).some((block) => sameBytes(block.der, der)),
   );
   if (known) return { issuer: known, isNew: false };
-  const catalogue = catalogueOf(settings);
+  const catalogue = catalogueOf(cachedStorage);
   requireFreeName("issuer_name", catalogue.issuers, { id, name });
   const issuer: Issuer = {
     id,
@@ -160,9 +171,9 @@ export function addIssuerWithoutChain(
     urls: null,
     revokedAtMs: 0,
   };
-  writeIssuer(settings, issuer);
+  writeIssuer(cachedStorage, issuer);
   const becomesDefault = catalogue.defaultIssuer === "" || (catalogue.defaultFollowsLatest && keyId !== "");
-  writeCatalogue(settings, {
+  writeCatalogue(cachedStorage, {
     ...catalogue,
     issuers: [...catalogue.issuers, { id, name }],
     defaultIssuer: becomesDefault ? id : catalogue.defaultIssuer,
@@ -170,26 +181,26 @@ export function addIssuerWithoutChain(
   return { issuer, isNew: true };
 }
 
-export function writeIssuer(settings: View, issuer: Issuer): void {
-  settings.write(issuerRecord, FOLDER + issuer.id, issuer);
+export function writeIssuer(cachedStorage: StorageView, issuer: Issuer): void {
+  cachedStorage.write(issuerRecord, FOLDER + issuer.id, issuer);
 }
 
 /** @throws VaultError for a name that is taken */
-export function renameIssuer(settings: View, issuer: Issuer, name: string): Issuer {
+export function renameIssuer(cachedStorage: StorageView, issuer: Issuer, name: string): Issuer {
   if (name === issuer.name) return issuer;
-  const catalogue = catalogueOf(settings);
+  const catalogue = catalogueOf(cachedStorage);
   requireFreeName("issuer_name", catalogue.issuers, { id: issuer.id, name });
   const issuers = catalogue.issuers.map((entry) => (entry.id === issuer.id ? { id: entry.id, name } : entry));
-  writeCatalogue(settings, { ...catalogue, issuers });
+  writeCatalogue(cachedStorage, { ...catalogue, issuers });
   return { ...issuer, name };
 }
 
 /** The caller then calls `renewChains`. @returns whether it was the default issuer */
-export function deleteIssuer(settings: View, id: string): boolean {
-  const catalogue = catalogueOf(settings);
+export function deleteIssuer(cachedStorage: StorageView, id: string): boolean {
+  const catalogue = catalogueOf(cachedStorage);
   const wasDefault = catalogue.defaultIssuer === id;
-  settings.delete(FOLDER + id);
-  writeCatalogue(settings, {
+  cachedStorage.delete(FOLDER + id);
+  writeCatalogue(cachedStorage, {
     ...catalogue,
     issuers: catalogue.issuers.filter((issuer) => issuer.id !== id),
     defaultIssuer: wasDefault ? "" : catalogue.defaultIssuer,
@@ -198,8 +209,10 @@ export function deleteIssuer(settings: View, id: string): boolean {
 }
 
 /** Call after adding or deleting issuers, which may lengthen or shorten the chains of others. */
-export async function renewChains(settings: View): Promise<void> {
-  await mapInSlices(await changedChains(allIssuers(settings)), (change) => writeChain(settings, change));
+export async function renewChains(cachedStorage: StorageView): Promise<void> {
+  await mapInSlices(await changedChains(allIssuers(cachedStorage)), (change) =>
+    writeChain(cachedStorage, change),
+  );
 }
 
 type IssuerChain = Pick<Issuer, "id" | "chain">;
@@ -218,13 +231,13 @@ export async function changedChains(issuers: readonly Issuer[]): Promise<IssuerC
   });
 }
 
-export function writeChain(settings: View, { id, chain }: IssuerChain): void {
-  const issuer = issuerById(settings, id);
-  if (issuer) writeIssuer(settings, { ...issuer, chain });
+export function writeChain(cachedStorage: StorageView, { id, chain }: IssuerChain): void {
+  const issuer = issuerById(cachedStorage, id);
+  if (issuer) writeIssuer(cachedStorage, { ...issuer, chain });
 }
 
 /** The certificates to send with one that the issuer has signed: itself, and those towards a root. */
-export function chainOf(settings: ReadView, issuer: Issuer): readonly Issuer[] {
+export function chainOf(cachedStorage: ReadStorageView, issuer: Issuer): readonly Issuer[] {
   const ids = issuer.manualChain.length > 0 ? issuer.manualChain : issuer.chain;
-  return ids.flatMap((id) => (id === issuer.id ? issuer : (issuerById(settings, id) ?? [])));
+  return ids.flatMap((id) => (id === issuer.id ? issuer : (issuerById(cachedStorage, id) ?? [])));
 }

@@ -1,14 +1,14 @@
 // <mount>/keys, key/:key_ref, config/keys.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
 import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
-import { privateKeyText } from "../certificates/answer.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { privateKeyText } from "../certificates/response.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
 import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../issuers/catalogue.ts";
 import { bundleBlocks, connectKeys, importKey } from "../issuers/import-paths.ts";
@@ -69,9 +69,9 @@ const keyPath = definePath<PkiMount>()(keyFields, {
   pattern: "key/:key_ref",
   summary: "A key.",
   operations: {
-    read: reads((_mount, { settings, fields }) => {
-      const key = findKey(settings, fields.key_ref ?? "");
-      return key && { data: describe(settings, key) };
+    read: reads((_mount, { cachedStorage, fields }) => {
+      const key = findKey(cachedStorage, fields.key_ref ?? "");
+      return key && { data: describe(cachedStorage, key) };
     }),
     update: writes(rename, { summary: "Rename the key." }),
     delete: writes(remove, { summary: "Delete the key. Its issuers can no longer sign." }),
@@ -82,10 +82,12 @@ const defaultPath = definePath<PkiMount>()(defaultField, {
   pattern: "config/keys",
   summary: "The default key.",
   operations: {
-    read: reads((_mount, { settings }) => ({ data: { default: catalogueOf(settings).defaultKey } })),
-    update: writes((_mount, { settings, fields }) => {
-      const { id } = requireKey(settings, fields.default ?? "");
-      writeCatalogue(settings, { ...catalogueOf(settings), defaultKey: id });
+    read: reads((_mount, { cachedStorage }) => ({
+      data: { default: catalogueOf(cachedStorage).defaultKey },
+    })),
+    update: writes((_mount, { cachedStorage, fields }) => {
+      const { id } = requireKey(cachedStorage, fields.default ?? "");
+      writeCatalogue(cachedStorage, { ...catalogueOf(cachedStorage), defaultKey: id });
       return { data: { default: id } };
     }),
   },
@@ -93,22 +95,22 @@ const defaultPath = definePath<PkiMount>()(defaultField, {
 
 export const keyPaths = [keysPath, makePath, importPath, keyPath, defaultPath];
 
-function nameOf(settings: ReadView, id: string): string {
-  return catalogueOf(settings).keys.find((key) => key.id === id)?.name ?? "";
+function nameOf(cachedStorage: ReadStorageView, id: string): string {
+  return catalogueOf(cachedStorage).keys.find((key) => key.id === id)?.name ?? "";
 }
 
-function describe(settings: ReadView, stored: StoredKey): JsonObject {
+function describe(cachedStorage: ReadStorageView, stored: StoredKey): JsonObject {
   const key = openKey(stored);
   return {
     key_id: stored.id,
-    key_name: nameOf(settings, stored.id),
+    key_name: nameOf(cachedStorage, stored.id),
     key_type: shapeOf(key)?.type,
     subject_key_id: serialWithColons(Buffer.from(keyIdOf(key.publicDer())).toString("hex")),
   };
 }
 
-function listKeys(_mount: PkiMount, { settings, fields }: ReadCall<typeof listFields>): Reply {
-  const { keys, defaultKey } = catalogueOf(settings);
+function listKeys(_mount: PkiMount, { cachedStorage, fields }: ReadCall<typeof listFields>): Response {
+  const { keys, defaultKey } = catalogueOf(cachedStorage);
   const page = pageOfEntries(keys, fields);
   const infos = page.map(({ id, name }) => [id, { key_name: name, is_default: id === defaultKey }]);
   return { data: { keys: page.map(({ id }) => id), key_info: Object.fromEntries(infos) } };
@@ -116,17 +118,17 @@ function listKeys(_mount: PkiMount, { settings, fields }: ReadCall<typeof listFi
 
 async function generate(
   mount: PkiMount,
-  { settings, fields, request }: WriteCall<typeof makeFields>,
-): Promise<Reply> {
+  { cachedStorage, fields, request }: WriteCall<typeof makeFields>,
+): Promise<Response> {
   const { exported, key_name: name = "", key_type: type = "", key_bits: bits = 0 } = fields;
   if (exported !== "internal" && exported !== "exported" && exported !== "kms")
-    refuse("the last part of the path must be internal, exported or kms");
+    throwInvalidRequest("the last part of the path must be internal, exported or kms");
   const key =
     exported === "kms"
       ? await mount.managedPair(managedKeyIn(fields))
       : await mount.makeKey(newKeyShape(type, bits), request);
-  await loadKeys(settings);
-  const { id } = addKey(settings, key, name);
+  await loadKeys(cachedStorage);
+  const { id } = addKey(cachedStorage, key, name);
   const shown = exported === "exported" && {
     private_key: privateKeyText(key, { format: "pem", isPkcs8: false }),
   };
@@ -135,40 +137,43 @@ async function generate(
 
 async function importOne(
   _mount: PkiMount,
-  { settings, fields, warn }: WriteCall<typeof importFields>,
-): Promise<Reply> {
+  { cachedStorage, fields, warn }: WriteCall<typeof importFields>,
+): Promise<Response> {
   const { key_name: name = "" } = fields;
   const blocks = bundleBlocks("pem_bundle", fields.pem_bundle);
   const [block] = blocks;
   if (!block || blocks.length > 1 || !block.label.includes("KEY"))
-    refuse("pem_bundle must contain one private key in PEM");
-  await loadKeys(settings);
-  const { id, name: kept } = importKey(settings, block, name);
+    throwInvalidRequest("pem_bundle must contain one private key in PEM");
+  await loadKeys(cachedStorage);
+  const { id, name: kept } = importKey(cachedStorage, block, name);
   if (name !== "" && name !== kept) warn("The mount already has this key: its name is unchanged");
-  await connectKeys(settings);
-  const stored = keyById(settings, id);
+  await connectKeys(cachedStorage);
+  const stored = keyById(cachedStorage, id);
   return {
     data: { key_id: id, key_name: kept, key_type: stored && shapeOf(openKey(stored))?.type },
   };
 }
 
-function rename(_mount: PkiMount, { settings, fields }: WriteCall<typeof keyFields>): Reply {
-  const stored = findKey(settings, fields.key_ref ?? "");
+function rename(_mount: PkiMount, { cachedStorage, fields }: WriteCall<typeof keyFields>): Response {
+  const stored = findKey(cachedStorage, fields.key_ref ?? "");
   if (!stored) throw new VaultError("not_found", "key_ref names no key of this mount");
   const { key_name: name = "" } = fields;
-  const catalogue = catalogueOf(settings);
+  const catalogue = catalogueOf(cachedStorage);
   requireFreeName("key_name", catalogue.keys, { id: stored.id, name });
   const keys = catalogue.keys.map((key) => (key.id === stored.id ? { id: key.id, name } : key));
-  writeCatalogue(settings, { ...catalogue, keys });
-  return { data: describe(settings, stored) };
+  writeCatalogue(cachedStorage, { ...catalogue, keys });
+  return { data: describe(cachedStorage, stored) };
 }
 
-function remove(_mount: PkiMount, { settings, fields }: WriteCall<typeof keyFields>): Reply | undefined {
-  const stored = findKey(settings, fields.key_ref ?? "");
+function remove(
+  _mount: PkiMount,
+  { cachedStorage, fields }: WriteCall<typeof keyFields>,
+): Response | undefined {
+  const stored = findKey(cachedStorage, fields.key_ref ?? "");
   if (!stored) return undefined;
-  const users = allIssuers(settings).filter(({ keyId }) => keyId === stored.id);
-  if (users.length > 0) refuse(`${users.length} issuers use this key: delete them first`);
-  return deleteKey(settings, stored.id)
+  const users = allIssuers(cachedStorage).filter(({ keyId }) => keyId === stored.id);
+  if (users.length > 0) throwInvalidRequest(`${users.length} issuers use this key: delete them first`);
+  return deleteKey(cachedStorage, stored.id)
     ? { warnings: ["This was the default key: see config/keys"] }
     : undefined;
 }

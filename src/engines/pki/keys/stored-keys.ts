@@ -1,13 +1,13 @@
 // Private keys of the mount: those of its issuers, and of intermediates that wait for their certificate.
 import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { catalogueOf, type Named, requireFreeName, resolve, writeCatalogue } from "../issuers/catalogue.ts";
 
 export interface StoredKey {
@@ -29,44 +29,44 @@ export function openKey(stored: StoredKey): AsymmetricKey {
   const { secret, managed } = stored;
   const der =
     decodeBase64(managed?.publicKey ?? secret) ??
-    refuse("a stored key is corrupt: delete and import it again");
+    throwInvalidRequest("a stored key is corrupt: delete and import it again");
   const key = managed ? AsymmetricKey.ofManaged(der, managed.id) : AsymmetricKey.ofSecret(der);
   opened.set(stored, key);
   return key;
 }
 
-export function keyById(settings: ReadView, id: string): StoredKey | undefined {
-  return settings.read(keyRecord, FOLDER + id);
+export function keyById(cachedStorage: ReadStorageView, id: string): StoredKey | undefined {
+  return cachedStorage.read(keyRecord, FOLDER + id);
 }
 
 /** @param reference `default`, an id or a name */
-export function findKey(settings: ReadView, reference: string): StoredKey | undefined {
-  const { keys, defaultKey } = catalogueOf(settings);
+export function findKey(cachedStorage: ReadStorageView, reference: string): StoredKey | undefined {
+  const { keys, defaultKey } = catalogueOf(cachedStorage);
   const id = resolve(keys, defaultKey, reference);
-  return id === undefined ? undefined : keyById(settings, id);
+  return id === undefined ? undefined : keyById(cachedStorage, id);
 }
 
-export function requireKey(settings: ReadView, reference: string): StoredKey {
-  return findKey(settings, reference) ?? refuse("key_ref names no key of this mount");
+export function requireKey(cachedStorage: ReadStorageView, reference: string): StoredKey {
+  return findKey(cachedStorage, reference) ?? throwInvalidRequest("key_ref names no key of this mount");
 }
 
 /** Finds a key that the mount has already. @param key the private or the public one */
-export function entryOfKey(settings: ReadView, key: AsymmetricKey): Named | undefined {
+export function entryOfKey(cachedStorage: ReadStorageView, key: AsymmetricKey): Named | undefined {
   const wanted = encodeBase64(key.publicDer());
-  return catalogueOf(settings).keys.find(({ id }) => publicKeyOf(settings, id) === wanted);
+  return catalogueOf(cachedStorage).keys.find(({ id }) => publicKeyOf(cachedStorage, id) === wanted);
 }
 
 /** Call before `entryOfKey` or `addKey`: parsing 1,000 uncached keys in one go would block the thread. */
-export async function loadKeys(settings: ReadView): Promise<void> {
-  await mapInSlices(catalogueOf(settings).keys, ({ id }) => publicKeyOf(settings, id));
+export async function loadKeys(cachedStorage: ReadStorageView): Promise<void> {
+  await mapInSlices(catalogueOf(cachedStorage).keys, ({ id }) => publicKeyOf(cachedStorage, id));
 }
 
 /** By digest, because a transaction decodes the records that it wrote anew on every read. */
 const publicKeys = new Map<string, string>();
 const MAX_PUBLIC_KEYS = 10_000;
 
-function publicKeyOf(settings: ReadView, id: string): string | undefined {
-  const stored = keyById(settings, id);
+function publicKeyOf(cachedStorage: ReadStorageView, id: string): string | undefined {
+  const stored = keyById(cachedStorage, id);
   if (!stored) return undefined;
   const digest = encodeBase64(digestOf("sha2-256", utf8(stored.managed?.publicKey ?? stored.secret)));
   const publicKey = publicKeys.get(digest) ?? encodeBase64(openKey(stored).publicDer());
@@ -91,17 +91,22 @@ export interface KeyEntry {
 }
 
 /** Stores a key, unless the mount has it already. @throws VaultError for a name that is taken */
-export function addKey(settings: View, key: AsymmetricKey, name: string, id = randomUuid()): KeyEntry {
-  if (!shapeOf(key)) refuse("keys must be of type rsa, ec (P-224 to P-521) or ed25519");
-  const catalogue = catalogueOf(settings);
-  const known = entryOfKey(settings, key);
+export function addKey(
+  cachedStorage: StorageView,
+  key: AsymmetricKey,
+  name: string,
+  id = randomUuid(),
+): KeyEntry {
+  if (!shapeOf(key)) throwInvalidRequest("keys must be of type rsa, ec (P-224 to P-521) or ed25519");
+  const catalogue = catalogueOf(cachedStorage);
+  const known = entryOfKey(cachedStorage, key);
   if (known) {
-    followManagedKey(settings, known.id, key);
+    followManagedKey(cachedStorage, known.id, key);
     return { ...known, isNew: false };
   }
   requireFreeName("key_name", catalogue.keys, { id, name });
   const { managedKeyId } = key;
-  settings.write(keyRecord, FOLDER + id, {
+  cachedStorage.write(keyRecord, FOLDER + id, {
     id,
     secret: encodeBase64(key.toBytes().secret),
     ...(managedKeyId !== undefined && {
@@ -109,23 +114,26 @@ export function addKey(settings: View, key: AsymmetricKey, name: string, id = ra
     }),
   });
   const defaultKey = catalogue.defaultKey || id;
-  writeCatalogue(settings, { ...catalogue, keys: [...catalogue.keys, { id, name }], defaultKey });
+  writeCatalogue(cachedStorage, { ...catalogue, keys: [...catalogue.keys, { id, name }], defaultKey });
   return { id, name, isNew: true };
 }
 
 /** Adding the same HSM key through another managed key repairs a reference to one that was deleted. */
-function followManagedKey(settings: View, id: string, { managedKeyId }: AsymmetricKey): void {
-  const stored = keyById(settings, id);
+function followManagedKey(cachedStorage: StorageView, id: string, { managedKeyId }: AsymmetricKey): void {
+  const stored = keyById(cachedStorage, id);
   if (!stored?.managed || managedKeyId === undefined || stored.managed.id === managedKeyId) return;
-  settings.write(keyRecord, FOLDER + id, { ...stored, managed: { ...stored.managed, id: managedKeyId } });
+  cachedStorage.write(keyRecord, FOLDER + id, {
+    ...stored,
+    managed: { ...stored.managed, id: managedKeyId },
+  });
 }
 
 /** @returns whether it was the default key */
-export function deleteKey(settings: View, id: string): boolean {
-  const catalogue = catalogueOf(settings);
+export function deleteKey(cachedStorage: StorageView, id: string): boolean {
+  const catalogue = catalogueOf(cachedStorage);
   const wasDefault = catalogue.defaultKey === id;
-  settings.delete(FOLDER + id);
-  writeCatalogue(settings, {
+  cachedStorage.delete(FOLDER + id);
+  writeCatalogue(cachedStorage, {
     ...catalogue,
     keys: catalogue.keys.filter((key) => key.id !== id),
     defaultKey: wasDefault ? "" : catalogue.defaultKey,

@@ -1,6 +1,6 @@
 // Checks whether a role allows the name of a host or an email address, and says which rule forbids it.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { DomainSet } from "#sdk/framework/domain-set.ts";
 import { filledTemplate } from "#sdk/framework/identity-template.ts";
 import type { Caller } from "#sdk/logical/request.ts";
@@ -28,8 +28,10 @@ const LOCAL = ["localhost", "localdomain"];
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is refused
 const UNPRINTABLE = /[\x00-\x20\x7f-\uffff]/;
 
-export function refuseByRule({ roleName }: NameRules, what: string, rule: string): never {
-  return refuse(`${what} not allowed by ${roleName === "" ? "this role" : `role ${roleName}`}: ${rule}`);
+export function rejectByRule({ roleName }: NameRules, what: string, rule: string): never {
+  return throwInvalidRequest(
+    `${what} not allowed by ${roleName === "" ? "this role" : `role ${roleName}`}: ${rule}`,
+  );
 }
 
 /** Without rules for host names or domains, subjects may be called as people are: "Ann Example". */
@@ -51,7 +53,7 @@ export function faultOfName(rules: NameRules, name: string): string | undefined 
   }
   if (role.allow_any_name || isLocal(role, parsed)) return undefined;
   const domains = domainsOf(rules);
-  return isWithin(role, parsed, domains) ? undefined : refusingRule(role, parsed, domains);
+  return isWithin(role, parsed, domains) ? undefined : rejectingRule(role, parsed, domains);
 }
 
 /** The name's parts, or why no name has them. */
@@ -124,7 +126,7 @@ export function filledList(
 }
 
 /** The switch that would allow the name, if there is one. */
-function refusingRule(role: Role, name: ParsedName, domains: Domains): string {
+function rejectingRule(role: Role, name: ParsedName, domains: Domains): string {
   const switches = ["allow_bare_domains", "allow_subdomains", "allow_glob_domains"] as const;
   const missing = switches.find((flag) => !role[flag] && isWithin({ ...role, [flag]: true }, name, domains));
   return missing ? `${missing} = false` : `allowed_domains = [${role.allowed_domains.join(", ")}]`;

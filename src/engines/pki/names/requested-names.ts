@@ -1,5 +1,5 @@
 // The names that a certificate gets, by parameters or a signing request, as far as the role allows.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
@@ -8,7 +8,7 @@ import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { asciiHostName } from "./host-names.ts";
-import { faultOfCommonName, faultOfName, type NameRules, refuseByRule } from "./name-rules.ts";
+import { faultOfCommonName, faultOfName, type NameRules, rejectByRule } from "./name-rules.ts";
 import {
   parseOtherNames,
   requireAddresses,
@@ -88,14 +88,16 @@ const MAX_NAMES_MIB = 1;
 export function requireFewNames(lists: readonly (readonly unknown[] | undefined)[]): void {
   const count = lists.reduce((sum, list) => sum + (list?.length ?? 0), 0);
   if (count > MAX_NAMES)
-    refuse(
+    throwInvalidRequest(
       `${count} subject alternative names and user IDs exceed the limit of ${MAX_NAMES} per certificate`,
     );
   const length = lists
     .flat()
     .reduce<number>((sum, name) => sum + (typeof name === "string" ? name.length : 0), 0);
   if (length > MAX_NAMES_MIB << 20)
-    refuse(`the subject alternative names and user IDs exceed the limit of ${MAX_NAMES_MIB} MiB`);
+    throwInvalidRequest(
+      `the subject alternative names and user IDs exceed the limit of ${MAX_NAMES_MIB} MiB`,
+    );
 }
 
 function unique(texts: readonly string[]): string[] {
@@ -107,14 +109,15 @@ function commonNameFor({ role, fields, csr }: NameRequest): string {
     csr && role.use_csr_common_name ? valuesOf(csr.subjectAttributes, "common_name").at(-1) : "";
   const name = requested || fields.common_name || "";
   if (name === "" && role.require_cn)
-    refuse("the common_name field is required, unless the role has require_cn = false");
+    throwInvalidRequest("the common_name field is required, unless the role has require_cn = false");
   return name;
 }
 
 function namesOfFields(fields: NameValues): SubjectNames {
   const addresses = (fields.ip_sans ?? []).map(
     (address) =>
-      addressBytes(address) ?? refuse("ip_sans must contain addresses like 192.0.2.1 or 2001:db8::1"),
+      addressBytes(address) ??
+      throwInvalidRequest("ip_sans must contain addresses like 192.0.2.1 or 2001:db8::1"),
   );
   return {
     ...namesOf("alt_names", fields.alt_names ?? [], true),
@@ -130,14 +133,16 @@ function namesOf(field: string, names: readonly string[], isStrict: boolean): Su
   const hosts = names.filter((name) => name !== "" && !name.includes("@"));
   const dns = hosts.flatMap((name) => {
     const host = asciiHostName(name);
-    return host ?? (isStrict ? refuse(`${field} must contain host names and email addresses`) : []);
+    return (
+      host ?? (isStrict ? throwInvalidRequest(`${field} must contain host names and email addresses`) : [])
+    );
   });
   return { ...NO_NAMES, dns, emails };
 }
 
 function requireName(request: NameRequest, what: string, name: string): void {
   const fault = faultOfName(request, name);
-  if (fault !== undefined) refuseByRule(request, `${what} ${printable(name)}`, fault);
+  if (fault !== undefined) rejectByRule(request, `${what} ${printable(name)}`, fault);
 }
 
 function requireCommonName(request: NameRequest, name: string): void {
@@ -148,7 +153,7 @@ function requireCommonName(request: NameRequest, name: string): void {
   const fault =
     faultOfCommonName(request, ascii) ??
     (validations.includes(type) ? undefined : `cn_validations = [${validations.join(", ")}]`);
-  if (fault !== undefined) refuseByRule(request, `common name ${printable(name)}`, fault);
+  if (fault !== undefined) rejectByRule(request, `common name ${printable(name)}`, fault);
 }
 
 /** Names of hosts are no secrets; anything else might be one that was pasted by mistake. */

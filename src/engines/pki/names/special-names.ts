@@ -1,19 +1,19 @@
 // Rules of a role for names that are neither hosts nor email addresses.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { OtherName } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
 import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
-import { filledList, type NameRules, refuseByRule } from "./name-rules.ts";
+import { filledList, type NameRules, rejectByRule } from "./name-rules.ts";
 
 export function requireAddresses(request: NameRules, addresses: readonly Uint8Array[]): void {
   const { allow_ip_sans: areAllowed, allowed_ip_sans_cidr: networks } = request.role;
   const allowed = addresses.length > 0 && networks.length > 0 ? addressesIn(networks) : undefined;
   for (const address of addresses) {
     const text = addressText(address) ?? "";
-    if (!areAllowed) refuseByRule(request, `IP address ${text}`, "allow_ip_sans = false");
+    if (!areAllowed) rejectByRule(request, `IP address ${text}`, "allow_ip_sans = false");
     if (allowed && !holdsAddress(allowed, text))
-      refuseByRule(request, `IP address ${text}`, `allowed_ip_sans_cidr = [${networks.join(", ")}]`);
+      rejectByRule(request, `IP address ${text}`, `allowed_ip_sans_cidr = [${networks.join(", ")}]`);
   }
 }
 
@@ -22,9 +22,9 @@ export function requireUris(request: NameRules, uris: readonly string[]): void {
   const budget = new MatchBudget("the role's allowed_uri_sans");
   for (const [at, uri] of uris.entries()) {
     if (!isPlainUri(uri))
-      refuse("uri_sans must contain URIs like spiffe://example.org/web, without relative parts");
+      throwInvalidRequest("uri_sans must contain URIs like spiffe://example.org/web, without relative parts");
     if (allowed.some((pattern) => budget.matchesGlob(pattern, uri))) continue;
-    refuseByRule(
+    rejectByRule(
       request,
       `URI ${at + 1}`,
       `allowed_uri_sans = [${request.role.allowed_uri_sans.join(", ")}]`,
@@ -47,7 +47,7 @@ export function requireOtherNames(request: NameRules, names: readonly OtherName[
   for (const { oid, value } of names) {
     const isAllowed = allowed.get(oid)?.some((rule) => budget.matchesGlob(rule.value, value));
     if (!isAllowed)
-      refuseByRule(request, `other name of type ${oid}`, `allowed_other_sans = [${rules.join(", ")}]`);
+      rejectByRule(request, `other name of type ${oid}`, `allowed_other_sans = [${rules.join(", ")}]`);
   }
 }
 
@@ -62,7 +62,7 @@ export function requireTexts(
   const budget = new MatchBudget(`the role's ${rule}`);
   for (const value of values) {
     if (patterns.some((pattern) => budget.matchesGlob(pattern, value))) continue;
-    refuseByRule(request, `${what} of the subject`, `${rule} = [${patterns.join(", ")}]`);
+    rejectByRule(request, `${what} of the subject`, `${rule} = [${patterns.join(", ")}]`);
   }
 }
 
@@ -73,7 +73,9 @@ export function parseOtherNames(field: string, texts: readonly string[]): OtherN
   return texts.map((text) => {
     const [, oid, value] = OTHER_NAME.exec(text) ?? [];
     if (oid === undefined || value === undefined)
-      return refuse(`${field} must contain names like 1.3.6.1.4.1.311.20.2.3;UTF8:ann@example.org`);
+      return throwInvalidRequest(
+        `${field} must contain names like 1.3.6.1.4.1.311.20.2.3;UTF8:ann@example.org`,
+      );
     return { oid, value };
   });
 }

@@ -1,12 +1,12 @@
 // config/crl: how long revocation lists and OCSP answers are good, and when lists are made.
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
 
 const settingFields = {
@@ -51,23 +51,23 @@ export const crlConfigPath = definePath<PkiMount>()(fields, {
   pattern: "config/crl",
   summary: "CRL and OCSP configuration.",
   operations: {
-    read: reads((_mount, { settings }) => ({ data: { ...writtenConfig(settings) } })),
-    update: writes((_mount, { settings, storage, fields: given }) => {
-      const config = changed(writtenConfig(settings), given);
+    read: reads((_mount, { cachedStorage }) => ({ data: { ...writtenConfig(cachedStorage) } })),
+    update: writes((_mount, { cachedStorage, storage, fields: given }) => {
+      const config = changed(writtenConfig(cachedStorage), given);
       // Clients that have a list made by the former settings must not keep it.
       rotateLists(storage, "complete");
-      settings.write(configRecord, KEY, config);
+      cachedStorage.write(configRecord, KEY, config);
       return { data: { ...config } };
     }),
   },
 });
 
-function writtenConfig(settings: ReadView): CrlConfig {
-  return settings.read(configRecord, KEY) ?? DEFAULT;
+function writtenConfig(cachedStorage: ReadStorageView): CrlConfig {
+  return cachedStorage.read(configRecord, KEY) ?? DEFAULT;
 }
 
-export function crlConfigOf(settings: ReadView): CrlConfig {
-  return effective(settings.read(configRecord, KEY) ?? UNWRITTEN);
+export function crlConfigOf(cachedStorage: ReadStorageView): CrlConfig {
+  return effective(cachedStorage.read(configRecord, KEY) ?? UNWRITTEN);
 }
 
 /** A blank duration is shown as it was written, and means the default. */
@@ -89,7 +89,7 @@ function changed(before: CrlConfig, given: FieldValues<typeof fields>): CrlConfi
     ...settings
   } = given;
   if (isCrossCluster || isUnified || isUnifiedEverywhere)
-    refuse("unified revocation is not supported: it requires performance replication");
+    throwInvalidRequest("unified revocation is not supported: it requires performance replication");
   const config: CrlConfig = { ...before, ...settings };
   requireValid(effective(config));
   return config;
@@ -100,18 +100,22 @@ function requireValid(config: CrlConfig): void {
   const graceMs = durationMs("auto_rebuild_grace_period", config.auto_rebuild_grace_period);
   const deltaMs = durationMs("delta_rebuild_interval", config.delta_rebuild_interval);
   durationMs("ocsp_expiry", config.ocsp_expiry);
-  if (expiryMs === 0) refuse("expiry must be longer than 0");
+  if (expiryMs === 0) throwInvalidRequest("expiry must be longer than 0");
   if (config.enable_delta && !config.auto_rebuild)
-    refuse("enable_delta requires auto_rebuild: without it, the complete CRL is always up to date");
+    throwInvalidRequest(
+      "enable_delta requires auto_rebuild: without it, the complete CRL is always up to date",
+    );
   if (config.auto_rebuild && graceMs >= expiryMs)
-    refuse("auto_rebuild_grace_period must be shorter than expiry");
+    throwInvalidRequest("auto_rebuild_grace_period must be shorter than expiry");
   if (config.enable_delta && (deltaMs === 0 || deltaMs >= expiryMs))
-    refuse("delta_rebuild_interval must be longer than 0 and shorter than expiry");
+    throwInvalidRequest("delta_rebuild_interval must be longer than 0 and shorter than expiry");
 }
 
 export function durationMs(field: string, value: string): number {
   const parsed = parseDurationSeconds(value);
-  return typeof parsed === "number" ? parsed * 1000 : refuse(`${field} must be a duration like 72h`);
+  return typeof parsed === "number"
+    ? parsed * 1000
+    : throwInvalidRequest(`${field} must be a duration like 72h`);
 }
 
 export type ListKind = "complete" | "delta";
@@ -125,12 +129,12 @@ interface Rotated {
 const ROTATION_KEY = "crl-rotated";
 const rotatedRecord = jsonRecord<Rotated>("pki-crl-rotated", 1);
 
-export function lastRotated(storage: ReadView): Rotated {
+export function lastRotated(storage: ReadStorageView): Rotated {
   return storage.read(rotatedRecord, ROTATION_KEY) ?? { rotatedMs: 0, deltaRotatedMs: 0 };
 }
 
 /** From now on all lists, or the short ones, are new ones. */
-export function rotateLists(storage: View, kind: ListKind): void {
+export function rotateLists(storage: StorageView, kind: ListKind): void {
   const changed = kind === "delta" ? { deltaRotatedMs: storage.nowMs } : { rotatedMs: storage.nowMs };
   storage.write(rotatedRecord, ROTATION_KEY, { ...lastRotated(storage), ...changed });
 }
@@ -141,7 +145,7 @@ interface DeltaPlaces {
 
 /** Complete lists tell where the short ones are. */
 export function rotateAfterChange(
-  storage: View,
+  storage: StorageView,
   before: DeltaPlaces | null,
   after: DeltaPlaces | null,
 ): void {

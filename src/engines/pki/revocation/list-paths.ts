@@ -1,11 +1,11 @@
 // Serves revocation lists as DER, PEM or JSON, without a token.
 import { pemOf } from "#lib/base/pem.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
-import { CONDITIONAL_HEADERS, rawReply, unlessNotModified } from "../certificates/fetch-paths.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { CONDITIONAL_HEADERS, rawResponse, unlessNotModified } from "../certificates/fetch-paths.ts";
 import { catalogueOf } from "../issuers/catalogue.ts";
 import { findIssuer, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
@@ -48,7 +48,7 @@ const readPaths = [
     definePath<PkiMount>()({
       pattern,
       access: "none",
-      answersHead: true,
+      supportsHead: true,
       ...CONDITIONAL_HEADERS,
       summary: about(kind),
       operations: { read: reads((mount, call) => showList(mount, call, { kind, form })) },
@@ -58,7 +58,7 @@ const readPaths = [
     definePath<PkiMount>()(issuerField, {
       pattern,
       access: "none",
-      answersHead: true,
+      supportsHead: true,
       ...CONDITIONAL_HEADERS,
       summary: about(kind),
       operations: {
@@ -76,8 +76,8 @@ const rotatePaths = [
     pattern,
     summary: "Rebuild the CRLs now.",
     operations: {
-      read: writes((_mount, { settings, storage, warn }) => {
-        if (kind === "delta" && !crlConfigOf(settings).enable_delta)
+      read: writes((_mount, { cachedStorage, storage, warn }) => {
+        if (kind === "delta" && !crlConfigOf(cachedStorage).enable_delta)
           warn("No CRL was built: config/crl has enable_delta = false");
         rotateLists(storage, kind);
         return { data: { success: true } };
@@ -97,16 +97,16 @@ async function showList(
   mount: PkiMount,
   call: ReadCall<typeof issuerField>,
   { kind, form }: Wanted,
-): Promise<Reply | undefined> {
-  const { settings, storage, nowMs, fields, request: asked } = call;
+): Promise<Response | undefined> {
+  const { cachedStorage, storage, nowMs, fields, request: asked } = call;
   const reference = fields.issuer_ref ?? "default";
   // Before there is an issuer, and without delta lists, there is nothing to tell.
-  if (reference === "default" && !findIssuer(settings, reference)) return { status: 204 };
-  const issuer = issuerOfLists(settings, reference);
-  const request = { settings, storage, nowMs, issuer, kind };
+  if (reference === "default" && !findIssuer(cachedStorage, reference)) return { status: 204 };
+  const issuer = issuerOfLists(cachedStorage, reference);
+  const request = { cachedStorage, storage, nowMs, issuer, kind };
   const contents = await currentContents(request);
   const { completeMs, deltaMs = completeMs } = contents;
-  const { changedMs } = catalogueOf(settings);
+  const { changedMs } = catalogueOf(cachedStorage);
   const leadMs = leadOfWall(mount.wallMs(), nowMs);
   const modifiedMs = changedMs && leadMs + (kind === "delta" ? deltaMs : completeMs);
   const now = { request: asked, nowMs: nowMs + leadMs };
@@ -117,20 +117,20 @@ async function showList(
 }
 
 /** By its first words `vault pki health-check` passes over issuers without lists. */
-function issuerOfLists(settings: ReadView, reference: string): Issuer {
+function issuerOfLists(cachedStorage: ReadStorageView, reference: string): Issuer {
   try {
-    return requireIssuer(settings, reference, "crl-signing");
+    return requireIssuer(cachedStorage, reference, "crl-signing");
   } catch (error) {
     if (!(error instanceof VaultError)) throw error;
-    return refuse(`unable to find a CRL: ${error.message}`);
+    return throwInvalidRequest(`unable to find a CRL: ${error.message}`);
   }
 }
 
-function shown(der: Uint8Array | undefined, form: Form, end: string): Reply {
+function shown(der: Uint8Array | undefined, form: Form, end: string): Response {
   if (!der) return { status: 204 };
-  if (form === "der") return rawReply(LIST_TYPE, der);
+  if (form === "der") return rawResponse(LIST_TYPE, der);
   const pem = pemOf("X509 CRL", der) + end;
-  if (form === "pem") return rawReply(PEM_TYPE, pem);
+  if (form === "pem") return rawResponse(PEM_TYPE, pem);
   return {
     data:
       form === "crl" ? { crl: pem } : { certificate: pem, revocation_time: 0, revocation_time_rfc3339: "" },

@@ -11,9 +11,9 @@ import {
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
-import { rawReply } from "../certificates/fetch-paths.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { rawResponse } from "../certificates/fetch-paths.ts";
 import { DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, findIssuer, type Issuer, parsedIssuers } from "../issuers/stored-issuers.ts";
@@ -24,7 +24,7 @@ import { caIdsOf, findRevocation } from "./revoked.ts";
 const requestField = { req: text("The OCSP request, in base64.") };
 type OcspCall = ReadCall<typeof requestField>;
 
-const ANSWER_TYPE = "application/ocsp-response";
+const RESPONSE_TYPE = "application/ocsp-response";
 /** A question about one certificate has about 100 bytes. */
 const MAX_REQUEST_LENGTH = 2048;
 const MAX_CERTIFICATES = 10;
@@ -34,7 +34,7 @@ const postPath = definePath<PkiMount>()(requestField, {
   access: "none",
   rawBody: { contentType: "application/ocsp-request", field: "req" },
   summary: "Check whether a certificate is revoked.",
-  operations: { update: reads(answer) },
+  operations: { update: reads(respond) },
 });
 
 const getPath = definePath<PkiMount>()(requestField, {
@@ -42,7 +42,7 @@ const getPath = definePath<PkiMount>()(requestField, {
   restIsBase64: true,
   access: "none",
   summary: "Check whether a certificate is revoked, with a response that can be cached.",
-  operations: { read: reads(answer) },
+  operations: { read: reads(respond) },
 });
 
 export const ocspPaths = [postPath, getPath];
@@ -50,22 +50,22 @@ export const ocspPaths = [postPath, getPath];
 /** As in Vault. */
 const STATUS = { malformed: 400, unauthorized: 401 } as const;
 
-const failed = (failure: keyof typeof STATUS): Reply => ({
+const failed = (failure: keyof typeof STATUS): Response => ({
   status: STATUS[failure],
-  ...rawReply(ANSWER_TYPE, ocspFailure(failure)),
+  ...rawResponse(RESPONSE_TYPE, ocspFailure(failure)),
 });
 
-async function answer(mount: PkiMount, { settings, storage, fields }: OcspCall): Promise<Reply> {
-  const config = crlConfigOf(settings);
+async function respond(mount: PkiMount, { cachedStorage, storage, fields }: OcspCall): Promise<Response> {
+  const config = crlConfigOf(cachedStorage);
   if (config.ocsp_disable) return failed("unauthorized");
   const { req: text = "" } = fields;
   const bytes = text.length <= MAX_REQUEST_LENGTH ? decodeBase64(text) : undefined;
   const question = bytes && readOcspRequest(bytes);
   const [first] = question?.certificates ?? [];
   if (!question || !first || question.certificates.length > MAX_CERTIFICATES) return failed("malformed");
-  const issuer = await responderFor(settings, first);
+  const issuer = await responderFor(cachedStorage, first);
   if (!issuer) return failed("unauthorized");
-  const { keyId, signer } = revocationAuthorityOf(mount, settings, issuer);
+  const { keyId, signer } = revocationAuthorityOf(mount, cachedStorage, issuer);
   const thisUpdateMs = mount.wallMs();
   const lifeMs = durationMs("ocsp_expiry", config.ocsp_expiry);
   const der = await signOcspResponse(
@@ -78,15 +78,15 @@ async function answer(mount: PkiMount, { settings, storage, fields }: OcspCall):
     },
     signer,
   );
-  return rawReply(ANSWER_TYPE, der);
+  return rawResponse(RESPONSE_TYPE, der);
 }
 
 /** The issuer in question, if it may answer. For an unknown CA the default issuer says that it is unknown. */
-async function responderFor(settings: ReadView, id: CertificateId): Promise<Issuer | undefined> {
-  const named = (await parsedIssuers(settings)).filter(
+async function responderFor(cachedStorage: ReadStorageView, id: CertificateId): Promise<Issuer | undefined> {
+  const named = (await parsedIssuers(cachedStorage)).filter(
     (issuer) => issuer.keyId !== "" && isAbout(issuer, id),
   );
-  const candidates = named.length > 0 ? named : [findIssuer(settings, DEFAULT_REFERENCE)];
+  const candidates = named.length > 0 ? named : [findIssuer(cachedStorage, DEFAULT_REFERENCE)];
   return candidates.find((issuer) => issuer?.keyId && issuer.usage.includes("ocsp-signing"));
 }
 
@@ -96,7 +96,7 @@ function isAbout(issuer: Issuer, id: CertificateId): boolean {
 }
 
 /** Certificates that were not stored look like those that were never issued: what is not revoked is good. */
-function statusOf(storage: ReadView, issuer: Issuer, id: CertificateId): CertificateStatus {
+function statusOf(storage: ReadStorageView, issuer: Issuer, id: CertificateId): CertificateStatus {
   if (!isAbout(issuer, id)) return { kind: "unknown" };
   const revocation = findRevocation(storage, id.serialNumber);
   if (!revocation || !caIdsOf(certificateOf(issuer)).includes(revocation.caId)) return { kind: "good" };

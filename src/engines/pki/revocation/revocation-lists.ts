@@ -4,7 +4,7 @@ import { concatBytes } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { crlPointsExtension } from "#lib/crypto/x509/extensions.ts";
 import { signRevocationList, writeRevokedEntry } from "#lib/crypto/x509/sign-revocation-list.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { serialBytes } from "../certificates/stored-certificates.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { catalogueOf, DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
@@ -31,8 +31,8 @@ const PAGE = 5000;
 const MAX_CHUNKS = 64;
 
 interface ListRequest {
-  readonly settings: ReadView;
-  readonly storage: ReadView;
+  readonly cachedStorage: ReadStorageView;
+  readonly storage: ReadStorageView;
   readonly nowMs: number;
   readonly issuer: Issuer;
   readonly kind: ListKind;
@@ -46,15 +46,15 @@ export interface ListContents extends ListTimes {
 }
 
 export async function currentContents(request: Omit<ListRequest, "kind">): Promise<ListContents> {
-  const { settings, storage, nowMs } = request;
+  const { cachedStorage, storage, nowMs } = request;
   const caIds = await casInList(request);
   const latest = caIds.map((caId) => latestChange(storage, caId));
   const latestMs = Math.max(...latest.map(({ atMs }) => atMs));
   const { rotatedMs, deltaRotatedMs } = lastRotated(storage);
   // Another issuer, or the lack of one, may change what a list names.
-  const changedMs = Math.max(rotatedMs, catalogueOf(settings).changedMs ?? 0);
+  const changedMs = Math.max(rotatedMs, catalogueOf(cachedStorage).changedMs ?? 0);
   return {
-    ...listTimes(crlConfigOf(settings), { nowMs, latestMs, rotatedMs: changedMs, deltaRotatedMs }),
+    ...listTimes(crlConfigOf(cachedStorage), { nowMs, latestMs, rotatedMs: changedMs, deltaRotatedMs }),
     caIds,
     change: latest.map(({ entry }) => entry).join(),
   };
@@ -62,14 +62,14 @@ export async function currentContents(request: Omit<ListRequest, "kind">): Promi
 
 /** The default issuer's lists also name certificates of CAs that have left the mount: no other list does. */
 async function casInList({
-  settings,
+  cachedStorage,
   storage,
   issuer,
-}: Pick<ListRequest, "settings" | "storage" | "issuer">): Promise<readonly string[]> {
+}: Pick<ListRequest, "cachedStorage" | "storage" | "issuer">): Promise<readonly string[]> {
   const own = caIdsOf(certificateOf(issuer));
-  const main = findIssuer(settings, DEFAULT_REFERENCE);
+  const main = findIssuer(cachedStorage, DEFAULT_REFERENCE);
   if (!main || caIdOf(certificateOf(main)) !== own[0]) return own;
-  const present = new Set((await parsedIssuers(settings)).flatMap((one) => caIdsOf(certificateOf(one))));
+  const present = new Set((await parsedIssuers(cachedStorage)).flatMap((one) => caIdsOf(certificateOf(one))));
   return [...own, ...(await listCas(storage)).filter((caId) => !present.has(caId))];
 }
 
@@ -79,8 +79,8 @@ export function currentList(
   request: ListRequest,
   contents: ListContents,
 ): Promise<Uint8Array> | undefined {
-  const { settings, issuer, kind, nowMs } = request;
-  const config = crlConfigOf(settings);
+  const { cachedStorage, issuer, kind, nowMs } = request;
+  const config = crlConfigOf(cachedStorage);
   if (kind === "delta" && contents.deltaMs === undefined) return undefined;
   const shown = config.auto_rebuild ? { ...contents, change: "" } : contents;
   const points = deltaPoints(request);
@@ -96,10 +96,10 @@ export function currentList(
 }
 
 /** Where the short lists are (RFC 5280 §5.2.6). A list is made also while a template lacks its value. */
-function deltaPoints({ settings, issuer, kind }: ListRequest): readonly string[] {
+function deltaPoints({ cachedStorage, issuer, kind }: ListRequest): readonly string[] {
   if (kind === "delta") return [];
   try {
-    return urlsFor(settings, issuer).delta_crl_distribution_points;
+    return urlsFor(cachedStorage, issuer).delta_crl_distribution_points;
   } catch (error) {
     if (error instanceof VaultError) return [];
     throw error;
@@ -111,9 +111,9 @@ async function makeList(
   request: ListRequest,
   { caIds, completeMs, deltaMs = completeMs }: ListContents,
 ): Promise<Uint8Array> {
-  const { settings, storage, nowMs, issuer, kind } = request;
-  const config = crlConfigOf(settings);
-  const { name, keyId, signer } = revocationAuthorityOf(mount, settings, issuer);
+  const { cachedStorage, storage, nowMs, issuer, kind } = request;
+  const config = crlConfigOf(cachedStorage);
+  const { name, keyId, signer } = revocationAuthorityOf(mount, cachedStorage, issuer);
   const isDelta = kind === "delta";
   const untilMs = isDelta ? deltaMs : completeMs;
   const entries: Entries[] = [];
@@ -158,7 +158,7 @@ function requireFewer(entries: readonly Entries[], { max_crl_entries: most }: Cr
 
 /** All entries from one time until another. */
 async function entriesBetween(
-  storage: ReadView,
+  storage: ReadStorageView,
   caId: string,
   fromMs: number,
   untilMs: number,
@@ -175,7 +175,7 @@ async function entriesBetween(
 
 /** Names of a CA's entries in order, a page at a time. */
 async function* entryPages(
-  storage: ReadView,
+  storage: ReadStorageView,
   caId: string,
   { after, end }: { readonly after: string; readonly end: string },
 ): AsyncGenerator<readonly string[], void> {
@@ -197,7 +197,7 @@ async function* entryPages(
  */
 async function entriesUntil(
   { revocation }: PkiMount,
-  storage: ReadView,
+  storage: ReadStorageView,
   caId: string,
   { nowMs, untilMs }: { readonly nowMs: number; readonly untilMs: number },
 ): Promise<Entries> {

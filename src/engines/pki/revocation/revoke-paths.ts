@@ -1,15 +1,15 @@
 // revoke, revoke-with-key, issuer/:issuer_ref/revoke, certs/revoked.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { pageFrom } from "../certificates/list-paths.ts";
 import {
   findCertificate,
@@ -84,30 +84,35 @@ type RevokeCall = WriteCall<typeof revokeFields>;
 /** @throws VaultError invalid_request when the mount has not issued it */
 function certificateFor({ storage, fields }: RevokeCall): Certificate {
   const { serial_number: serial = "", certificate: pem = "" } = fields;
-  if ((serial === "") === (pem === "")) refuse("set either serial_number or certificate");
-  if (pem !== "") return readCertificate(pem) ?? refuse("certificate must be one certificate in PEM");
-  const plain = plainSerial(serial) ?? refuse("serial_number must be hexadecimal, like 17:a4:0c");
-  const stored = findCertificate(storage, plain) ?? refuse("certificate with this serial number not found");
-  return readCertificate(stored.der) ?? refuse("the stored certificate is corrupt");
+  if ((serial === "") === (pem === "")) throwInvalidRequest("set either serial_number or certificate");
+  if (pem !== "")
+    return readCertificate(pem) ?? throwInvalidRequest("certificate must be one certificate in PEM");
+  const plain =
+    plainSerial(serial) ?? throwInvalidRequest("serial_number must be hexadecimal, like 17:a4:0c");
+  const stored =
+    findCertificate(storage, plain) ?? throwInvalidRequest("certificate with this serial number not found");
+  return readCertificate(stored.der) ?? throwInvalidRequest("the stored certificate is corrupt");
 }
 
 function requireItsKey({ native }: Certificate, pem: string): void {
-  const key = readPrivateKey(pem) ?? refuse("private_key must be a private key in PEM, without a passphrase");
+  const key =
+    readPrivateKey(pem) ??
+    throwInvalidRequest("private_key must be a private key in PEM, without a passphrase");
   if (!key.matches(AsymmetricKey.ofCertificate(native)))
-    refuse("private_key does not belong to the certificate");
+    throwInvalidRequest("private_key does not belong to the certificate");
 }
 
 async function revoke(
   mount: PkiMount,
   call: Omit<RevokeCall, "fields">,
   certificate: Certificate,
-): Promise<Reply> {
-  const isIssuer = (await parsedIssuers(call.settings)).some(
+): Promise<Response> {
+  const isIssuer = (await parsedIssuers(call.cachedStorage)).some(
     (one) => certificateOf(one).serialNumber === certificate.serialNumber,
   );
-  if (isIssuer) refuse("this is an issuer's certificate: revoke it with issuer/<ref>/revoke");
+  if (isIssuer) throwInvalidRequest("this is an issuer's certificate: revoke it with issuer/<ref>/revoke");
   const revoked = revokeCertificate(mount, call, { certificate, reason: 0 });
-  if (revoked !== undefined) return { data: revocationAnswer(revoked) };
+  if (revoked !== undefined) return { data: revocationResponse(revoked) };
   return {
     warnings: [
       "The certificate has expired, so it is not revoked: see allow_expired_cert_revocation of config/crl",
@@ -115,7 +120,7 @@ async function revoke(
   };
 }
 
-function revocationAnswer(revokedAtMs: number): JsonObject {
+function revocationResponse(revokedAtMs: number): JsonObject {
   return {
     revocation_time: Math.floor(revokedAtMs / 1000),
     revocation_time_rfc3339: formatRfc3339(revokedAtMs),
@@ -130,19 +135,21 @@ function revocationAnswer(revokedAtMs: number): JsonObject {
  */
 export function revokeCertificate(
   mount: PkiMount,
-  { settings, storage, nowMs }: Pick<RevokeCall, "settings" | "storage" | "nowMs">,
+  { cachedStorage, storage, nowMs }: Pick<RevokeCall, "cachedStorage" | "storage" | "nowMs">,
   { certificate, reason }: { readonly certificate: Certificate; readonly reason: number },
 ): number | undefined {
   const { serialNumber: serial, notAfterMs, der } = certificate;
   const before = findRevocation(storage, serial);
   if (before) return before.revokedAtMs;
   const stored = findCertificate(storage, serial);
-  const issuer = (stored && issuerById(settings, stored.issuerId)) ?? issuerOf(settings, certificate);
-  if (stored && !Buffer.from(stored.der).equals(der)) refuse("another certificate has this serial number");
-  if (!issuer && !stored) refuse("certificate was not issued by an issuer of this mount");
+  const issuer =
+    (stored && issuerById(cachedStorage, stored.issuerId)) ?? issuerOf(cachedStorage, certificate);
+  if (stored && !Buffer.from(stored.der).equals(der))
+    throwInvalidRequest("another certificate has this serial number");
+  if (!issuer && !stored) throwInvalidRequest("certificate was not issued by an issuer of this mount");
   const issuerId = issuer?.id ?? "";
   const revokedAtMs = mount.wallMs();
-  if (notAfterMs < revokedAtMs && !crlConfigOf(settings).allow_expired_cert_revocation) return undefined;
+  if (notAfterMs < revokedAtMs && !crlConfigOf(cachedStorage).allow_expired_cert_revocation) return undefined;
   if (!stored) {
     const holder = holderFor(undefined, { commonName: certificate.commonName, role: "" });
     storeCertificate(storage, { serial, notAfterMs, holder, issuerId, der });
@@ -153,20 +160,20 @@ export function revokeCertificate(
   return revokedAtMs;
 }
 
-function issuerOf(settings: ReadView, { native }: Certificate): Issuer | undefined {
-  return allIssuers(settings).find((issuer) => {
+function issuerOf(cachedStorage: ReadStorageView, { native }: Certificate): Issuer | undefined {
+  return allIssuers(cachedStorage).find((issuer) => {
     const other = certificateOf(issuer).native;
     return native.checkIssued(other) && native.verify(other.publicKey);
   });
 }
 
-async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>): Promise<Reply> {
-  const { settings, fields } = call;
-  await parsedIssuers(settings);
-  const issuer = requireIssuer(settings, fields.issuer_ref ?? "");
-  if (issuer.revokedAtMs > 0) return { data: describeIssuer(settings, issuer) };
+async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>): Promise<Response> {
+  const { cachedStorage, fields } = call;
+  await parsedIssuers(cachedStorage);
+  const issuer = requireIssuer(cachedStorage, fields.issuer_ref ?? "");
+  if (issuer.revokedAtMs > 0) return { data: describeIssuer(cachedStorage, issuer) };
   const certificate = certificateOf(issuer);
-  const above = issuerOf(settings, certificate);
+  const above = issuerOf(cachedStorage, certificate);
   // A root cannot be in its own list: clients remove it from those that they trust.
   const isInList = above !== undefined && caIdOf(certificateOf(above)) !== caIdOf(certificate);
   if (isInList) revokeCertificate(mount, call, { certificate, reason: 0 });
@@ -175,18 +182,18 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
     revokedAtMs: mount.wallMs(),
     usage: issuer.usage.filter((usage) => usage !== "issuing-certificates"),
   };
-  writeIssuer(settings, revoked);
+  writeIssuer(cachedStorage, revoked);
   const warnings = isInList
     ? []
     : ["This issuer was not signed in this mount: also revoke it at the CA that signed it"];
-  return { data: describeIssuer(settings, revoked), warnings };
+  return { data: describeIssuer(cachedStorage, revoked), warnings };
 }
 
 // Certificates with a lease (`generate_lease` of a role) are revoked with it, or when its token ends.
 export const certificateSecret = defineStoredSecret<PkiMount>({
   name: "pki",
   async revoke(mount, { serial }, views) {
-    await parsedIssuers(views.settings);
+    await parsedIssuers(views.cachedStorage);
     const stored = findCertificate(views.storage, String(serial));
     const certificate = stored && readCertificate(stored.der);
     // One that has ended by itself, or was tidied, needs no entry in a list.

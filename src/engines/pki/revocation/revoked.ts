@@ -7,7 +7,7 @@ import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { serialKey } from "../certificates/stored-certificates.ts";
 
 export interface Revocation {
@@ -65,12 +65,12 @@ function idOf(...parts: readonly Uint8Array[]): string {
 }
 
 /** Ids of all CAs that have ever had a revoked certificate. */
-export function listCas(storage: ReadView): Promise<string[]> {
+export function listCas(storage: ReadStorageView): Promise<string[]> {
   return storage.list(LATEST);
 }
 
 /** @param serial hexadecimal, here as in all functions below */
-export function findRevocation(storage: ReadView, serial: string): Revocation | undefined {
+export function findRevocation(storage: ReadStorageView, serial: string): Revocation | undefined {
   return storage.read(revocationRecord, REVOKED + serialKey(serial));
 }
 
@@ -84,7 +84,7 @@ export interface NewRevocation {
 }
 
 /** @param atMs log time */
-export function writeRevocation(storage: View, revocation: NewRevocation, atMs: number): void {
+export function writeRevocation(storage: StorageView, revocation: NewRevocation, atMs: number): void {
   const { serial, caId, revokedAtMs, reason, issuerId, notAfterMs } = revocation;
   const entry = `${entryBefore(atMs)}.${Math.floor(revokedAtMs / 1000)}.${reason}.${serial}`;
   storage.write(revocationRecord, REVOKED + serialKey(serial), {
@@ -99,12 +99,12 @@ export function writeRevocation(storage: View, revocation: NewRevocation, atMs: 
   noteChange(storage, caId, { entry, atMs });
 }
 
-function noteChange(storage: View, caId: string, change: { entry: string; atMs: number }): void {
+function noteChange(storage: StorageView, caId: string, change: { entry: string; atMs: number }): void {
   storage.write(latestRecord, LATEST + caId, change);
 }
 
 /** An expired certificate needs no entry any more (RFC 5280 §3.3). @param atMs log time */
-export function forgetRevocation(storage: View, serial: string, atMs: number): void {
+export function forgetRevocation(storage: StorageView, serial: string, atMs: number): void {
   const revocation = findRevocation(storage, serial);
   if (!revocation) return;
   const { caId, entry } = revocation;
@@ -115,28 +115,28 @@ export function forgetRevocation(storage: View, serial: string, atMs: number): v
 }
 
 /** Entries are gone, or have other names: lists are put together anew. */
-export function noteRemoval(storage: View, caId: string, atMs: number): void {
+export function noteRemoval(storage: StorageView, caId: string, atMs: number): void {
   storage.write(tidiedRecord, TIDIED + caId, { atMs });
 }
 
 /** When entries were last removed. */
-export function lastTidied(storage: ReadView, caId: string): number {
+export function lastTidied(storage: ReadStorageView, caId: string): number {
   return storage.read(tidiedRecord, TIDIED + caId)?.atMs ?? 0;
 }
 
 /** When the CA's list last changed, and a text that is another one after each change. */
-export function latestChange(storage: ReadView, caId: string): { entry: string; atMs: number } {
+export function latestChange(storage: ReadStorageView, caId: string): { entry: string; atMs: number } {
   return storage.read(latestRecord, LATEST + caId) ?? { entry: "", atMs: 0 };
 }
 
 /** Stored names of serial numbers. */
-export function listRevoked(storage: ReadView, options?: ListOptions): Promise<string[]> {
+export function listRevoked(storage: ReadStorageView, options?: ListOptions): Promise<string[]> {
   return storage.list(REVOKED, options);
 }
 
 /** Names of entries in the order of time. @param after a name, or `entryBefore` */
 export function listEntries(
-  storage: ReadView,
+  storage: ReadStorageView,
   caId: string,
   after: string,
   limit: number,

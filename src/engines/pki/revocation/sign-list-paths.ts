@@ -3,7 +3,7 @@ import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { extension } from "#lib/crypto/x509/extensions.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
@@ -13,7 +13,7 @@ import { pemList } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { integer, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { plainSerial, serialBytes } from "../certificates/stored-certificates.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, requireIssuer } from "../issuers/stored-issuers.ts";
@@ -70,22 +70,22 @@ function objects(description: string): Field<readonly JsonObject[]> {
 
 async function sign(
   mount: PkiMount,
-  { settings, fields }: ReadCall<typeof commonFields>,
+  { cachedStorage, fields }: ReadCall<typeof commonFields>,
   content: { readonly entries: Uint8Array; readonly extensions?: readonly Uint8Array[] },
-): Promise<Reply> {
+): Promise<Response> {
   const {
     crl_number: number = 0,
     delta_crl_base_number: base = -1,
     next_update: next = "72h",
     format = "pem",
   } = fields;
-  if (number < 0) refuse("crl_number must not be negative");
-  if (base < -1) refuse("delta_crl_base_number must be -1 or greater");
-  if (format !== "pem" && format !== "der") refuse("format must be pem or der");
+  if (number < 0) throwInvalidRequest("crl_number must not be negative");
+  if (base < -1) throwInvalidRequest("delta_crl_base_number must be -1 or greater");
+  if (format !== "pem" && format !== "der") throwInvalidRequest("format must be pem or der");
   const lifeMs = durationMs("next_update", next);
-  if (lifeMs === 0) refuse("next_update must be longer than 0");
-  const issuer = requireIssuer(settings, fields.issuer_ref ?? "", "crl-signing");
-  const { name, keyId, signer } = revocationAuthorityOf(mount, settings, issuer);
+  if (lifeMs === 0) throwInvalidRequest("next_update must be longer than 0");
+  const issuer = requireIssuer(cachedStorage, fields.issuer_ref ?? "", "crl-signing");
+  const { name, keyId, signer } = revocationAuthorityOf(mount, cachedStorage, issuer);
   const thisUpdateMs = mount.wallMs();
   const der = await signRevocationList(
     {
@@ -102,11 +102,11 @@ async function sign(
   return { data: { crl: format === "der" ? encodeBase64(der) : `${pemOf("X509 CRL", der)}\n` } };
 }
 
-function signList(mount: PkiMount, call: ReadCall<typeof signFields>): Promise<Reply> {
+function signList(mount: PkiMount, call: ReadCall<typeof signFields>): Promise<Response> {
   const { revoked_certs: revoked = [], extensions = [] } = call.fields;
   const entries = revoked.map((entry, at) => entryOf(entry, `revoked_certs: entry ${at + 1}`));
   if (new Set(entries.map(({ serial }) => serial)).size < entries.length)
-    refuse("revoked_certs has a serial number twice");
+    throwInvalidRequest("revoked_certs has a serial number twice");
   return sign(mount, call, {
     entries: Buffer.concat(entries.map(({ der }) => der)),
     extensions: extensionsOf(extensions, "extensions"),
@@ -115,11 +115,12 @@ function signList(mount: PkiMount, call: ReadCall<typeof signFields>): Promise<R
 
 function entryOf(entry: JsonObject, place: string): { serial: string; der: Uint8Array } {
   const serial =
-    plainSerial(String(entry.serial_number ?? "")) ?? refuse(`${place} needs a serial_number in hexadecimal`);
+    plainSerial(String(entry.serial_number ?? "")) ??
+    throwInvalidRequest(`${place} needs a serial_number in hexadecimal`);
   const time = entry.revocation_time;
   const revokedAtMs = typeof time === "number" ? time * 1000 : parseRfc3339(String(time ?? ""));
   if (revokedAtMs === undefined || !isYear(revokedAtMs))
-    refuse(`${place} needs a revocation_time like 2030-12-31T23:59:59Z, or in seconds`);
+    throwInvalidRequest(`${place} needs a revocation_time like 2030-12-31T23:59:59Z, or in seconds`);
   const given = Array.isArray(entry.extensions) ? (entry.extensions as readonly JsonObject[]) : [];
   const extensions = extensionsOf(given, place);
   return {
@@ -138,23 +139,24 @@ function extensionsOf(values: readonly JsonObject[], place: string): Uint8Array[
     const { id, critical, value } = given ?? {};
     const bytes = typeof value === "string" ? decodeBase64(value) : undefined;
     if (!bytes || !/^[0-2](?:\.\d{1,39}){1,64}$/.test(String(id)))
-      return refuse(`${place}: an extension needs an id like 2.5.29.21, and a value in base64`);
+      return throwInvalidRequest(`${place}: an extension needs an id like 2.5.29.21, and a value in base64`);
     return extension(String(id), bytes, critical === true);
   });
 }
 
-function resignLists(mount: PkiMount, call: ReadCall<typeof resignFields>): Promise<Reply> {
+function resignLists(mount: PkiMount, call: ReadCall<typeof resignFields>): Promise<Response> {
   const { crls = [] } = call.fields;
-  if (crls.length === 0) refuse("crls must contain CRLs in PEM");
-  const issuer = requireIssuer(call.settings, call.fields.issuer_ref ?? "", "crl-signing");
+  if (crls.length === 0) throwInvalidRequest("crls must contain CRLs in PEM");
+  const issuer = requireIssuer(call.cachedStorage, call.fields.issuer_ref ?? "", "crl-signing");
   const key = AsymmetricKey.ofCertificate(certificateOf(issuer).native);
   const entries = new Map<string, Uint8Array>();
   const lists = crls.flatMap((pem, at) => {
     const read = readRevocationLists(pem);
-    return read.length > 0 ? read : refuse(`crls: list ${at + 1} cannot be read`);
+    return read.length > 0 ? read : throwInvalidRequest(`crls: list ${at + 1} cannot be read`);
   });
   for (const [at, list] of lists.entries()) {
-    if (!isSignedBy(list.signature, key)) refuse(`crls: list ${at + 1} was not signed by this issuer's key`);
+    if (!isSignedBy(list.signature, key))
+      throwInvalidRequest(`crls: list ${at + 1} was not signed by this issuer's key`);
     for (const { serialNumber, der } of list.entries()) {
       if (!entries.has(serialNumber)) entries.set(serialNumber, der);
     }

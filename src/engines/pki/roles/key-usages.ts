@@ -1,5 +1,5 @@
 // Translates key usages and purposes from the names in requests to those in certificates.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { KEY_USAGES, type KeyUsage } from "#lib/crypto/x509/extensions.ts";
 import type { Role } from "./role.ts";
 
@@ -55,7 +55,7 @@ export function keyUsagesOf(names: readonly string[]): KeyUsage[] {
 /** Likewise. @throws VaultError invalid_request for what is no object identifier */
 export function extendedUsagesOf(names: readonly string[], oids: readonly string[]): string[] {
   if (!oids.every((oid) => OID.test(oid)))
-    refuse("ext_key_usage_oids must contain OIDs like 1.3.6.1.5.5.7.3.1");
+    throwInvalidRequest("ext_key_usage_oids must contain OIDs like 1.3.6.1.5.5.7.3.1");
   return [...names.flatMap((name) => purposeNamed(name) ?? []), ...oids];
 }
 

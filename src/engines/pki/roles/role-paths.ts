@@ -1,13 +1,13 @@
 // <mount>/roles and <mount>/roles/:name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { findIssuer } from "../issuers/stored-issuers.ts";
 import { newKeyShape, signatureBits } from "../keys/key-shape.ts";
 import { parseOtherNames } from "../names/special-names.ts";
@@ -18,7 +18,7 @@ import { DEFAULT_ROLE, policiesOf, type Role, roleSettings, storedRoles } from "
 const rolesPath = namesPath<PkiMount>({
   pattern: "roles",
   summary: "The names of all roles.",
-  list: ({ settings, fields }) => storedRoles.list(settings, fields),
+  list: ({ cachedStorage, fields }) => storedRoles.list(cachedStorage, fields),
 });
 
 type RoleCall = ReadCall<typeof roleFields>;
@@ -40,16 +40,19 @@ const rolePath = definePath<PkiMount>()(roleFields, {
   takesBounds: true,
   summary: "A role for issuing certificates.",
   defaults: { ...DEFAULT_ROLE },
-  exists: (_mount, { settings, fields }) => storedRoles.has(settings, fields.name ?? ""),
+  exists: (_mount, { cachedStorage, fields }) => storedRoles.has(cachedStorage, fields.name ?? ""),
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
     update: writes((_mount, call) => storeRole(call, DEFAULT_ROLE), {
       summary: "Create or replace a role.",
     }),
     patch: writes(changeRole, { summary: "Change some settings of a role." }),
-    delete: writes((_mount, { settings, fields }) => void storedRoles.delete(settings, fields.name ?? ""), {
-      summary: "Delete a role. Its certificates stay valid.",
-    }),
+    delete: writes(
+      (_mount, { cachedStorage, fields }) => void storedRoles.delete(cachedStorage, fields.name ?? ""),
+      {
+        summary: "Delete a role. Its certificates stay valid.",
+      },
+    ),
   },
 });
 
@@ -59,30 +62,30 @@ function shown(role: Role): JsonObject {
   return { ...role, allow_token_displayname: false };
 }
 
-function showRole(_mount: PkiMount, { settings, fields }: RoleCall): Reply | undefined {
-  const role = storedRoles.find(settings, fields.name ?? "");
+function showRole(_mount: PkiMount, { cachedStorage, fields }: RoleCall): Response | undefined {
+  const role = storedRoles.find(cachedStorage, fields.name ?? "");
   return role && { data: shown(role) };
 }
 
-function changeRole(_mount: PkiMount, call: RoleWrite): Reply {
-  const before = storedRoles.find(call.settings, call.fields.name ?? "");
+function changeRole(_mount: PkiMount, call: RoleWrite): Response {
+  const before = storedRoles.find(call.cachedStorage, call.fields.name ?? "");
   if (!before) throw new VaultError("not_found", "there is no such role");
   return storeRole(call, before);
 }
 
-function storeRole({ settings, fields, warn }: RoleWrite, before: Role): Reply {
+function storeRole({ cachedStorage, fields, warn }: RoleWrite, before: Role): Response {
   const role = checkedRole(before, fields);
   warnOfUnknownUsages(role, warn);
   if (fields.no_store && fields.generate_lease)
     warn("no_store and generate_lease are mutually exclusive: no_store takes precedence");
-  if (!findIssuer(settings, role.issuer_ref)) {
+  if (!findIssuer(cachedStorage, role.issuer_ref)) {
     warn(
       role.issuer_ref === "default"
         ? "The role uses the default issuer, but there is none yet: see config/issuers"
         : "issuer_ref names no issuer of this mount yet",
     );
   }
-  storedRoles.write(settings, fields.name ?? "", role);
+  storedRoles.write(cachedStorage, fields.name ?? "", role);
   return { data: shown(role) };
 }
 
@@ -103,11 +106,12 @@ function checkedRole(before: Role, fields: FieldValues<typeof roleFields>): Role
     cn_validations: validationsOf(changed.cn_validations),
     allowed_ip_sans_cidr: parseCidrs("allowed_ip_sans_cidr", changed.allowed_ip_sans_cidr),
   });
-  if (role.max_ttl > 0 && role.ttl > role.max_ttl) refuse('"ttl" value must be less than "max_ttl" value');
+  if (role.max_ttl > 0 && role.ttl > role.max_ttl)
+    throwInvalidRequest('"ttl" value must be less than "max_ttl" value');
   usagesOfRole(role);
   policiesOf(role.policy_identifiers);
   if (!SERIAL_NUMBER_SOURCES.includes(role.serial_number_source))
-    refuse("serial_number_source must be json-csr or json");
+    throwInvalidRequest("serial_number_source must be json-csr or json");
   if (role.allowed_other_sans.join() !== "*") parseOtherNames("allowed_other_sans", role.allowed_other_sans);
   requireTimes(role);
   return role;
@@ -124,16 +128,18 @@ function validationsOf(names: readonly string[]): readonly string[] {
   if (names.length === 0) return CN_VALIDATIONS;
   const plain = [...new Set(names.map((name) => name.toLowerCase()))];
   if (plain.join() === "disabled" || plain.every((name) => CN_VALIDATIONS.includes(name))) return plain;
-  return refuse("cn_validations must contain email, hostname or both, or only disabled");
+  return throwInvalidRequest("cn_validations must contain email, hostname or both, or only disabled");
 }
 
 function requireTimes({ not_before, not_after, not_before_bound, not_after_bound }: Role): void {
   for (const [name, value] of Object.entries({ not_before, not_after })) {
     if (value !== "" && parseRfc3339(value) === undefined)
-      refuse(`${name} must be a time like 2030-12-31T23:59:59Z`);
+      throwInvalidRequest(`${name} must be a time like 2030-12-31T23:59:59Z`);
   }
   if (!NOT_BEFORE_BOUNDS.includes(not_before_bound))
-    refuse("not_before_bound must be permit, duration or forbid");
+    throwInvalidRequest("not_before_bound must be permit, duration or forbid");
   if (!NOT_AFTER_BOUNDS.includes(not_after_bound) && parseRfc3339(not_after_bound) === undefined)
-    refuse("not_after_bound must be permit, ttl-limited, forbid, or a time like 2030-12-31T23:59:59Z");
+    throwInvalidRequest(
+      "not_after_bound must be permit, ttl-limited, forbid, or a time like 2030-12-31T23:59:59Z",
+    );
 }

@@ -1,6 +1,6 @@
 // A role says which certificates may be had. It is stored as the API shows it.
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Policy } from "#lib/crypto/x509/extensions.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -8,7 +8,7 @@ import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import { allowing, type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 // Certificate policies of a role: object identifiers, or objects with a notice or a statement's address.
 const OID = /^[0-2](?:\.\d{1,39}){1,64}$/;
@@ -112,8 +112,11 @@ export const storedRoles = new StoredFolder(
   jsonRecord<Role>("pki-role", 1, { defaults: DEFAULT_ROLE }),
 );
 
-export function requireRole(settings: ReadView, name: string): Role {
-  return storedRoles.find(settings, name) ?? refuse("unknown role: write it to roles/<name> first");
+export function requireRole(cachedStorage: ReadStorageView, name: string): Role {
+  return (
+    storedRoles.find(cachedStorage, name) ??
+    throwInvalidRequest("unknown role: write it to roles/<name> first")
+  );
 }
 
 /** For those who may choose all names themselves: who makes CAs, or signs verbatim. */
@@ -162,7 +165,7 @@ export function policiesOf(identifiers: readonly string[]): Policy[] {
       OID.test(String(oid)) && [notice, cps].every((one) => one === undefined || typeof one === "string");
     return isRight
       ? { oid, notice, cps }
-      : refuse(
+      : throwInvalidRequest(
           'policy_identifiers must contain OIDs or objects like {"oid": "1.3.6.1.4.1.7.8", "cps": "https://…"}',
         );
   });

@@ -1,11 +1,11 @@
 // The options of a tidy, and the settings of those that begin automatically.
 import { describeDurationFault, formatDuration, parseDurationMs } from "#lib/base/duration.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export const tidyFields = {
   tidy_cert_store: boolean("Remove expired certificates."),
@@ -72,8 +72,8 @@ export function changedOptions<Options extends TidyOptions>(
   { tidy_revocation_list: isOldName = false, ...given }: FieldValues<typeof tidyFields>,
 ): Options {
   const options: Options = { ...before, ...given };
-  if (options.safety_buffer < 1) refuse("safety_buffer must be greater than zero");
-  if (options.issuer_safety_buffer < 1) refuse("issuer_safety_buffer must be greater than zero");
+  if (options.safety_buffer < 1) throwInvalidRequest("safety_buffer must be greater than zero");
+  if (options.issuer_safety_buffer < 1) throwInvalidRequest("issuer_safety_buffer must be greater than zero");
   return {
     ...options,
     pause_duration: asDuration(options.pause_duration),
@@ -86,22 +86,26 @@ export function changedOptions<Options extends TidyOptions>(
 /** As Vault shows it: "1m0s" for 60. */
 function asDuration(given: string): string {
   const milliseconds = parseDurationMs(given);
-  if (typeof milliseconds !== "number") refuse(`pause_duration ${describeDurationFault(milliseconds)}`);
+  if (typeof milliseconds !== "number")
+    throwInvalidRequest(`pause_duration ${describeDurationFault(milliseconds)}`);
   return formatDuration(milliseconds);
 }
 
 const KEY = "config/auto-tidy";
 const autoRecord = jsonRecord<AutoTidy>("pki-auto-tidy", 1, { defaults: DEFAULT_AUTO });
 
-export function autoTidyOf(settings: ReadView): AutoTidy {
-  return settings.read(autoRecord, KEY) ?? DEFAULT_AUTO;
+export function autoTidyOf(cachedStorage: ReadStorageView): AutoTidy {
+  return cachedStorage.read(autoRecord, KEY) ?? DEFAULT_AUTO;
 }
 
-export function writeAutoTidy(settings: View, fields: FieldValues<typeof autoTidyFields>): AutoTidy {
-  const config = changedOptions(autoTidyOf(settings), fields);
+export function writeAutoTidy(
+  cachedStorage: StorageView,
+  fields: FieldValues<typeof autoTidyFields>,
+): AutoTidy {
+  const config = changedOptions(autoTidyOf(cachedStorage), fields);
   if (config.enabled && !removesSomething(config))
-    refuse("auto-tidy requires at least one of the tidy_… settings");
-  settings.write(autoRecord, KEY, config);
+    throwInvalidRequest("auto-tidy requires at least one of the tidy_… settings");
+  cachedStorage.write(autoRecord, KEY, config);
   return config;
 }
 

@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { listCertificates } from "../certificates/stored-certificates.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { listRevoked } from "../revocation/revoked.ts";
@@ -53,9 +53,9 @@ const autoPath = definePath<PkiMount>()(autoTidyFields, {
   pattern: "config/auto-tidy",
   summary: "Tidy automatically.",
   operations: {
-    read: reads((_mount, { settings }) => ({ data: { ...autoTidyOf(settings) } })),
-    update: writes((_mount, { settings, fields }) => ({
-      data: { ...writeAutoTidy(settings, fields) },
+    read: reads((_mount, { cachedStorage }) => ({ data: { ...autoTidyOf(cachedStorage) } })),
+    update: writes((_mount, { cachedStorage, fields }) => ({
+      data: { ...writeAutoTidy(cachedStorage, fields) },
     })),
   },
 });
@@ -63,7 +63,7 @@ const autoPath = definePath<PkiMount>()(autoTidyFields, {
 export const tidyPaths = [tidyPath, cancelPath, statusPath, autoPath];
 
 /** The first part is done at once: with few certificates that is all. */
-async function beginTidy(mount: PkiMount, call: WriteCall<typeof tidyFields>): Promise<Reply> {
+async function beginTidy(mount: PkiMount, call: WriteCall<typeof tidyFields>): Promise<Response> {
   const { storage, fields, nowMs } = call;
   if (tidyStatus(storage)?.state === "Running")
     return { status: 202, warnings: ["A tidy is already running: see tidy-status"] };
@@ -81,11 +81,11 @@ async function beginTidy(mount: PkiMount, call: WriteCall<typeof tidyFields>): P
 }
 
 const ABSENT = null;
-type Views = Pick<ReadCall, "storage" | "settings">;
+type Views = Pick<ReadCall, "storage" | "cachedStorage">;
 
-async function shown({ storage, settings }: Views, status: TidyStatus | undefined): Promise<JsonObject> {
+async function shown({ storage, cachedStorage }: Views, status: TidyStatus | undefined): Promise<JsonObject> {
   // Counting takes longer with each certificate, so it is done for those who asked for it.
-  const areCounted = autoTidyOf(settings).maintain_stored_certificate_counts;
+  const areCounted = autoTidyOf(cachedStorage).maintain_stored_certificate_counts;
   const counts = {
     current_cert_store_count: areCounted ? (await listCertificates(storage)).length : ABSENT,
     current_revoked_cert_count: areCounted ? (await listRevoked(storage)).length : ABSENT,

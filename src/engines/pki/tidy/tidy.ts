@@ -4,7 +4,7 @@
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { EngineJob, TaskViews } from "#sdk/logical/engine.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { MountViews, ReadView, View } from "#sdk/logical/view.ts";
+import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { accountById, deleteAccount, listAccounts } from "../acme/accounts.ts";
 import { forgetNonces } from "../acme/nonces.ts";
 import { deleteOrder, findOrder, forgetIssued, listOrders } from "../acme/orders.ts";
@@ -38,16 +38,16 @@ const KEY = "tidy";
 const PART = 500;
 const statusRecord = jsonRecord<TidyStatus>("pki-tidy", 1);
 
-export function tidyStatus(storage: ReadView): TidyStatus | undefined {
+export function tidyStatus(storage: ReadStorageView): TidyStatus | undefined {
   return storage.read(statusRecord, KEY);
 }
 
-export function writeTidyStatus(storage: View, status: TidyStatus): void {
+export function writeTidyStatus(storage: StorageView, status: TidyStatus): void {
   storage.write(statusRecord, KEY, status);
 }
 
 export function newTidy(
-  storage: ReadView,
+  storage: ReadStorageView,
   options: TidyOptions,
   nowMs: number,
   isAutomatic: boolean,
@@ -136,16 +136,16 @@ async function tidyRevocations(mount: PkiMount, views: MountViews, status: TidyS
 
 async function tidyIssuers(
   mount: PkiMount,
-  { settings }: MountViews,
+  { cachedStorage }: MountViews,
   { issuer_safety_buffer: buffer }: TidyOptions,
 ): Promise<void> {
   const untilMs = mount.wallMs() - buffer * 1000;
-  const { defaultIssuer } = catalogueOf(settings);
-  const expired = (await parsedIssuers(settings)).filter(
+  const { defaultIssuer } = catalogueOf(cachedStorage);
+  const expired = (await parsedIssuers(cachedStorage)).filter(
     (issuer) => issuer.id !== defaultIssuer && certificateOf(issuer).notAfterMs < untilMs,
   );
-  await mapInSlices(expired, ({ id }) => deleteIssuer(settings, id));
-  if (expired.length > 0) await renewChains(settings);
+  await mapInSlices(expired, ({ id }) => deleteIssuer(cachedStorage, id));
+  if (expired.length > 0) await renewChains(cachedStorage);
 }
 
 const ACCOUNTS = 20;
@@ -192,10 +192,10 @@ export const tidyJob: EngineJob<PkiMount> = {
 
 /** The step of the periodic task: begins what is due. */
 export async function tidyStep(_mount: PkiMount, views: TaskViews): Promise<string | undefined> {
-  const { storage, settings, nowMs } = views;
+  const { storage, cachedStorage, nowMs } = views;
   if (await forgetNonces(storage, nowMs)) return "more";
   const status = tidyStatus(storage);
-  const auto = autoTidyOf(settings);
+  const auto = autoTidyOf(cachedStorage);
   const isDue =
     nowMs - (status?.lastAutomaticMs ?? 0) >=
     (auto.interval_duration || DEFAULT_AUTO.interval_duration) * 1000;

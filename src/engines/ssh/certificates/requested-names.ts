@@ -1,6 +1,6 @@
 // Which users or hosts a certificate is for, as far as the role allows.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { DomainSet } from "#sdk/framework/domain-set.ts";
 import { filledTemplate } from "#sdk/framework/identity-template.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
@@ -13,7 +13,9 @@ const CONTROL_CHARACTER = /[\x00-\x1f\x7f]/;
 
 /** @throws VaultError invalid_request, naming the parameter */
 export function requireOneLine(field: string, value: string): string {
-  return CONTROL_CHARACTER.test(value) ? refuse(`${field} must not contain control characters`) : value;
+  return CONTROL_CHARACTER.test(value)
+    ? throwInvalidRequest(`${field} must not contain control characters`)
+    : value;
 }
 
 /** A certificate with more is unreadable for OpenSSH (SSHKEY_CERT_MAX_PRINCIPALS). */
@@ -36,12 +38,14 @@ export function principalsFor(role: CaRole, wanted: NamesRequest): string[] {
   const defaults = type === "user" ? namesIn(role, "default_user", caller) : [];
   const names = [...new Set(requested.length > 0 ? requested : defaults)];
   if (names.length === 0) {
-    if (!role.allow_empty_principals) refuseNoNames(role, type);
+    if (!role.allow_empty_principals) rejectNoNames(role, type);
     warn(`valid_principals: the certificate names no ${type}, so OpenSSH will not accept it`);
     return [];
   }
   if (names.length > MAX_PRINCIPALS)
-    refuse(`valid_principals: OpenSSH reads at most ${MAX_PRINCIPALS} principals from a certificate`);
+    throwInvalidRequest(
+      `valid_principals: OpenSSH reads at most ${MAX_PRINCIPALS} principals from a certificate`,
+    );
   const rule = type === "user" ? "allowed_users" : "allowed_domains";
   const isAllowed = ruleOf(role, type, isForDefault(role, type) ? defaults : namesIn(role, rule, caller));
   for (const [at, name] of names.entries()) {
@@ -51,20 +55,21 @@ export function principalsFor(role: CaRole, wanted: NamesRequest): string[] {
     const shown = /^[\w.@-]{1,64}$/.test(name) ? ` (${name})` : "";
     const what =
       requested.length > 0 ? `name ${at + 1} of valid_principals${shown}` : "the role's own default_user";
-    refuse(
+    throwInvalidRequest(
       `${what} is not allowed by the role: ${rule} = [${itemsIn(role[rule]).join(", ")}]${hostRules(role, type)}`,
     );
   }
   return names;
 }
 
-function refuseNoNames({ default_user: user }: CaRole, type: CertificateType): never {
-  if (type === "host") refuse("missing valid_principals: name the hosts that the certificate is for");
+function rejectNoNames({ default_user: user }: CaRole, type: CertificateType): never {
+  if (type === "host")
+    throwInvalidRequest("missing valid_principals: name the hosts that the certificate is for");
   const way =
     user === ""
       ? "or give the role a default_user"
       : "since your identity has no value for the role's default_user";
-  refuse(`missing valid_principals: name the users, ${way}`);
+  throwInvalidRequest(`missing valid_principals: name the users, ${way}`);
 }
 
 /** A role with a default user alone is for that user; if its template gives no name, for nobody. */

@@ -1,7 +1,7 @@
 // <mount>/sign/:role signs the client's key, <mount>/issue/:role makes one for it.
 import { encodeBase64, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { filledTemplate } from "#sdk/framework/identity-template.ts";
@@ -9,7 +9,7 @@ import { itemsIn, nameList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { keyOf, requireIssuer } from "../issuers/stored-issuers.ts";
 import { formatPrivateKey, newKeyKind, sign } from "../keys/private-key.ts";
 import { parsePublicKey, publicBlob, type SshPublicKey } from "../keys/public-key.ts";
@@ -68,16 +68,16 @@ const issuePath = definePath<SshMount>()(issueFields, {
 
 export const signPaths = [signPath, issuePath];
 
-async function signClientKey(mount: SshMount, call: ReadCall<typeof signFields>): Promise<Reply> {
-  const role = requireRole(call.settings, call.fields.role ?? "", "ca");
+async function signClientKey(mount: SshMount, call: ReadCall<typeof signFields>): Promise<Response> {
+  const role = requireRole(call.cachedStorage, call.fields.role ?? "", "ca");
   const key = parsePublicKey("public_key", call.fields.public_key ?? "");
   requireAllowedKey(role.allowed_user_key_lengths, key);
   return { data: await signKey(mount, call, { role, key }) };
 }
 
-async function issueKey(mount: SshMount, call: ReadCall<typeof issueFields>): Promise<Reply> {
-  const { fields, settings, request } = call;
-  const role = requireRole(settings, fields.role ?? "", "ca");
+async function issueKey(mount: SshMount, call: ReadCall<typeof issueFields>): Promise<Response> {
+  const { fields, cachedStorage, request } = call;
+  const role = requireRole(cachedStorage, fields.role ?? "", "ca");
   const type = fields.key_type || "rsa";
   const bits = fields.key_bits ?? 0;
   const kind = newKeyKind(type, bits);
@@ -91,11 +91,11 @@ async function issueKey(mount: SshMount, call: ReadCall<typeof issueFields>): Pr
 
 /** @throws VaultError invalid_request for what the role does not allow */
 async function signKey(mount: SshMount, call: Call, { role, key }: SignRequest): Promise<JsonObject> {
-  const { fields, settings, caller, warn } = call;
+  const { fields, cachedStorage, caller, warn } = call;
   const type = typeFor(role, fields);
   const ttlSeconds = ttlFor(mount, role, fields);
   const nowSeconds = Math.floor(mount.wallMs() / 1000);
-  const issuer = await requireIssuer(settings, role.issuer_ref);
+  const issuer = await requireIssuer(cachedStorage, role.issuer_ref);
   const issuerKey = keyOf(issuer);
   const serial = mount.random.bytes(8);
   const unsigned = unsignedCertificate({
@@ -121,9 +121,11 @@ async function signKey(mount: SshMount, call: Call, { role, key }: SignRequest):
 }
 
 function typeFor(role: CaRole, { cert_type: type = "user" }: Values): CertificateType {
-  if (type !== "user" && type !== "host") refuse("cert_type must be either 'user' or 'host'");
+  if (type !== "user" && type !== "host") throwInvalidRequest("cert_type must be either 'user' or 'host'");
   if (role[`allow_${type}_certificates`]) return type;
-  return refuse(`cert_type '${type}' is not allowed by role: allow_${type}_certificates = false`);
+  return throwInvalidRequest(
+    `cert_type '${type}' is not allowed by role: allow_${type}_certificates = false`,
+  );
 }
 
 function ttlFor({ limits }: SshMount, role: CaRole, { ttl: requested = 0 }: Values): number {
@@ -131,7 +133,7 @@ function ttlFor({ limits }: SshMount, role: CaRole, { ttl: requested = 0 }: Valu
   const most = role.max_ttl > 0 ? Math.min(role.max_ttl, ownMaxTtlSeconds) : maxTtlSeconds;
   if (requested > most) {
     const rule = most === role.max_ttl ? "the role's max_ttl" : "the mount's max_lease_ttl";
-    refuse(`ttl is larger than maximum allowed ${most}, ${rule}`);
+    throwInvalidRequest(`ttl is larger than maximum allowed ${most}, ${rule}`);
   }
   return requested || Math.min(role.ttl || limits.defaultTtlSeconds, most);
 }
@@ -139,7 +141,8 @@ function ttlFor({ limits }: SshMount, role: CaRole, { ttl: requested = 0 }: Valu
 function keyIdFor(role: CaRole, { fields, caller }: Call, key: SshPublicKey): string {
   const { key_id: requested = "" } = fields;
   if (requested !== "") {
-    if (!role.allow_user_key_ids) refuse("setting key_id is not allowed by role: allow_user_key_ids = false");
+    if (!role.allow_user_key_ids)
+      throwInvalidRequest("setting key_id is not allowed by role: allow_user_key_ids = false");
     return requireOneLine("key_id", requested);
   }
   const values: Readonly<Record<string, string>> = {
@@ -192,13 +195,15 @@ type Rule = "allowed_critical_options" | "allowed_extensions";
 function requireAllowed(requested: Options, field: string, rule: Rule, role: CaRole): void {
   const allowed = itemsIn(role[rule]);
   if (new Set(Object.keys(requested)).isSubsetOf(new Set(allowed))) return;
-  refuse(`${field} contains an entry that the role does not allow: ${rule} = [${allowed.join(", ")}]`);
+  throwInvalidRequest(
+    `${field} contains an entry that the role does not allow: ${rule} = [${allowed.join(", ")}]`,
+  );
 }
 
 function namedOnly(field: string, options: Options): Options {
   withinOptionLimit(field, options);
   for (const name of Object.keys(options)) {
-    if (requireOneLine(field, name) === "") refuse(`${field} contains a value without a name`);
+    if (requireOneLine(field, name) === "") throwInvalidRequest(`${field} contains a value without a name`);
   }
   return options;
 }

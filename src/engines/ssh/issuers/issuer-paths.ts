@@ -1,13 +1,13 @@
 // <mount>/config/ca, config/issuers, issuers, issuers/import, issuer/:issuer_ref.
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { newKeyKind, parsePrivateKey } from "../keys/private-key.ts";
 import { parsePublicKey, publicBlob } from "../keys/public-key.ts";
 import type { SshMount } from "../ssh-mount.ts";
@@ -93,8 +93,11 @@ const defaultIssuerPath = definePath<SshMount>()(defaultFields, {
   pattern: "config/issuers",
   summary: "The default issuer.",
   operations: {
-    read: reads((_mount, { settings }) => ({
-      data: { default: defaultIssuerId(settings) ?? refuse("no default issuer currently configured") },
+    read: reads((_mount, { cachedStorage }) => ({
+      data: {
+        default:
+          defaultIssuerId(cachedStorage) ?? throwInvalidRequest("no default issuer currently configured"),
+      },
     })),
     update: writes(chooseDefault, { summary: "Choose the default issuer." }),
   },
@@ -105,7 +108,9 @@ const publicKeyPath = definePath<SshMount>()({
   access: "none",
   summary: "The default issuer's public key as text, for TrustedUserCAKeys of sshd.",
   operations: {
-    read: reads(async (_mount, { settings }) => asText(await requireIssuer(settings, DEFAULT_REFERENCE))),
+    read: reads(async (_mount, { cachedStorage }) =>
+      asText(await requireIssuer(cachedStorage, DEFAULT_REFERENCE)),
+    ),
   },
 });
 
@@ -127,107 +132,114 @@ export const issuerPaths = [
   publicKeyPath,
 ];
 
-type ReferenceCall = Pick<ReadCall<typeof referenceFields>, "settings" | "fields">;
+type ReferenceCall = Pick<ReadCall<typeof referenceFields>, "cachedStorage" | "fields">;
 
-function namedIssuer({ settings, fields }: ReferenceCall): Promise<Issuer> {
-  return requireIssuer(settings, fields.issuer_ref ?? "");
+function namedIssuer({ cachedStorage, fields }: ReferenceCall): Promise<Issuer> {
+  return requireIssuer(cachedStorage, fields.issuer_ref ?? "");
 }
 
 function describe({ id, name, publicKey }: Issuer): JsonObject {
   return { issuer_id: id, issuer_name: name, public_key: publicKey };
 }
 
-function shown(issuer: Issuer): Reply {
+function shown(issuer: Issuer): Response {
   return { data: describe(issuer) };
 }
 
-function asText({ publicKey }: Issuer): Reply {
+function asText({ publicKey }: Issuer): Response {
   return { raw: { contentType: "text/plain", body: new TextEncoder().encode(publicKey) } };
 }
 
-async function showDefault(_mount: SshMount, { settings }: ReadCall): Promise<Reply> {
-  const issuer = await findIssuer(settings, DEFAULT_REFERENCE);
+async function showDefault(_mount: SshMount, { cachedStorage }: ReadCall): Promise<Response> {
+  const issuer = await findIssuer(cachedStorage, DEFAULT_REFERENCE);
   // By this text, Vault's, Terraform's provider knows that it has to make the issuer again.
-  return issuer ? shown(issuer) : refuse("keys haven't been configured yet");
+  return issuer ? shown(issuer) : throwInvalidRequest("keys haven't been configured yet");
 }
 
 /** Scripts run again, and hosts that trust the first key would refuse all certificates of a second one. */
-function addFirst(mount: SshMount, call: WriteCall<typeof newIssuerFields>): Promise<Reply> {
-  if (defaultIssuerId(call.settings) !== undefined)
-    refuse("keys are already configured; delete them before reconfiguring");
+function addFirst(mount: SshMount, call: WriteCall<typeof newIssuerFields>): Promise<Response> {
+  if (defaultIssuerId(call.cachedStorage) !== undefined)
+    throwInvalidRequest("keys are already configured; delete them before reconfiguring");
   return addIssuer(mount, call, true);
 }
 
 async function addIssuer(
   mount: SshMount,
-  { settings, fields, warn }: WriteCall<typeof newIssuerFields>,
+  { cachedStorage, fields, warn }: WriteCall<typeof newIssuerFields>,
   becomesDefault: boolean,
-): Promise<Reply> {
+): Promise<Response> {
   const made = issuerOf(await keyFor(mount, fields), fields.issuer_name ?? "");
   // As it was given, with its comment: Terraform compares it.
   const issuer = fields.public_key ? { ...made, publicKey: fields.public_key } : made;
-  const existing = issuerById(settings, issuer.id);
+  const existing = issuerById(cachedStorage, issuer.id);
   if (existing) {
     warn("An issuer with this key already exists: it is returned with its name unchanged");
   } else {
-    await requireFreeName(settings, issuer.name, issuer.id);
-    writeIssuer(settings, issuer);
+    await requireFreeName(cachedStorage, issuer.name, issuer.id);
+    writeIssuer(cachedStorage, issuer);
   }
-  if (becomesDefault || defaultIssuerId(settings) === undefined) setDefaultIssuer(settings, issuer.id);
+  if (becomesDefault || defaultIssuerId(cachedStorage) === undefined)
+    setDefaultIssuer(cachedStorage, issuer.id);
   return shown(existing ?? issuer);
 }
 
-async function listAll(_mount: SshMount, { settings, fields }: ReadCall<typeof listFields>): Promise<Reply> {
-  const keys = await listIssuers(settings, fields);
-  const defaultId = defaultIssuerId(settings);
+async function listAll(
+  _mount: SshMount,
+  { cachedStorage, fields }: ReadCall<typeof listFields>,
+): Promise<Response> {
+  const keys = await listIssuers(cachedStorage, fields);
+  const defaultId = defaultIssuerId(cachedStorage);
   const infos = keys.map((id) => {
-    const { name = "", publicKey = "" } = issuerById(settings, id) ?? {};
+    const { name = "", publicKey = "" } = issuerById(cachedStorage, id) ?? {};
     return [id, { issuer_name: name, is_default: id === defaultId, public_key: publicKey }];
   });
   return { data: { keys, key_info: Object.fromEntries(infos) } };
 }
 
-async function renameIssuer(_mount: SshMount, call: WriteCall<typeof referenceFields>): Promise<Reply> {
+async function renameIssuer(_mount: SshMount, call: WriteCall<typeof referenceFields>): Promise<Response> {
   const issuer = await namedIssuer(call);
   const { issuer_name: name = "" } = call.fields;
-  if (name === "") refuse("expected non-empty issuer name");
-  await requireFreeName(call.settings, name, issuer.id);
+  if (name === "") throwInvalidRequest("expected non-empty issuer name");
+  await requireFreeName(call.cachedStorage, name, issuer.id);
   const renamed = { ...issuer, name };
-  if (name !== issuer.name) writeIssuer(call.settings, renamed);
+  if (name !== issuer.name) writeIssuer(call.cachedStorage, renamed);
   return shown(renamed);
 }
 
 async function deleteOne(
   _mount: SshMount,
-  { settings, fields }: WriteCall<typeof referenceFields>,
-): Promise<Reply | undefined> {
-  const issuer = await findIssuer(settings, fields.issuer_ref ?? "");
-  if (!issuer || !deleteIssuer(settings, issuer.id)) return undefined;
+  { cachedStorage, fields }: WriteCall<typeof referenceFields>,
+): Promise<Response | undefined> {
+  const issuer = await findIssuer(cachedStorage, fields.issuer_ref ?? "");
+  if (!issuer || !deleteIssuer(cachedStorage, issuer.id)) return undefined;
   const warning =
     "This was the default issuer: roles that use it cannot sign until another one is the default";
   return { warnings: [warning] };
 }
 
-async function deleteAll(_mount: SshMount, { settings }: WriteCall): Promise<undefined> {
-  for (const id of await listIssuers(settings)) deleteIssuer(settings, id);
+async function deleteAll(_mount: SshMount, { cachedStorage }: WriteCall): Promise<undefined> {
+  for (const id of await listIssuers(cachedStorage)) deleteIssuer(cachedStorage, id);
 }
 
-async function chooseDefault(_mount: SshMount, call: WriteCall<typeof defaultFields>): Promise<Reply> {
+async function chooseDefault(_mount: SshMount, call: WriteCall<typeof defaultFields>): Promise<Response> {
   const { default: reference = "" } = call.fields;
   if (reference === "" || reference === DEFAULT_REFERENCE)
-    refuse("default must be the ID or name of an issuer");
-  const { id } = await requireIssuer(call.settings, reference);
-  if (defaultIssuerId(call.settings) !== id) setDefaultIssuer(call.settings, id);
+    throwInvalidRequest("default must be the ID or name of an issuer");
+  const { id } = await requireIssuer(call.cachedStorage, reference);
+  if (defaultIssuerId(call.cachedStorage) !== id) setDefaultIssuer(call.cachedStorage, id);
   return { data: { default: id } };
 }
 
 async function keyFor({ work }: SshMount, fields: Values): Promise<AsymmetricKey> {
   const { private_key: secret = "", public_key: line = "", generate_signing_key: generates } = fields;
   if (generates && (secret !== "" || line !== ""))
-    refuse("public_key and private_key must not be set when generate_signing_key is set to true");
+    throwInvalidRequest(
+      "public_key and private_key must not be set when generate_signing_key is set to true",
+    );
   if (secret !== "") return providedKey(secret, line);
-  if (line !== "") refuse("private_key is missing: it is required with public_key");
-  if (generates === false) refuse("private_key is missing: set it, or set generate_signing_key to true");
+  if (line !== "") throwInvalidRequest("private_key is missing: it is required with public_key");
+  if (generates === false)
+    throwInvalidRequest("private_key is missing: set it, or set generate_signing_key to true");
   const kind = newKeyKind(fields.key_type || "rsa", fields.key_bits ?? 0);
   return AsymmetricKey.ofSecret((await work.make((rsa) => generateKeyBytes(kind, rsa))).secret);
 }
@@ -236,6 +248,6 @@ function providedKey(secret: string, line: string): AsymmetricKey {
   const key = parsePrivateKey(secret);
   const blob = publicBlob(key);
   if (line !== "" && !sameBytes(parsePublicKey("public_key", line).blob, blob))
-    refuse("public_key does not belong to private_key");
+    throwInvalidRequest("public_key does not belong to private_key");
   return key;
 }

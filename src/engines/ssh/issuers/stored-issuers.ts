@@ -1,10 +1,10 @@
 // The mount's issuers: keys that sign certificates. One of them is the default.
 import { decodeBase64, encodeBase64, encodeHex } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { publicBlob, publicLine } from "../keys/public-key.ts";
 
 export interface Issuer {
@@ -31,56 +31,65 @@ export function keyOf(issuer: Issuer): AsymmetricKey {
   const known = opened.get(issuer);
   if (known) return known;
   const der =
-    decodeBase64(issuer.secret) ?? refuse("the stored issuer is corrupt: delete and import it again");
+    decodeBase64(issuer.secret) ??
+    throwInvalidRequest("the stored issuer is corrupt: delete and import it again");
   const key = AsymmetricKey.ofSecret(der);
   opened.set(issuer, key);
   return key;
 }
 
-export function listIssuers(settings: ReadView, options?: ListOptions): Promise<string[]> {
-  return settings.list(FOLDER, options);
+export function listIssuers(cachedStorage: ReadStorageView, options?: ListOptions): Promise<string[]> {
+  return cachedStorage.list(FOLDER, options);
 }
 
-export function issuerById(settings: ReadView, id: string): Issuer | undefined {
-  return settings.read(issuerRecord, FOLDER + id);
+export function issuerById(cachedStorage: ReadStorageView, id: string): Issuer | undefined {
+  return cachedStorage.read(issuerRecord, FOLDER + id);
 }
 
-export function defaultIssuerId(settings: ReadView): string | undefined {
-  return settings.read(defaultRecord, DEFAULT)?.id;
+export function defaultIssuerId(cachedStorage: ReadStorageView): string | undefined {
+  return cachedStorage.read(defaultRecord, DEFAULT)?.id;
 }
 
 /** @param reference `default`, an id or a name */
-export async function findIssuer(settings: ReadView, reference: string): Promise<Issuer | undefined> {
+export async function findIssuer(
+  cachedStorage: ReadStorageView,
+  reference: string,
+): Promise<Issuer | undefined> {
   if (reference === DEFAULT_REFERENCE) {
-    const id = defaultIssuerId(settings);
-    return id === undefined ? undefined : issuerById(settings, id);
+    const id = defaultIssuerId(cachedStorage);
+    return id === undefined ? undefined : issuerById(cachedStorage, id);
   }
   if (reference === "") return undefined;
-  const byId = issuerById(settings, reference);
+  const byId = issuerById(cachedStorage, reference);
   if (byId) return byId;
-  for (const id of await listIssuers(settings)) {
-    const issuer = issuerById(settings, id);
+  for (const id of await listIssuers(cachedStorage)) {
+    const issuer = issuerById(cachedStorage, id);
     if (issuer?.name === reference) return issuer;
   }
   return undefined;
 }
 
 /** @throws VaultError invalid_request when there is none */
-export async function requireIssuer(settings: ReadView, reference: string): Promise<Issuer> {
-  const issuer = await findIssuer(settings, reference);
+export async function requireIssuer(cachedStorage: ReadStorageView, reference: string): Promise<Issuer> {
+  const issuer = await findIssuer(cachedStorage, reference);
   if (issuer) return issuer;
-  if (reference !== DEFAULT_REFERENCE) refuse("issuer_ref names no issuer of this mount");
-  return refuse("no default issuer currently configured: write to config/ca first");
+  if (reference !== DEFAULT_REFERENCE) throwInvalidRequest("issuer_ref names no issuer of this mount");
+  return throwInvalidRequest("no default issuer currently configured: write to config/ca first");
 }
 
 /** @throws VaultError invalid_request when the name may not be given to the issuer with this id */
-export async function requireFreeName(settings: ReadView, name: string, id: string): Promise<void> {
+export async function requireFreeName(
+  cachedStorage: ReadStorageView,
+  name: string,
+  id: string,
+): Promise<void> {
   if (name === "") return;
-  if (name === DEFAULT_REFERENCE) refuse('issuer_name must not be "default", which means the default issuer');
+  if (name === DEFAULT_REFERENCE)
+    throwInvalidRequest('issuer_name must not be "default", which means the default issuer');
   if (!NAME.test(name))
-    refuse("issuer_name must consist of letters, digits, and dots or hyphens between them");
-  const other = await findIssuer(settings, name);
-  if (other && other.id !== id) refuse("issuer name already in use");
+    throwInvalidRequest("issuer_name must consist of letters, digits, and dots or hyphens between them");
+  const other = await findIssuer(cachedStorage, name);
+  if (other && other.id !== id) throwInvalidRequest("issuer name already in use");
 }
 
 /** An issuer with an id that its key determines, so that importing a key again finds it. */
@@ -97,18 +106,18 @@ function idOf(blob: Uint8Array): string {
   return encodeHex(bytes).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
 
-export function writeIssuer(settings: View, issuer: Issuer): void {
-  settings.write(issuerRecord, FOLDER + issuer.id, issuer);
+export function writeIssuer(cachedStorage: StorageView, issuer: Issuer): void {
+  cachedStorage.write(issuerRecord, FOLDER + issuer.id, issuer);
 }
 
-export function setDefaultIssuer(settings: View, id: string): void {
-  settings.write(defaultRecord, DEFAULT, { id });
+export function setDefaultIssuer(cachedStorage: StorageView, id: string): void {
+  cachedStorage.write(defaultRecord, DEFAULT, { id });
 }
 
 /** @returns whether it was the default */
-export function deleteIssuer(settings: View, id: string): boolean {
-  const wasDefault = defaultIssuerId(settings) === id;
-  if (wasDefault) settings.delete(DEFAULT);
-  settings.delete(FOLDER + id);
+export function deleteIssuer(cachedStorage: StorageView, id: string): boolean {
+  const wasDefault = defaultIssuerId(cachedStorage) === id;
+  if (wasDefault) cachedStorage.delete(DEFAULT);
+  cachedStorage.delete(FOLDER + id);
   return wasDefault;
 }

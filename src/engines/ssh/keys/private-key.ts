@@ -4,7 +4,7 @@ import { ByteReader } from "#lib/base/byte-reader.ts";
 import { concatBytes, encodeBase64, sameBytes, utf8 } from "#lib/base/bytes.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
 import type { Random } from "#lib/base/random.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, type CurveName, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
 import { CURVES, pointOf } from "#lib/crypto/ecdsa/curve-point.ts";
 import { ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
@@ -26,28 +26,30 @@ const MAX_RSA_BITS = 8192;
 /** @throws VaultError invalid_request when `text` is no private key, or an encrypted one */
 export function parsePrivateKey(text: string): AsymmetricKey {
   const keys = pemBlocks(text).filter(({ label }) => label.endsWith("PRIVATE KEY"));
-  if (keys.some(({ label, headers }) => label.startsWith("ENCRYPTED") || headers)) refuseEncrypted();
-  if (keys.length > 1) refuse("private_key must contain one key");
+  if (keys.some(({ label, headers }) => label.startsWith("ENCRYPTED") || headers)) rejectEncrypted();
+  if (keys.length > 1) throwInvalidRequest("private_key must contain one key");
   try {
     const openssh = keys.find(({ label }) => label === OPENSSH);
     return openssh ? parseOpenssh(openssh.der) : AsymmetricKey.ofSecretPem(text);
   } catch (error) {
     if (error instanceof VaultError) throw error;
-    return refuse("private_key could not be read: expected the whole file that ssh-keygen writes");
+    return throwInvalidRequest(
+      "private_key could not be read: expected the whole file that ssh-keygen writes",
+    );
   }
 }
 
-function refuseEncrypted(): never {
-  refuse("private_key is encrypted: remove its passphrase first, with ssh-keygen -p");
+function rejectEncrypted(): never {
+  throwInvalidRequest("private_key is encrypted: remove its passphrase first, with ssh-keygen -p");
 }
 
 function parseOpenssh(bytes: Uint8Array): AsymmetricKey {
   const reader = new ByteReader(bytes);
   if (!sameBytes(reader.raw(MAGIC.length), MAGIC)) throw new RangeError("no OpenSSH key");
-  if (readText(reader) !== "none") refuseEncrypted();
+  if (readText(reader) !== "none") rejectEncrypted();
   readString(reader);
   readString(reader);
-  if (reader.u32() !== 1) refuse("private_key must contain one key");
+  if (reader.u32() !== 1) throwInvalidRequest("private_key must contain one key");
   readString(reader);
   const secret = new ByteReader(readString(reader));
   secret.raw(BLOCK_BYTES);
@@ -67,7 +69,7 @@ function secretNumbers(reader: ByteReader): AsymmetricKey {
     return rsaOfNumbers({ n, e, d, p: number(), q: number() });
   }
   const curve = curveNamed(type.replace("ecdsa-sha2-", ""));
-  if (!curve) refuse("private_key must be an RSA, ECDSA or Ed25519 key");
+  if (!curve) throwInvalidRequest("private_key must be an RSA, ECDSA or Ed25519 key");
   readString(reader);
   return ecOfNumbers(curve, { ...pointOf(readString(reader)), d: number() });
 }
@@ -98,19 +100,21 @@ export function newKeyKind(type: string, bits: number): NewKeyKind {
     case "ssh-rsa":
       if (bits === 0 || (bits >= MIN_RSA_BITS && bits <= MAX_RSA_BITS))
         return { type: "rsa", bits: bits || 4096 };
-      return refuse(`key_bits must be from ${MIN_RSA_BITS} to ${MAX_RSA_BITS} for an RSA key`);
+      return throwInvalidRequest(`key_bits must be from ${MIN_RSA_BITS} to ${MAX_RSA_BITS} for an RSA key`);
     case "ed25519":
     case "ssh-ed25519":
       return { type: "ed25519" };
     case "ec":
     case "ecdsa": {
       const curve = curveNamed(`nistp${bits || 256}`);
-      return curve ? { type: "ec", curve } : refuse("key_bits must be 256, 384 or 521 for an ECDSA key");
+      return curve
+        ? { type: "ec", curve }
+        : throwInvalidRequest("key_bits must be 256, 384 or 521 for an ECDSA key");
     }
   }
   const curve = curveNamed(type.replace(/^ecdsa-sha2-/, ""));
   if (curve && type.startsWith("ecdsa-sha2-")) return { type: "ec", curve };
-  return refuse("key_type must be rsa, ec or ed25519");
+  return throwInvalidRequest("key_type must be rsa, ec or ed25519");
 }
 
 /** How an RSA key signs. Other keys have one algorithm each. */

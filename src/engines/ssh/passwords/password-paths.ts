@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
@@ -11,8 +11,8 @@ import { itemsIn, textList } from "#sdk/logical/fields/collections.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { type OtpRole, requireRole, storedRoles } from "../roles/role.ts";
 import type { SshMount } from "../ssh-mount.ts";
 
@@ -26,7 +26,7 @@ const verifyFields = { otp: secretText("The one-time password.") };
 
 /** vault-ssh-helper sends this to see whether it can reach the server. */
 const ECHO_REQUEST = "verify-echo-request";
-const ECHO_ANSWER = "verify-echo-response";
+const ECHO_RESPONSE = "verify-echo-response";
 
 const credsPath = definePath<SshMount>()(credsFields, {
   pattern: "creds/:role",
@@ -63,12 +63,12 @@ const zeroAddressPath = definePath<SshMount>()(fields, {
   pattern: "config/zeroaddress",
   summary: "Roles that issue one-time passwords for any address.",
   operations: {
-    read: reads((_mount, { settings }) => {
-      const roles = settings.read(zeroAddressRecord, KEY);
+    read: reads((_mount, { cachedStorage }) => {
+      const roles = cachedStorage.read(zeroAddressRecord, KEY);
       return roles && { data: { roles } };
     }),
     update: writes(writeRoles),
-    delete: writes((_mount, { settings }): undefined => settings.delete(KEY) as undefined),
+    delete: writes((_mount, { cachedStorage }): undefined => cachedStorage.delete(KEY) as undefined),
   },
 });
 
@@ -76,19 +76,19 @@ export const passwordPaths = [credsPath, lookupPath, verifyPath, zeroAddressPath
 
 function givePassword(
   { limits }: SshMount,
-  { fields, settings, storage, nowMs }: WriteCall<typeof credsFields>,
-): Reply {
+  { fields, cachedStorage, storage, nowMs }: WriteCall<typeof credsFields>,
+): Response {
   const { role: name = "" } = fields;
-  const role = requireRole(settings, name, "otp");
+  const role = requireRole(cachedStorage, name, "otp");
   const ip = addressOf(fields.ip);
   const username = fields.username || role.default_user;
   if (username !== role.default_user && !allowsUser(role, username)) {
-    refuse(
+    throwInvalidRequest(
       `username is not allowed by the role: allowed_users = [${itemsIn(role.allowed_users).join(", ")}]`,
     );
   }
-  if (!allowsAddress(settings, name, role, ip))
-    refuse(`ip is not allowed by the role: cidr_list = [${itemsIn(role.cidr_list).join(", ")}]`);
+  if (!allowsAddress(cachedStorage, name, role, ip))
+    throwInvalidRequest(`ip is not allowed by the role: cidr_list = [${itemsIn(role.cidr_list).join(", ")}]`);
   const ttlSeconds = limits.defaultTtlSeconds;
   const use = { username, ip, role: name, endsMs: nowMs + ttlSeconds * 1000 };
   const { password: key, internal } = makePassword(storage, use);
@@ -99,16 +99,16 @@ function givePassword(
 }
 
 function addressOf(ip = ""): string {
-  if (ip === "") refuse("missing ip");
-  return isIP(ip) === 0 || ip.includes("%") ? refuse("ip must be an IPv4 or IPv6 address") : ip;
+  if (ip === "") throwInvalidRequest("missing ip");
+  return isIP(ip) === 0 || ip.includes("%") ? throwInvalidRequest("ip must be an IPv4 or IPv6 address") : ip;
 }
 
 function allowsUser({ allowed_users: allowed }: OtpRole, username: string): boolean {
   return allowed.trim() === "*" || itemsIn(allowed).includes(username);
 }
 
-function allowsAddress(settings: ReadView, name: string, role: OtpRole, ip: string): boolean {
-  if (zeroAddressRoles(settings).includes(name)) return true;
+function allowsAddress(cachedStorage: ReadStorageView, name: string, role: OtpRole, ip: string): boolean {
+  if (zeroAddressRoles(cachedStorage).includes(name)) return true;
   const [included, excluded] = [itemsIn(role.cidr_list), itemsIn(role.exclude_cidr_list)];
   if (included.length === 0 || !isWithin(included, ip)) return false;
   return excluded.length === 0 || !isWithin(excluded, ip);
@@ -116,44 +116,47 @@ function allowsAddress(settings: ReadView, name: string, role: OtpRole, ip: stri
 
 async function findRoles(
   _mount: SshMount,
-  { fields, settings }: ReadCall<typeof lookupFields>,
-): Promise<Reply> {
+  { fields, cachedStorage }: ReadCall<typeof lookupFields>,
+): Promise<Response> {
   const ip = addressOf(fields.ip);
-  const names = await storedRoles.list(settings);
+  const names = await storedRoles.list(cachedStorage);
   const roles = names.filter((name) => {
-    const role = storedRoles.find(settings, name);
-    return role?.key_type === "otp" && allowsAddress(settings, name, role, ip);
+    const role = storedRoles.find(cachedStorage, name);
+    return role?.key_type === "otp" && allowsAddress(cachedStorage, name, role, ip);
   });
   return { data: { roles } };
 }
 
-function verifyPassword(_mount: SshMount, { fields, storage, nowMs }: WriteCall<typeof verifyFields>): Reply {
+function verifyPassword(
+  _mount: SshMount,
+  { fields, storage, nowMs }: WriteCall<typeof verifyFields>,
+): Response {
   const { otp = "" } = fields;
-  if (otp === ECHO_REQUEST) return { data: { message: ECHO_ANSWER } };
-  const use = takePassword(storage, otp, nowMs) ?? refuse("OTP not found");
+  if (otp === ECHO_REQUEST) return { data: { message: ECHO_RESPONSE } };
+  const use = takePassword(storage, otp, nowMs) ?? throwInvalidRequest("OTP not found");
   return { data: { username: use.username, ip: use.ip, role_name: use.role } };
 }
 
 function writeRoles(
   _mount: SshMount,
-  { settings, fields: { roles = [] } }: WriteCall<typeof fields>,
+  { cachedStorage, fields: { roles = [] } }: WriteCall<typeof fields>,
 ): undefined {
-  if (roles.length === 0) refuse("missing roles");
-  if (!roles.every((role) => storedRoles.has(settings, role)))
-    refuse("roles names a role that does not exist");
-  settings.write(zeroAddressRecord, KEY, roles);
+  if (roles.length === 0) throwInvalidRequest("missing roles");
+  if (!roles.every((role) => storedRoles.has(cachedStorage, role)))
+    throwInvalidRequest("roles names a role that does not exist");
+  cachedStorage.write(zeroAddressRecord, KEY, roles);
 }
 
-function zeroAddressRoles(settings: ReadView): readonly string[] {
-  return settings.read(zeroAddressRecord, KEY) ?? [];
+function zeroAddressRoles(cachedStorage: ReadStorageView): readonly string[] {
+  return cachedStorage.read(zeroAddressRecord, KEY) ?? [];
 }
 
-export function forgetZeroAddressRole(settings: View, name: string): void {
-  const roles = zeroAddressRoles(settings);
+export function forgetZeroAddressRole(cachedStorage: StorageView, name: string): void {
+  const roles = zeroAddressRoles(cachedStorage);
   if (!roles.includes(name)) return;
   const rest = roles.filter((role) => role !== name);
-  if (rest.length > 0) settings.write(zeroAddressRecord, KEY, rest);
-  else settings.delete(KEY);
+  if (rest.length > 0) cachedStorage.write(zeroAddressRecord, KEY, rest);
+  else cachedStorage.delete(KEY);
 }
 
 // One-time passwords for hosts that run vault-ssh-helper, with a lease each. They are stored under their
@@ -190,7 +193,7 @@ interface NewPassword {
   internal: JsonObject;
 }
 
-function makePassword(storage: View, use: PasswordUse): NewPassword {
+function makePassword(storage: StorageView, use: PasswordUse): NewPassword {
   const password = randomUuid();
   const record = keyOf(password);
   storage.write(passwordRecord, record, use);
@@ -198,7 +201,7 @@ function makePassword(storage: View, use: PasswordUse): NewPassword {
 }
 
 /** Deletes the password. `undefined`: there is none, or its time is over. */
-function takePassword(storage: View, password: string, nowMs: number): PasswordUse | undefined {
+function takePassword(storage: StorageView, password: string, nowMs: number): PasswordUse | undefined {
   const key = keyOf(password);
   const use = storage.read(passwordRecord, key);
   if (!use || use.endsMs <= nowMs) return undefined;

@@ -1,5 +1,5 @@
 // <mount>/roles and <mount>/roles/:role.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { withSent } from "#sdk/framework/setting.ts";
@@ -7,7 +7,7 @@ import { itemsIn, object } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { RSA_ALGORITHMS, type RsaAlgorithm } from "../keys/private-key.ts";
 import { forgetZeroAddressRole } from "../passwords/password-paths.ts";
 import type { SshMount } from "../ssh-mount.ts";
@@ -90,27 +90,29 @@ function checkedRole(fields: Values): Role {
       return caRole(fields);
     case undefined:
     case "":
-      return refuse("missing key_type: it must be ca or otp");
+      return throwInvalidRequest("missing key_type: it must be ca or otp");
     default:
-      return refuse("key_type must be ca or otp");
+      return throwInvalidRequest("key_type must be ca or otp");
   }
 }
 
 function otpRole(fields: Values): OtpRole {
   const { default_user = "", allowed_users = "", cidr_list = "", exclude_cidr_list = "" } = fields;
-  if (default_user === "") refuse("missing default_user: a role of key_type otp needs one");
+  if (default_user === "") throwInvalidRequest("missing default_user: a role of key_type otp needs one");
   parseCidrs("cidr_list", itemsIn(cidr_list));
   parseCidrs("exclude_cidr_list", itemsIn(exclude_cidr_list));
   const port = fields.port || DEFAULT_PORT;
-  if (port < 1 || port > 65_535) refuse("port must be from 1 to 65535");
+  if (port < 1 || port > 65_535) throwInvalidRequest("port must be from 1 to 65535");
   return { key_type: "otp", default_user, allowed_users, cidr_list, exclude_cidr_list, port };
 }
 
 function caRole(fields: Values): CaRole {
   const { ttl = 0, max_ttl = 0 } = fields;
   if (!fields.allow_user_certificates && !fields.allow_host_certificates)
-    refuse("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'");
-  if (ttl > max_ttl && max_ttl !== 0) refuse("ttl must not be longer than max_ttl");
+    throwInvalidRequest(
+      "Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'",
+    );
+  if (ttl > max_ttl && max_ttl !== 0) throwInvalidRequest("ttl must not be longer than max_ttl");
   const given = {
     ...fields,
     allowed_user_key_lengths: parseKeyLengths(fields.allowed_user_key_lengths ?? {}),
@@ -123,7 +125,7 @@ function caRole(fields: Values): CaRole {
 function algorithmOf(name = ""): CaRole["algorithm_signer"] {
   if (name === "" || name === "default") return "default";
   if (Object.hasOwn(RSA_ALGORITHMS, name)) return name as RsaAlgorithm;
-  return refuse("algorithm_signer must be default, rsa-sha2-256, rsa-sha2-512 or ssh-rsa");
+  return throwInvalidRequest("algorithm_signer must be default, rsa-sha2-256, rsa-sha2-512 or ssh-rsa");
 }
 
 const rolePath = definePath<SshMount>()(roleFields, {
@@ -131,7 +133,7 @@ const rolePath = definePath<SshMount>()(roleFields, {
   takesBounds: true,
   summary: "A role for signing keys or issuing one-time passwords.",
   defaults: { algorithm_signer, issuer_ref, not_before_duration },
-  exists: (_mount, { settings, fields }) => storedRoles.has(settings, fields.role ?? ""),
+  exists: (_mount, { cachedStorage, fields }) => storedRoles.has(cachedStorage, fields.role ?? ""),
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
     update: writes(makeRole, { summary: "Create or replace a role." }),
@@ -143,11 +145,11 @@ export const rolePaths = [rolesPath, rolePath];
 
 async function listNames(
   _mount: SshMount,
-  { settings, fields }: ReadCall<typeof listFields>,
-): Promise<Reply> {
-  const keys = await storedRoles.list(settings, fields);
+  { cachedStorage, fields }: ReadCall<typeof listFields>,
+): Promise<Response> {
+  const keys = await storedRoles.list(cachedStorage, fields);
   const infos = keys.map((name) => {
-    const role = storedRoles.find(settings, name);
+    const role = storedRoles.find(cachedStorage, name);
     return [
       name,
       { key_type: role?.key_type, ...(role?.key_type === "ca" && { issuer_ref: role.issuer_ref }) },
@@ -156,16 +158,16 @@ async function listNames(
   return { data: { keys, key_info: Object.fromEntries(infos) } };
 }
 
-function showRole(_mount: SshMount, { settings, fields }: RoleCall): Reply | undefined {
-  const role = storedRoles.find(settings, fields.role ?? "");
+function showRole(_mount: SshMount, { cachedStorage, fields }: RoleCall): Response | undefined {
+  const role = storedRoles.find(cachedStorage, fields.role ?? "");
   return role && { data: { ...role } };
 }
 
-function makeRole(_mount: SshMount, { settings, fields }: WriteCall<typeof roleFields>): undefined {
-  storedRoles.write(settings, fields.role ?? "", checkedRole(fields));
+function makeRole(_mount: SshMount, { cachedStorage, fields }: WriteCall<typeof roleFields>): undefined {
+  storedRoles.write(cachedStorage, fields.role ?? "", checkedRole(fields));
 }
 
-function removeRole(_mount: SshMount, { settings, fields }: WriteCall<typeof roleFields>): undefined {
-  forgetZeroAddressRole(settings, fields.role ?? "");
-  storedRoles.delete(settings, fields.role ?? "");
+function removeRole(_mount: SshMount, { cachedStorage, fields }: WriteCall<typeof roleFields>): undefined {
+  forgetZeroAddressRole(cachedStorage, fields.role ?? "");
+  storedRoles.delete(cachedStorage, fields.role ?? "");
 }

@@ -1,7 +1,7 @@
 // Reads members of a backup's JSON. An absent member reads as an empty value, and one of a wrong type is
 // refused. Whole numbers keep all digits.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { EcNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
 import type { RsaNumbers, RsaPublicNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
 
@@ -13,13 +13,13 @@ export function parseBackup(bytes: Uint8Array): BackupNode {
   } catch {
     // Refused below, without repeating any content.
   }
-  return refuseForm();
+  return rejectForm();
 }
 
 function keepDigits(_name: string, value: unknown, context?: { source?: string }): unknown {
   if (typeof value !== "number" || Number.isSafeInteger(value)) return value;
   const source = context?.source ?? "";
-  return /^\d+$/.test(source) ? BigInt(source) : refuseForm();
+  return /^\d+$/.test(source) ? BigInt(source) : rejectForm();
 }
 
 export class BackupNode {
@@ -31,35 +31,35 @@ export class BackupNode {
 
   at(name: string): BackupNode {
     const value = this.#value ?? {};
-    if (typeof value !== "object" || Array.isArray(value)) return refuseForm();
+    if (typeof value !== "object" || Array.isArray(value)) return rejectForm();
     return new BackupNode(Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined);
   }
 
   members(): [string, BackupNode][] {
     const value = this.#value ?? {};
-    if (typeof value !== "object" || Array.isArray(value)) return refuseForm();
+    if (typeof value !== "object" || Array.isArray(value)) return rejectForm();
     return Object.entries(value).map(([name, member]) => [name, new BackupNode(member)]);
   }
 
   items(): BackupNode[] {
     const value = this.#value ?? [];
-    return Array.isArray(value) ? value.map((item) => new BackupNode(item)) : refuseForm();
+    return Array.isArray(value) ? value.map((item) => new BackupNode(item)) : rejectForm();
   }
 
   text(): string {
     const value = this.#value ?? "";
-    return typeof value === "string" ? value : refuseForm();
+    return typeof value === "string" ? value : rejectForm();
   }
 
   boolean(): boolean {
     const value = this.#value ?? false;
-    return typeof value === "boolean" ? value : refuseForm();
+    return typeof value === "boolean" ? value : rejectForm();
   }
 
   /** From 0 to 2^53. One member uses -1 to refer to another. */
   integer(): number {
     const value = this.#value ?? 0;
-    return typeof value === "number" && Number.isInteger(value) && value >= -1 ? value : refuseForm();
+    return typeof value === "number" && Number.isInteger(value) && value >= -1 ? value : rejectForm();
   }
 
   /** `undefined` when empty. */
@@ -72,12 +72,12 @@ export class BackupNode {
   /** Decoded from base64; `undefined` when empty. */
   bytes(): Uint8Array | undefined {
     const value = this.text();
-    return value === "" ? undefined : (decodeBase64(value) ?? refuseForm());
+    return value === "" ? undefined : (decodeBase64(value) ?? rejectForm());
   }
 }
 
-function refuseForm(): never {
-  refuse("failed to restore the backup: it is not a valid backup");
+function rejectForm(): never {
+  throwInvalidRequest("failed to restore the backup: it is not a valid backup");
 }
 
 /** Key material in Vault's backups: bytes for symmetric keys and Ed25519, plain numbers for others. */

@@ -2,7 +2,7 @@
 // its numbers, and its settings are checked like those of a request.
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { chainOfDer } from "#lib/crypto/certificate-chain.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { keyTypes } from "../key-types/key-types.ts";
@@ -51,14 +51,14 @@ function typeOf(policy: BackupNode): KeyType {
   const type = keyTypes().find(({ backupNumber, sizes }) =>
     isHmac ? sizes : backupNumber === number && !sizes,
   );
-  return type ?? refuseBackup("the type of the key is not supported");
+  return type ?? rejectBackup("the type of the key is not supported");
 }
 
 function settingsOf(policy: BackupNode): KeySettings {
   const derived = policy.at("derived").boolean();
   if (derived && policy.at("kdf").integer() !== KDF_HKDF)
-    refuseBackup("its key derivation function is not supported");
-  if (policy.at("version_template").text() !== "") refuseBackup("its ciphertext format is not supported");
+    rejectBackup("its key derivation function is not supported");
+  if (policy.at("version_template").text() !== "") rejectBackup("its ciphertext format is not supported");
   return {
     derived,
     convergent: policy.at("convergent_encryption").boolean(),
@@ -107,14 +107,14 @@ function versionsOf(root: BackupNode, frame: Frame): KeyVersion[] {
     versions.unshift(versionOf(frame, number, entry));
   }
   const first = versions[0]?.number;
-  if (first === undefined || first > settings.minDecryption) refuseBackup("versions of the key are missing");
+  if (first === undefined || first > settings.minDecryption) rejectBackup("versions of the key are missing");
   return versions;
 }
 
 function versionOf({ type, settings }: Frame, number: number, entry: BackupNode): KeyVersion {
   const scheme = entry.at("convergent_version").integer();
   if (settings.convergent && scheme !== CONVERGENT_VERSION)
-    refuseBackup("its version of convergent encryption is not supported");
+    rejectBackup("its version of convergent encryption is not supported");
   const material = builtMaterial(type, materialOf(entry));
   const time = timeOf(entry.at("time"));
   return {
@@ -128,14 +128,14 @@ function versionOf({ type, settings }: Frame, number: number, entry: BackupNode)
 
 function chainOf(node: BackupNode): string {
   const certificates = node.items().map((item) => decodeBase64(item.text()) ?? EMPTY_BYTES);
-  return chainOfDer(certificates) ?? refuseBackup("it contains a certificate that cannot be read");
+  return chainOfDer(certificates) ?? rejectBackup("it contains a certificate that cannot be read");
 }
 
 function builtMaterial(type: KeyType, material: BackupMaterial): KeyMaterial {
   try {
     return type.material.fromBackup(material);
   } catch {
-    return refuseBackup("a version's key material is invalid for its type");
+    return rejectBackup("a version's key material is invalid for its type");
   }
 }
 
@@ -157,6 +157,6 @@ function materialOf(entry: BackupNode): BackupMaterial {
   };
 }
 
-function refuseBackup(reason: string): never {
-  refuse(`failed to restore the backup: ${reason}`);
+function rejectBackup(reason: string): never {
+  throwInvalidRequest(`failed to restore the backup: ${reason}`);
 }

@@ -1,7 +1,7 @@
 // The properties of a key type, of which `key-types.ts` has a row each. It supports what its row contains.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Random } from "#lib/base/random.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { HashName } from "#lib/crypto/hash-function.ts";
 import type { FindManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
@@ -113,5 +113,5 @@ export interface Signer {
 /** Only PKCS #1 v1.5 signatures support "none". */
 export function requireHash(hash: HashName | "none"): HashName {
   if (hash !== "none") return hash;
-  refuse("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
+  throwInvalidRequest("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
 }

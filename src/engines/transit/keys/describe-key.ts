@@ -1,7 +1,7 @@
 // A key in answers, with the same members as Vault's.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyVersion } from "./key-settings.ts";
 import { usableVersions } from "./stored-keys.ts";
 import type { KeyMoment, TransitKey } from "./transit-key.ts";
@@ -9,14 +9,20 @@ import type { KeyMoment, TransitKey } from "./transit-key.ts";
 /** Returns the public key of a version. A derived key has one for each context and none without a context. */
 type PublicKeyOf = (version: KeyVersion) => string;
 
-export function describeKey(settings: ReadView, key: TransitKey, publicKeyOf?: PublicKeyOf): JsonObject {
+export function describeKey(
+  cachedStorage: ReadStorageView,
+  key: TransitKey,
+  publicKeyOf?: PublicKeyOf,
+): JsonObject {
   const { type } = key;
   return {
     name: key.name,
     type: type.name,
     ...describeSettings(key),
     latest_version: key.latest,
-    ...(type.sizes ? { key_size: key.settings.keySize } : { keys: versionsOf(settings, key, publicKeyOf) }),
+    ...(type.sizes
+      ? { key_size: key.settings.keySize }
+      : { keys: versionsOf(cachedStorage, key, publicKeyOf) }),
     supports_encryption: type.cipher !== undefined,
     supports_decryption: type.cipher !== undefined,
     supports_signing: type.signer !== undefined,
@@ -50,9 +56,9 @@ function describeMoment({ timeMs, version }: KeyMoment): JsonObject {
   return { time: formatRfc3339(timeMs), version };
 }
 
-function versionsOf(settings: ReadView, key: TransitKey, publicKeyOf?: PublicKeyOf): JsonObject {
+function versionsOf(cachedStorage: ReadStorageView, key: TransitKey, publicKeyOf?: PublicKeyOf): JsonObject {
   const described: Record<string, JsonValue> = {};
-  for (const version of usableVersions(settings, key))
+  for (const version of usableVersions(cachedStorage, key))
     described[version.number] = describeVersion(key, version, publicKeyOf);
   return described;
 }

@@ -1,13 +1,13 @@
 // Rotates keys, by request and automatically.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { TransitMount } from "../transit-mount.ts";
 import { ROTATING_KEYS, readKey, withVersion, writeKey } from "./stored-keys.ts";
 import { newestOf, type TransitKey } from "./transit-key.ts";
 
 interface RotationInput {
-  settings: View;
+  cachedStorage: StorageView;
   nowMs: number;
 }
 
@@ -19,11 +19,12 @@ export async function rotate(
   managedKey?: ManagedKeyReference,
 ): Promise<TransitKey> {
   const { imported, allowImportedRotation, keySize } = key.settings;
-  if (imported && !allowImportedRotation) refuse(`imported key ${key.name} does not allow rotation`);
+  if (imported && !allowImportedRotation)
+    throwInvalidRequest(`imported key ${key.name} does not allow rotation`);
   const added = await mount.newVersion(key.type, keySize, input.nowMs, managedKey);
-  const rotated = withVersion(input.settings, key, added);
+  const rotated = withVersion(input.cachedStorage, key, added);
   const written = { ...rotated, settings: { ...rotated.settings, imported: false } };
-  writeKey(input.settings, written);
+  writeKey(input.cachedStorage, written);
   return written;
 }
 
@@ -48,9 +49,9 @@ export async function rotateDue(
   input: RotationInput,
   after?: string,
 ): Promise<string | undefined> {
-  const names = await input.settings.list(ROTATING_KEYS, { limit: STEP_KEYS, after });
+  const names = await input.cachedStorage.list(ROTATING_KEYS, { limit: STEP_KEYS, after });
   for (const name of names) {
-    const key = readKey(input.settings, name);
+    const key = readKey(input.cachedStorage, name);
     if (!key || !isRotationDue(key, input.nowMs)) continue;
     await rotate(mount, input, key);
     return name;

@@ -1,7 +1,7 @@
 // Checks the settings of a new key and creates it.
 import { assert } from "#lib/base/assert.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { findKeyType, keyTypes } from "../key-types/key-types.ts";
 import { type KeySettings, type KeyVersion, NEW_KEY_SETTINGS } from "./key-settings.ts";
@@ -12,7 +12,7 @@ export function requireKeyType(name: string): KeyType {
   const type = findKeyType(name);
   if (type) return type;
   const known = keyTypes().map((each) => each.name);
-  refuse(`unknown key type: expected one of ${known.join(", ")}`);
+  throwInvalidRequest(`unknown key type: expected one of ${known.join(", ")}`);
 }
 
 export interface NewKeyRequest {
@@ -31,18 +31,20 @@ export function checkedNewKey({ name, type, settings }: NewKeyRequest): Omit<Tra
 }
 
 function requireDerivable(type: KeyType, { derived, convergent }: KeySettings): void {
-  if (convergent && !derived) refuse("convergent encryption requires derivation to be enabled");
+  if (convergent && !derived) throwInvalidRequest("convergent encryption requires derivation to be enabled");
   if (derived && !type.canDerive)
-    refuse(`key derivation and convergent encryption not supported for keys of type ${type.name}`);
+    throwInvalidRequest(
+      `key derivation and convergent encryption not supported for keys of type ${type.name}`,
+    );
   if (convergent && !type.cipher?.canConverge)
-    refuse(`convergent encryption not supported for keys of type ${type.name}`);
+    throwInvalidRequest(`convergent encryption not supported for keys of type ${type.name}`);
 }
 
 function requireSize({ name, sizes }: KeyType, size: number): void {
   if (!sizes) {
-    if (size !== 0) refuse(`key_size is not valid for algorithm ${name}`);
+    if (size !== 0) throwInvalidRequest(`key_size is not valid for algorithm ${name}`);
   } else if (size < sizes.min || size > sizes.max) {
-    refuse(`invalid key_size ${size}: expected ${sizes.min} to ${sizes.max} bytes`);
+    throwInvalidRequest(`invalid key_size ${size}: expected ${sizes.min} to ${sizes.max} bytes`);
   }
 }
 
@@ -50,12 +52,12 @@ const MIN_PERIOD_SECONDS = 3600;
 
 export function requirePeriod(seconds: number): number {
   if (seconds === 0 || seconds >= MIN_PERIOD_SECONDS) return seconds;
-  return refuse("auto rotate period must be 0 to disable or at least an hour");
+  return throwInvalidRequest("auto rotate period must be 0 to disable or at least an hour");
 }
 
-export function createKey(settings: View, request: NewKeyRequest, first: NewVersion): TransitKey {
-  const key = withVersion(settings, { ...checkedNewKey(request), recent: [] }, first);
-  writeKey(settings, key);
+export function createKey(cachedStorage: StorageView, request: NewKeyRequest, first: NewVersion): TransitKey {
+  const key = withVersion(cachedStorage, { ...checkedNewKey(request), recent: [] }, first);
+  writeKey(cachedStorage, key);
   return key;
 }
 
@@ -84,23 +86,24 @@ export function versionsProblem(
  * @throws VaultError invalid_request for a version that does not exist or may not be used for new data
  */
 export function versionToUse(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   key: TransitKey,
   asked: number,
   purpose: "encryption" | "signing",
 ): KeyVersion {
   if (asked === 0 || asked === key.latest) return newestOf(key);
   const { minEncryption, minDecryption } = key.settings;
-  if (asked < 0) refuse(`requested version for ${purpose} is negative`);
-  if (asked > key.latest) refuse(`requested version for ${purpose} is higher than the latest key version`);
+  if (asked < 0) throwInvalidRequest(`requested version for ${purpose} is negative`);
+  if (asked > key.latest)
+    throwInvalidRequest(`requested version for ${purpose} is higher than the latest key version`);
   if (asked < Math.max(minEncryption, minDecryption))
-    refuse(`requested version for ${purpose} is less than the minimum encryption key version`);
-  return existingVersion(settings, key, asked);
+    throwInvalidRequest(`requested version for ${purpose} is less than the minimum encryption key version`);
+  return existingVersion(cachedStorage, key, asked);
 }
 
 /** A version that must exist according to the key's settings. */
-export function existingVersion(settings: ReadView, key: TransitKey, number: number): KeyVersion {
-  const version = findVersion(settings, key, number);
+export function existingVersion(cachedStorage: ReadStorageView, key: TransitKey, number: number): KeyVersion {
+  const version = findVersion(cachedStorage, key, number);
   assert(version, "a version between the minimum and the newest is stored");
   return version;
 }

@@ -1,7 +1,7 @@
 // Reads and writes keys in the mount's storage.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { bytesCodec, jsonRecord } from "#sdk/logical/record.ts";
-import type { ListOptions, ReadView, View } from "#sdk/logical/view.ts";
+import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { keyRecord, readVersions, writeVersions } from "./key-record.ts";
 import type { KeyMaterial, KeyVersion } from "./key-settings.ts";
 import type { TransitKey } from "./transit-key.ts";
@@ -30,44 +30,48 @@ function keyPath(name: string): string {
   return KEYS + name;
 }
 
-export function readKey(settings: ReadView, name: string): TransitKey | undefined {
-  return settings.read(keyRecord, keyPath(name));
+export function readKey(cachedStorage: ReadStorageView, name: string): TransitKey | undefined {
+  return cachedStorage.read(keyRecord, keyPath(name));
 }
 
-export function writeKey(settings: View, key: TransitKey): void {
-  const wasRotating = isRotating(readKey(settings, key.name));
-  settings.write(keyRecord, keyPath(key.name), key);
+export function writeKey(cachedStorage: StorageView, key: TransitKey): void {
+  const wasRotating = isRotating(readKey(cachedStorage, key.name));
+  cachedStorage.write(keyRecord, keyPath(key.name), key);
   if (isRotating(key) === wasRotating) return;
-  if (wasRotating) settings.delete(ROTATING_KEYS + key.name);
-  else settings.write(rotatingRecord, ROTATING_KEYS + key.name, {});
+  if (wasRotating) cachedStorage.delete(ROTATING_KEYS + key.name);
+  else cachedStorage.write(rotatingRecord, ROTATING_KEYS + key.name, {});
 }
 
 function isRotating(key: TransitKey | undefined): boolean {
   return key !== undefined && key.settings.autoRotateSeconds > 0;
 }
 
-export function listKeys(settings: ReadView, options: ListOptions): Promise<string[]> {
-  return settings.list(KEYS, options);
+export function listKeys(cachedStorage: ReadStorageView, options: ListOptions): Promise<string[]> {
+  return cachedStorage.list(KEYS, options);
 }
 
-export function deleteKey(settings: View, key: TransitKey): void {
+export function deleteKey(cachedStorage: StorageView, key: TransitKey): void {
   const range = { from: key.settings.minAvailable, to: key.archived };
-  trimArchive(settings, key.name, range, key.archived + 1);
-  settings.delete(keyPath(key.name));
-  if (isRotating(key)) settings.delete(ROTATING_KEYS + key.name);
+  trimArchive(cachedStorage, key.name, range, key.archived + 1);
+  cachedStorage.delete(keyPath(key.name));
+  if (isRotating(key)) cachedStorage.delete(ROTATING_KEYS + key.name);
 }
 
 /** `undefined`: the version does not exist or was deleted. */
-export function findVersion(settings: ReadView, key: TransitKey, number: number): KeyVersion | undefined {
+export function findVersion(
+  cachedStorage: ReadStorageView,
+  key: TransitKey,
+  number: number,
+): KeyVersion | undefined {
   if (number > key.archived) return key.recent[number - (key.recent[0]?.number ?? 1)];
-  return number < 1 ? undefined : readArchived(settings, key.name, number);
+  return number < 1 ? undefined : readArchived(cachedStorage, key.name, number);
 }
 
 /** All versions from the minimum for decryption on. */
-export function usableVersions(settings: ReadView, key: TransitKey): KeyVersion[] {
+export function usableVersions(cachedStorage: ReadStorageView, key: TransitKey): KeyVersion[] {
   const versions: KeyVersion[] = [];
   for (let number = Math.max(1, key.settings.minDecryption); number <= key.latest; number++) {
-    const version = findVersion(settings, key, number);
+    const version = findVersion(cachedStorage, key, number);
     if (version) versions.push(version);
   }
   return versions;
@@ -80,7 +84,7 @@ export interface NewVersion {
 }
 
 /** Adds a version to a key and archives the oldest ones when there are many. The caller writes the key. */
-export function withVersion(settings: View, key: TransitKey, added: NewVersion): TransitKey {
+export function withVersion(cachedStorage: StorageView, key: TransitKey, added: NewVersion): TransitKey {
   const number = key.latest + 1;
   const version: KeyVersion = {
     number,
@@ -89,16 +93,16 @@ export function withVersion(settings: View, key: TransitKey, added: NewVersion):
     ...added.material,
     certificateChain: "",
   };
-  return archiveOldest(settings, { ...key, latest: number, recent: [...key.recent, version] });
+  return archiveOldest(cachedStorage, { ...key, latest: number, recent: [...key.recent, version] });
 }
 
 /** Only whole chunks are archived, so each is written once. */
-export function archiveOldest(settings: View, key: TransitKey): TransitKey {
+export function archiveOldest(cachedStorage: StorageView, key: TransitKey): TransitKey {
   let { archived, recent } = key;
   while (recent.length > MAX_RECENT) {
     const end = archived - (archived % CHUNK_VERSIONS) + CHUNK_VERSIONS;
     const leaving = recent.filter(({ number }) => number <= end);
-    if (leaving.length > 0) writeArchived(settings, key.name, leaving);
+    if (leaving.length > 0) writeArchived(cachedStorage, key.name, leaving);
     recent = recent.slice(leaving.length);
     archived = end;
   }
@@ -106,9 +110,9 @@ export function archiveOldest(settings: View, key: TransitKey): TransitKey {
 }
 
 /** Changes a version, and writes it when it is archived. @returns the changed key */
-export function withChanged(settings: View, key: TransitKey, changed: KeyVersion): TransitKey {
+export function withChanged(cachedStorage: StorageView, key: TransitKey, changed: KeyVersion): TransitKey {
   if (changed.number <= key.archived) {
-    replaceArchived(settings, key.name, changed);
+    replaceArchived(cachedStorage, key.name, changed);
     return key;
   }
   const recent = key.recent.map((version) => (version.number === changed.number ? changed : version));
@@ -116,8 +120,8 @@ export function withChanged(settings: View, key: TransitKey, changed: KeyVersion
 }
 
 /** Deletes the versions before `minAvailable` from the archive. @returns the changed key */
-export function trimmed(settings: View, key: TransitKey, minAvailable: number): TransitKey {
-  trimArchive(settings, key.name, { from: key.settings.minAvailable, to: key.archived }, minAvailable);
+export function trimmed(cachedStorage: StorageView, key: TransitKey, minAvailable: number): TransitKey {
+  trimArchive(cachedStorage, key.name, { from: key.settings.minAvailable, to: key.archived }, minAvailable);
   const recent = key.recent.filter(({ number }) => number >= minAvailable);
   return { ...key, recent, settings: { ...key.settings, minAvailable } };
 }
@@ -130,21 +134,21 @@ function chunkKey(name: string, chunk: number): string {
   return `archive/${name}/${chunk}`;
 }
 
-function readArchived(settings: ReadView, name: string, version: number): KeyVersion | undefined {
-  const chunk = settings.read(chunkRecord, chunkKey(name, chunkOf(version)));
+function readArchived(cachedStorage: ReadStorageView, name: string, version: number): KeyVersion | undefined {
+  const chunk = cachedStorage.read(chunkRecord, chunkKey(name, chunkOf(version)));
   return chunk?.find(({ number }) => number === version);
 }
 
 /** @param versions all available versions of one chunk, at least one */
-function writeArchived(settings: View, name: string, versions: readonly KeyVersion[]): void {
-  settings.write(chunkRecord, chunkKey(name, chunkOf(versions[0]?.number ?? 1)), versions);
+function writeArchived(cachedStorage: StorageView, name: string, versions: readonly KeyVersion[]): void {
+  cachedStorage.write(chunkRecord, chunkKey(name, chunkOf(versions[0]?.number ?? 1)), versions);
 }
 
-function replaceArchived(settings: View, name: string, version: KeyVersion): void {
+function replaceArchived(cachedStorage: StorageView, name: string, version: KeyVersion): void {
   const key = chunkKey(name, chunkOf(version.number));
-  const chunk = settings.read(chunkRecord, key) ?? [];
+  const chunk = cachedStorage.read(chunkRecord, key) ?? [];
   const changed = chunk.map((old) => (old.number === version.number ? version : old));
-  settings.write(chunkRecord, key, changed);
+  cachedStorage.write(chunkRecord, key, changed);
 }
 
 interface ArchivedRange {
@@ -154,11 +158,16 @@ interface ArchivedRange {
   to: number;
 }
 
-function trimArchive(settings: View, name: string, { from, to }: ArchivedRange, keepFrom: number): void {
+function trimArchive(
+  cachedStorage: StorageView,
+  name: string,
+  { from, to }: ArchivedRange,
+  keepFrom: number,
+): void {
   for (let chunk = chunkOf(Math.max(1, from)); chunk * CHUNK_VERSIONS < Math.min(to, keepFrom - 1); chunk++) {
     const key = chunkKey(name, chunk);
-    const left = (settings.read(chunkRecord, key) ?? []).filter(({ number }) => number >= keepFrom);
-    if (left.length === 0) settings.delete(key);
-    else settings.write(chunkRecord, key, left);
+    const left = (cachedStorage.read(chunkRecord, key) ?? []).filter(({ number }) => number >= keepFrom);
+    if (left.length === 0) cachedStorage.delete(key);
+    else cachedStorage.write(chunkRecord, key, left);
   }
 }

@@ -1,14 +1,14 @@
 // The mount's RSA key for encrypting keys that are imported (BYOK). It is made when it is first needed.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { unwrapKey, wrapKey } from "#lib/crypto/aes-key-wrap.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { decryptOaep, encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyMaterial } from "./key-settings.ts";
 
 const BITS = 4096;
@@ -27,11 +27,11 @@ export const wrappingKeyRecord = bytesCodec<KeyMaterial>("transit-wrapping-key",
 });
 
 /** PEM of the public key. */
-export async function showWrappingKey(settings: View, work: KeyWork): Promise<string> {
-  let material = settings.read(wrappingKeyRecord, wrappingKeyPath);
+export async function showWrappingKey(cachedStorage: StorageView, work: KeyWork): Promise<string> {
+  let material = cachedStorage.read(wrappingKeyRecord, wrappingKeyPath);
   if (!material) {
     material = await work.make((rsa) => generateKeyBytes({ type: "rsa", bits: BITS }, rsa));
-    settings.write(wrappingKeyRecord, wrappingKeyPath, material);
+    cachedStorage.write(wrappingKeyRecord, wrappingKeyPath, material);
   }
   return AsymmetricKey.ofPublic(material.publicKey).publicPem();
 }
@@ -44,17 +44,17 @@ interface WrappedKey {
 
 /** @throws VaultError invalid_request with the same message for every invalid input */
 export async function unwrapImported(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   work: KeyWork,
   { bytes, hash }: WrappedKey,
 ): Promise<Uint8Array> {
-  const material = settings.read(wrappingKeyRecord, wrappingKeyPath);
+  const material = cachedStorage.read(wrappingKeyRecord, wrappingKeyPath);
   const ephemeral =
     material && (await unwrapEphemeral(material, work, { bytes: bytes.subarray(0, BITS / 8), hash }));
   const key = unwrapKey(ephemeral ?? EMPTY_BYTES, bytes.subarray(BITS / 8));
   ephemeral?.fill(0);
   if (key) return key;
-  refuse("the ciphertext is not a key wrapped for this mount's wrapping key");
+  throwInvalidRequest("the ciphertext is not a key wrapped for this mount's wrapping key");
 }
 
 function unwrapEphemeral(

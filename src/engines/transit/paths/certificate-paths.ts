@@ -1,10 +1,10 @@
 // <mount>/keys/:name/csr and /set-certificate: certificates for keys that cannot be exported.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type ChainFault, normalChain } from "#lib/crypto/certificate-chain.ts";
 import { makeCertificateRequest } from "#lib/crypto/certificate-request.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { isPrivate, keyOf } from "../key-types/asymmetric-material.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";
 import { findVersion, withChanged, writeKey } from "../keys/stored-keys.ts";
@@ -44,35 +44,36 @@ const certificatePath = definePath<TransitMount>()(certificateFields, {
 
 export const certificatePaths = [csrPath, certificatePath];
 
-type NamedCall = Pick<ReadCall, "settings"> & {
+type NamedCall = Pick<ReadCall, "cachedStorage"> & {
   fields: { readonly name?: string; readonly version?: number };
 };
 
 function signingKey(call: NamedCall): TransitKey {
   const key = requireUsable(requireKey(call, `key with provided name '${nameOf(call)}' not found`));
-  if (!key.type.signer) refuse(`key type '${key.type.name}' does not support signing`);
-  if (key.settings.derived) refuse("operation not supported for keys with derivation enabled");
+  if (!key.type.signer) throwInvalidRequest(`key type '${key.type.name}' does not support signing`);
+  if (key.settings.derived) throwInvalidRequest("operation not supported for keys with derivation enabled");
   return key;
 }
 
-function askedVersion({ settings, fields }: NamedCall, key: TransitKey, failure: string): KeyVersion {
+function askedVersion({ cachedStorage, fields }: NamedCall, key: TransitKey, failure: string): KeyVersion {
   if (fields.version === undefined) return newestOf(key);
   const isUsable = fields.version >= key.settings.minDecryption;
-  const version = isUsable ? findVersion(settings, key, fields.version) : undefined;
-  return version ?? refuse(`${failure}: no such key version`);
+  const version = isUsable ? findVersion(cachedStorage, key, fields.version) : undefined;
+  return version ?? throwInvalidRequest(`${failure}: no such key version`);
 }
 
-async function makeCsr({ work }: TransitMount, call: ReadCall<typeof csrFields>): Promise<Reply> {
+async function makeCsr({ work }: TransitMount, call: ReadCall<typeof csrFields>): Promise<Response> {
   const key = signingKey(call);
   const failure = "could not create the csr";
   const version = askedVersion(call, key, failure);
-  if (!isPrivate(version)) refuse(`${failure}: private key not imported for key version selected`);
+  if (!isPrivate(version))
+    throwInvalidRequest(`${failure}: private key not imported for key version selected`);
   const template = call.fields.csr || undefined;
   try {
     const csr = await work.use(() => makeCertificateRequest(keyOf(version), template));
     return { data: { csr, name: key.name, type: key.type.name } };
   } catch (error) {
-    if (error instanceof RangeError) return refuse("could not decode PEM CSR");
+    if (error instanceof RangeError) return throwInvalidRequest("could not decode PEM CSR");
     throw error;
   }
 }
@@ -88,14 +89,17 @@ const FAULTS: Readonly<Record<ChainFault, string>> = {
     "failed to persist certificate chain: could not validate key match between leaf certificate key and key entry in transit",
 };
 
-function setCertificate(_mount: TransitMount, call: WriteCall<typeof certificateFields>): Reply {
+function setCertificate(_mount: TransitMount, call: WriteCall<typeof certificateFields>): Response {
   const key = signingKey(call);
   const version = askedVersion(call, key, "failed to persist certificate chain");
   const given = call.fields.certificate_chain ?? "";
   if (given.length > MAX_CHAIN_LENGTH)
-    refuse(`certificate_chain is longer than ${MAX_CHAIN_LENGTH} characters`);
+    throwInvalidRequest(`certificate_chain is longer than ${MAX_CHAIN_LENGTH} characters`);
   const chain = normalChain(given, keyOf(version));
-  if (typeof chain === "string") return refuse(FAULTS[chain]);
-  writeKey(call.settings, withChanged(call.settings, key, { ...version, certificateChain: chain.pem }));
+  if (typeof chain === "string") return throwInvalidRequest(FAULTS[chain]);
+  writeKey(
+    call.cachedStorage,
+    withChanged(call.cachedStorage, key, { ...version, certificateChain: chain.pem }),
+  );
   return { data: { name: key.name, type: key.type.name, certificate_chain: `${chain.pem}\n` } };
 }

@@ -1,6 +1,6 @@
 // Parameters that several data operations share, for single requests and for items of a batch.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { base64, secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { EncryptionPadding } from "../key-types/key-type.ts";
@@ -20,8 +20,8 @@ interface Nonce {
   readonly nonce?: Uint8Array;
 }
 
-export function refuseNonce({ nonce }: Nonce): void {
-  if (nonce && nonce.length > 0) refuse("provided nonce not allowed for this key");
+export function rejectNonce({ nonce }: Nonce): void {
+  if (nonce && nonce.length > 0) throwInvalidRequest("provided nonce not allowed for this key");
 }
 
 interface Context {
@@ -53,7 +53,9 @@ export function optionsOf(
 
 function paddingOf(name: string | undefined): EncryptionPadding | undefined {
   if (name === undefined || name === "") return undefined;
-  return name === "oaep" || name === "pkcs1v15" ? name : refuse(`unknown padding scheme: ${name}`);
+  return name === "oaep" || name === "pkcs1v15"
+    ? name
+    : throwInvalidRequest(`unknown padding scheme: ${name}`);
 }
 
 export function requireSameContexts(items: readonly { values: Context }[]): void {
@@ -61,10 +63,10 @@ export function requireSameContexts(items: readonly { values: Context }[]): void
   const isSet = (item: { values: Context } | undefined) =>
     item !== undefined && contextOf(item.values).length > 0;
   if (items.every((item) => isSet(item) === isSet(first))) return;
-  refuse("context should be set either in all the request blocks or in none");
+  throwInvalidRequest("context should be set either in all the request blocks or in none");
 }
 
 export function requireCiphertext(text: VersionedText | undefined): VersionedText {
-  if (text === undefined || text === "missing") refuse("missing ciphertext to decrypt");
+  if (text === undefined || text === "missing") throwInvalidRequest("missing ciphertext to decrypt");
   return text;
 }

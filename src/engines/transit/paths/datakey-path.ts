@@ -1,11 +1,11 @@
 // <mount>/datakey/:plaintext/:name: a new key for clients that encrypt themselves, encrypted by one of ours.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { TransitMount } from "../transit-mount.ts";
-import { ciphertextAnswer, encrypt } from "../use-key.ts";
+import { ciphertextResponse, encrypt } from "../use-key.ts";
 import {
   associatedDataField,
   contextField,
@@ -13,7 +13,7 @@ import {
   nonceField,
   optionsOf,
   paddingField,
-  refuseNonce,
+  rejectNonce,
 } from "./data-requests.ts";
 import { nameField, requireKeyToUse } from "./keys-paths.ts";
 
@@ -41,17 +41,18 @@ export const datakeyPath = definePath<TransitMount>()(datakeyFields, {
   operations: { update: reads(makeDatakey, { summary: "Generate a data key." }) },
 });
 
-function makeDatakey({ random, work }: TransitMount, call: ReadCall<typeof datakeyFields>): Reply {
-  const { fields, settings } = call;
-  if (!KINDS.includes(fields.plaintext ?? "")) refuse("Invalid path, must be 'plaintext' or 'wrapped'");
+function makeDatakey({ random, work }: TransitMount, call: ReadCall<typeof datakeyFields>): Response {
+  const { fields, cachedStorage } = call;
+  if (!KINDS.includes(fields.plaintext ?? ""))
+    throwInvalidRequest("Invalid path, must be 'plaintext' or 'wrapped'");
   const bits = fields.bits ?? DEFAULT_BITS;
-  if (!SIZES.includes(bits)) refuse("invalid bit length");
-  refuseNonce(fields);
+  if (!SIZES.includes(bits)) throwInvalidRequest("invalid bit length");
+  rejectNonce(fields);
   const key = requireKeyToUse(call);
   const datakey = random.bytes(bits / 8);
-  const encrypted = encrypt({ key, settings, work }, datakey, optionsOf(fields));
+  const encrypted = encrypt({ key, cachedStorage, work }, datakey, optionsOf(fields));
   const plaintext = fields.plaintext === "plaintext" && {
     plaintext: new JsonBytes().base64(datakey).finish(),
   };
-  return { data: { ...ciphertextAnswer.show(encrypted), ...plaintext } };
+  return { data: { ...ciphertextResponse.show(encrypted), ...plaintext } };
 }

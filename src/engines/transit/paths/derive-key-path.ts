@@ -1,6 +1,6 @@
 // <mount>/derive-key/:name: HKDF-SHA256 derives a key from a shared secret (ECDH, NIST SP 800-56A §5.7.1.2).
 // It is stored as an imported key; deriving again under the same name adds a version.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, sharedSecret } from "#lib/crypto/asymmetric-key.ts";
 import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -35,43 +35,47 @@ export const deriveKeyPath = definePath<TransitMount>()(deriveFields, {
 });
 
 function deriveKey(mount: TransitMount, call: DeriveCall): undefined {
-  const { fields, settings } = call;
+  const { fields, cachedStorage } = call;
   const peer = peerOf(fields.peer_public_key ?? "");
   const algorithm = fields.key_derivation_algorithm || ALGORITHM;
-  if (algorithm !== ALGORITHM) refuse(`key derivation algorithm not supported: expected ${ALGORITHM}`);
+  if (algorithm !== ALGORITHM)
+    throwInvalidRequest(`key derivation algorithm not supported: expected ${ALGORITHM}`);
   const type = derivedType(fields.derived_key_type || DEFAULT_KEY_TYPE);
   const existing = findKey(call);
   if (existing && (existing.type !== type || !existing.settings.imported))
-    refuse(`the name belongs to a key of type ${existing.type.name} that was not derived or imported`);
+    throwInvalidRequest(
+      `the name belongs to a key of type ${existing.type.name} that was not derived or imported`,
+    );
   const material = type.material.fromSecret(agree(baseVersion(call), peer, type.keyBytes ?? 0));
   const request = { name: nameOf(call), type, settings: { imported: true } };
   const key = existing ?? { ...checkedNewKey(request), recent: [] };
-  writeKey(settings, withVersion(settings, key, mount.versionOf(type, material, call.nowMs)));
+  writeKey(cachedStorage, withVersion(cachedStorage, key, mount.versionOf(type, material, call.nowMs)));
 }
 
 function peerOf(pem: string): AsymmetricKey {
-  if (pem === "") refuse("peer public key not provided");
+  if (pem === "") throwInvalidRequest("peer public key not provided");
   try {
     return AsymmetricKey.ofPublicPem(pem);
   } catch {
-    return refuse("failed to parse supplied peer public key: expected PEM");
+    return throwInvalidRequest("failed to parse supplied peer public key: expected PEM");
   }
 }
 
 function derivedType(name: string): KeyType {
   const type = requireKeyType(name);
-  return type.keyBytes ? type : refuse(`a key of type ${name} is not derived by agreement`);
+  return type.keyBytes ? type : throwInvalidRequest(`a key of type ${name} is not derived by agreement`);
 }
 
-function baseVersion({ fields, settings }: DeriveCall): KeyVersion {
-  const base = readKey(settings, fields.base_key_name ?? "");
-  if (!base) return refuse("specified base key not found");
-  if (!base.type.canAgree) refuse(`base key type ${base.type.name} does not support key agreement`);
-  return versionToUse(settings, requireUsable(base), fields.base_key_version ?? 0, "encryption");
+function baseVersion({ fields, cachedStorage }: DeriveCall): KeyVersion {
+  const base = readKey(cachedStorage, fields.base_key_name ?? "");
+  if (!base) return throwInvalidRequest("specified base key not found");
+  if (!base.type.canAgree)
+    throwInvalidRequest(`base key type ${base.type.name} does not support key agreement`);
+  return versionToUse(cachedStorage, requireUsable(base), fields.base_key_version ?? 0, "encryption");
 }
 
 function agree(version: KeyVersion, peer: AsymmetricKey, length: number): Uint8Array {
   const secret = sharedSecret(requirePrivate(version, "key agreement"), peer);
-  if (!secret) return refuse("the peer's public key is not on the curve of the base key");
+  if (!secret) return throwInvalidRequest("the peer's public key is not on the curve of the base key");
   return hkdfExpand(hkdfExtract(secret), NO_INFO, length);
 }

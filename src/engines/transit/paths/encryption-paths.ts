@@ -1,12 +1,12 @@
 // <mount>/encrypt, decrypt and rewrap/:name. Encryption creates a missing key if the caller may `create`.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { batchField } from "../batch.ts";
 import { ItemOperation, partialFailureField } from "../item-operation.ts";
 import { DEFAULT_KEY_TYPE } from "../key-types/key-types.ts";
@@ -14,7 +14,7 @@ import { checkedNewKey, type NewKeyRequest, requireKeyType } from "../keys/new-k
 import { withVersion, writeKey } from "../keys/stored-keys.ts";
 import { requireUsable } from "../keys/transit-key.ts";
 import type { TransitMount } from "../transit-mount.ts";
-import { ciphertextAnswer, decrypt, encrypt, type KeyAccess } from "../use-key.ts";
+import { ciphertextResponse, decrypt, encrypt, type KeyAccess } from "../use-key.ts";
 import {
   associatedDataField,
   ciphertextField,
@@ -25,7 +25,7 @@ import {
   optionsOf,
   paddingField,
   plaintextField,
-  refuseNonce,
+  rejectNonce,
   requireCiphertext,
   requireSameContexts,
 } from "./data-requests.ts";
@@ -68,16 +68,16 @@ interface EncryptingKey extends KeyAccess {
 
 const encryption = new ItemOperation(itemFields, {
   run(key: EncryptingKey, values) {
-    refuseNonce(values);
+    rejectNonce(values);
     const encrypted = encrypt(key, values.plaintext ?? EMPTY_BYTES, optionsOf(values));
     key.keep();
     return encrypted;
   },
-  ...ciphertextAnswer,
+  ...ciphertextResponse,
   hasFailureStatus: true,
 });
 
-function encryptData(mount: TransitMount, call: EncryptCall): MaybePromise<Reply> {
+function encryptData(mount: TransitMount, call: EncryptCall): MaybePromise<Response> {
   const { fields } = call;
   return encryption.withItems(fields.batch_input, (items) => {
     if (items) {
@@ -85,12 +85,12 @@ function encryptData(mount: TransitMount, call: EncryptCall): MaybePromise<Reply
       requireSameContexts(items);
     } else requirePlaintext(fields);
     const isDerived = contextOf(items?.[0]?.values ?? fields).length > 0;
-    return andThen(findOrMakeKey(mount, call, isDerived), (key) => encryption.answer(call, items, key));
+    return andThen(findOrMakeKey(mount, call, isDerived), (key) => encryption.respond(call, items, key));
   });
 }
 
 function requirePlaintext({ plaintext }: FieldValues<typeof itemFields>): void {
-  if (!plaintext) refuse("missing plaintext to encrypt");
+  if (!plaintext) throwInvalidRequest("missing plaintext to encrypt");
 }
 
 function findOrMakeKey(
@@ -100,31 +100,32 @@ function findOrMakeKey(
 ): MaybePromise<EncryptingKey> {
   const key = findKey(call);
   if (!key) return makeKey(mount, call, isDerived);
-  return { key: requireUsable(key), settings: call.settings, work: mount.work, keep: () => {} };
+  return { key: requireUsable(key), cachedStorage: call.cachedStorage, work: mount.work, keep: () => {} };
 }
 
 /** @throws VaultError invalid_request when the mount forbids this, or for this type of key */
 async function makeKey(mount: TransitMount, call: EncryptCall, isDerived: boolean): Promise<EncryptingKey> {
-  const { settings, nowMs } = call;
-  if (isUpsertDisabled(settings)) refuse("encryption key not found");
+  const { cachedStorage, nowMs } = call;
+  if (isUpsertDisabled(cachedStorage)) throwInvalidRequest("encryption key not found");
   const request = newKeyRequestOf(call, isDerived);
   const checked = checkedNewKey(request);
   const first = await mount.newVersion(request.type, 0, nowMs);
-  const key = withVersion(settings, { ...checked, recent: [] }, first);
+  const key = withVersion(cachedStorage, { ...checked, recent: [] }, first);
   let isStored = false;
   const keep = () => {
-    if (!isStored) writeKey(settings, key);
+    if (!isStored) writeKey(cachedStorage, key);
     isStored = true;
   };
-  return { key, settings, work: mount.work, keep };
+  return { key, cachedStorage, work: mount.work, keep };
 }
 
 function newKeyRequestOf(call: EncryptCall, isDerived: boolean): NewKeyRequest {
   const { type: typeName = DEFAULT_KEY_TYPE, convergent_encryption: convergent = false } = call.fields;
   const type = requireKeyType(typeName);
-  if (!type.cipher?.takesAssociatedData) refuse(`a key of type ${type.name} cannot be created by encrypting`);
+  if (!type.cipher?.takesAssociatedData)
+    throwInvalidRequest(`a key of type ${type.name} cannot be created by encrypting`);
   if (convergent && !isDerived)
-    refuse("convergent encryption requires derivation to be enabled, so context is required");
+    throwInvalidRequest("convergent encryption requires derivation to be enabled, so context is required");
   return { name: nameOf(call), type, settings: { derived: isDerived, convergent } };
 }
 
@@ -162,14 +163,14 @@ const decryption = new ItemOperation(decryptItemFields, {
   hasFailureStatus: true,
 });
 
-function decryptData({ work }: TransitMount, call: DecryptCall): MaybePromise<Reply> {
-  const { fields, settings } = call;
+function decryptData({ work }: TransitMount, call: DecryptCall): MaybePromise<Response> {
+  const { fields, cachedStorage } = call;
   return decryption.withItems(fields.batch_input, (items) => {
     if (items) {
       for (const { values } of items) if (values.ciphertext === undefined) requireCiphertext(undefined);
       requireSameContexts(items);
     } else requireCiphertext(fields.ciphertext);
-    return decryption.answer(call, items, { key: requireKeyToUse(call), settings, work });
+    return decryption.respond(call, items, { key: requireKeyToUse(call), cachedStorage, work });
   });
 }
 
@@ -196,7 +197,7 @@ export const rewrapPath = definePath<TransitMount>()(rewrapFields, {
 
 const rewrapping = new ItemOperation(rewrapItemFields, {
   run(access: KeyAccess, values) {
-    refuseNonce(values);
+    rejectNonce(values);
     const [before, after] = [
       optionsOf(values, values.decrypt_padding_scheme),
       optionsOf(values, values.encrypt_padding_scheme),
@@ -207,14 +208,14 @@ const rewrapping = new ItemOperation(rewrapItemFields, {
       return rewrapped;
     });
   },
-  ...ciphertextAnswer,
+  ...ciphertextResponse,
 });
 
-function rewrapData({ work }: TransitMount, call: RewrapCall): MaybePromise<Reply> {
-  const { fields, settings } = call;
+function rewrapData({ work }: TransitMount, call: RewrapCall): MaybePromise<Response> {
+  const { fields, cachedStorage } = call;
   return rewrapping.withItems(fields.batch_input, (items) => {
     if (items) requireSameContexts(items);
     else requireCiphertext(fields.ciphertext);
-    return rewrapping.answer(call, items, { key: requireKeyToUse(call), settings, work });
+    return rewrapping.respond(call, items, { key: requireKeyToUse(call), cachedStorage, work });
   });
 }

@@ -1,11 +1,11 @@
 // <mount>/export/:type/:name: returns keys unencrypted if they are exportable. Public keys always are.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { keyOf } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";
@@ -51,7 +51,8 @@ const KINDS: Readonly<Record<string, ExportKind>> = {
     problem: ({ signer }) =>
       signer ? undefined : "certificate chain not supported for keys that do not support signing",
     show: (_type, { certificateChain }) =>
-      certificateChain || refuse("selected key version does not have a certificate chain imported"),
+      certificateChain ||
+      throwInvalidRequest("selected key version does not have a certificate chain imported"),
   },
 };
 
@@ -69,44 +70,50 @@ export const exportPaths = ["export/:type/:name", "export/:type/:name/:version"]
   }),
 );
 
-function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): Reply | undefined {
+function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): Response | undefined {
   const { type: kindName = "", version: asked } = call.fields;
   const kind = Object.hasOwn(KINDS, kindName) ? KINDS[kindName] : undefined;
-  if (!kind) return refuse(`invalid export type: expected one of ${Object.keys(KINDS).join(", ")}`);
+  if (!kind)
+    return throwInvalidRequest(`invalid export type: expected one of ${Object.keys(KINDS).join(", ")}`);
   const key = findKey(call);
   if (!key) return undefined;
   requireExportable(key, kind);
   const keys: JsonObject = Object.fromEntries(
-    askedVersions(call.settings, key, asked).map((version) => [version.number, kind.show(key.type, version)]),
+    askedVersions(call.cachedStorage, key, asked).map((version) => [
+      version.number,
+      kind.show(key.type, version),
+    ]),
   );
   return { data: { name: key.name, type: key.type.name, keys } };
 }
 
 function requireExportable(key: TransitKey, kind: ExportKind): void {
-  if (kind.isSecret && !key.settings.exportable) refuse("private key material is not exportable");
+  if (kind.isSecret && !key.settings.exportable)
+    throwInvalidRequest("private key material is not exportable");
   const problem = kind.problem(key.type);
-  if (problem) refuse(problem);
+  if (problem) throwInvalidRequest(problem);
   if (kind.isSecret) requireUsable(key);
 }
 
 /** Parses the version at the end of a path: a number, "latest", or none for all usable versions. */
 export function askedVersions(
-  settings: ReadView,
+  cachedStorage: ReadStorageView,
   key: TransitKey,
   asked: string | undefined,
 ): readonly KeyVersion[] {
-  if (asked === undefined || asked === "") return usableVersions(settings, key);
+  if (asked === undefined || asked === "") return usableVersions(cachedStorage, key);
   if (asked === "latest") return [newestOf(key)];
-  if (!/^-?\d{1,9}$/.test(asked)) refuse("invalid key version");
+  if (!/^-?\d{1,9}$/.test(asked)) throwInvalidRequest("invalid key version");
   const number = Number(asked);
-  if (number < key.settings.minDecryption) refuse("version for export is below minimum decryption version");
-  const version = findVersion(settings, key, number);
+  if (number < key.settings.minDecryption)
+    throwInvalidRequest("version for export is below minimum decryption version");
+  const version = findVersion(cachedStorage, key, number);
   if (version) return [version];
-  refuse("version does not exist or cannot be found");
+  throwInvalidRequest("version does not exist or cannot be found");
 }
 
 function showSecret({ material }: KeyType, version: KeyVersion): string {
-  if (version.secret.length === 0) return refuse("this version has no private part to export");
+  if (version.secret.length === 0) return throwInvalidRequest("this version has no private part to export");
   return material.exportSecret(version);
 }
 
@@ -133,18 +140,18 @@ export const byokExportPaths = [
   }),
 );
 
-function exportWrapped(_mount: TransitMount, { settings, fields }: ByokCall): Reply {
-  const wrapping = readKey(settings, fields.destination ?? "");
-  if (!wrapping) return refuse("no such destination key to export to");
-  const source = readKey(settings, fields.source ?? "");
-  if (!source) return refuse("no such source key for export");
+function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall): Response {
+  const wrapping = readKey(cachedStorage, fields.destination ?? "");
+  if (!wrapping) return throwInvalidRequest("no such destination key to export to");
+  const source = readKey(cachedStorage, fields.source ?? "");
+  if (!source) return throwInvalidRequest("no such source key for export");
   requireRsa(requireUsable(wrapping));
-  if (!source.settings.exportable) refuse("key is not exportable");
+  if (!source.settings.exportable) throwInvalidRequest("key is not exportable");
   requireUsable(source);
   const hash = hashOf(fields.hash);
   const keys: JsonObject = Object.fromEntries(
-    askedVersions(settings, source, fields.version).map((version) => {
-      if (version.secret.length === 0) refuse("a version has no private part to export");
+    askedVersions(cachedStorage, source, fields.version).map((version) => {
+      if (version.secret.length === 0) throwInvalidRequest("a version has no private part to export");
       const material = source.type.material.toImport(version);
       return [version.number, encodeBase64(wrapForExport(keyOf(newestOf(wrapping)), material, hash))];
     }),
@@ -155,5 +162,5 @@ function exportWrapped(_mount: TransitMount, { settings, fields }: ByokCall): Re
 /** The destination must be an RSA key, which encrypts by OAEP. */
 function requireRsa({ type }: TransitKey): void {
   if (type.cipher && type.material.fromPublicPem) return;
-  refuse("unsupported key type in use; must be a rsa key");
+  throwInvalidRequest("unsupported key type in use; must be a rsa key");
 }

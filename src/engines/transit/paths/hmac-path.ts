@@ -1,11 +1,11 @@
 // <mount>/hmac/:name: authentication codes, made with a separate key for HMAC.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type HashName, hmacOf } from "#lib/crypto/hash-function.ts";
 import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { batchField } from "../batch.ts";
 import { ItemOperation } from "../item-operation.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";
@@ -45,28 +45,31 @@ interface CodeKey {
 
 const authentication = new ItemOperation(itemFields, {
   run({ version, hash }: CodeKey, { input }) {
-    if (!input) return refuse("missing input for HMAC");
+    if (!input) return throwInvalidRequest("missing input for HMAC");
     return { version: version.number, bytes: hmacOf(hash, version.hmacKey, input) };
   },
   show: ({ version, bytes }) => ({ hmac: versionPrefix(version) + bytes.toBase64() }),
   write: (out, { version, bytes }) => out.literal('"hmac":').base64(bytes, versionPrefix(version)),
 });
 
-function hmacData(_mount: TransitMount, call: HmacCall): MaybePromise<Reply> {
-  const { fields, settings } = call;
-  const version = versionOf(settings, requireKeyToUse(call), fields.key_version ?? 0);
+function hmacData(_mount: TransitMount, call: HmacCall): MaybePromise<Response> {
+  const { fields, cachedStorage } = call;
+  const version = versionOf(cachedStorage, requireKeyToUse(call), fields.key_version ?? 0);
   const hash = hmacHashOf(fields);
   return authentication.withItems(fields.batch_input, (items) =>
-    authentication.answer(call, items, { version, hash }),
+    authentication.respond(call, items, { version, hash }),
   );
 }
 
-function versionOf(settings: HmacCall["settings"], key: TransitKey, asked: number): KeyVersion {
+function versionOf(cachedStorage: HmacCall["cachedStorage"], key: TransitKey, asked: number): KeyVersion {
   const { minEncryption, minDecryption } = key.settings;
   const number = asked === 0 ? key.latest : asked;
-  if (number > key.latest) refuse(`key version does not exist; latest key version is ${key.latest}`);
+  if (number > key.latest)
+    throwInvalidRequest(`key version does not exist; latest key version is ${key.latest}`);
   if (number < Math.max(1, minEncryption, minDecryption))
-    refuse("cannot generate HMAC: version is too old (disallowed by policy)");
-  const version = findVersion(settings, key, number);
-  return version && version.hmacKey.length > 0 ? version : refuse("this version has no key for HMAC");
+    throwInvalidRequest("cannot generate HMAC: version is too old (disallowed by policy)");
+  const version = findVersion(cachedStorage, key, number);
+  return version && version.hmacKey.length > 0
+    ? version
+    : throwInvalidRequest("this version has no key for HMAC");
 }

@@ -1,10 +1,10 @@
 // <mount>/wrapping_key, keys/:name/import and import_version: imports keys that were made elsewhere.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { isOaepHash, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { keyOfMaterial } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP } from "../key-types/key-types.ts";
@@ -70,17 +70,19 @@ const importVersionPath = definePath<TransitMount>()(importVersionFields, {
 
 export const importPaths = [wrappingKeyPath, importPath, importVersionPath];
 
-async function readWrappingKey({ work }: TransitMount, { settings }: WriteCall): Promise<Reply> {
-  return { data: { public_key: await showWrappingKey(settings, work) } };
+async function readWrappingKey({ work }: TransitMount, { cachedStorage }: WriteCall): Promise<Response> {
+  return { data: { public_key: await showWrappingKey(cachedStorage, work) } };
 }
 
 async function importKey(mount: TransitMount, call: WriteCall<typeof importFields>): Promise<undefined> {
   if (findKey(call))
-    refuse("the import path cannot be used with an existing key; use import_version to add a version to it");
+    throwInvalidRequest(
+      "the import path cannot be used with an existing key; use import_version to add a version to it",
+    );
   const type = requireKeyType(call.fields.type ?? DEFAULT_KEY_TYPE);
   const material = await givenMaterial(mount, call, type);
   const request = newKeyRequestOf(call, type, material);
-  createKey(call.settings, request, mount.versionOf(type, material, call.nowMs));
+  createKey(call.cachedStorage, request, mount.versionOf(type, material, call.nowMs));
 }
 
 function newKeyRequestOf(
@@ -92,7 +94,7 @@ function newKeyRequestOf(
   const allowImportedRotation = fields.allow_rotation ?? false;
   const autoRotateSeconds = fields.auto_rotate_period ?? 0;
   if (autoRotateSeconds > 0 && !allowImportedRotation)
-    refuse("allow_rotation must be set to true if auto-rotation is enabled");
+    throwInvalidRequest("allow_rotation must be set to true if auto-rotation is enabled");
   return {
     name: nameOf(call),
     type,
@@ -114,14 +116,15 @@ async function importVersion(
 ): Promise<undefined> {
   const missing = `no key found with name ${nameOf(call)}; to import a new key, use the import/ endpoint`;
   const key = requireKey(call, missing);
-  if (!key.settings.imported) refuse("the import_version endpoint can only be used with an imported key");
+  if (!key.settings.imported)
+    throwInvalidRequest("the import_version endpoint can only be used with an imported key");
   const asked = call.fields.version;
   if (asked !== undefined) return completeVersion(mount, call, { key, asked });
   const material = await givenMaterial(mount, call, key.type);
   if (key.type.sizes && material.secret.length !== key.settings.keySize)
-    refuse(`expected a key of ${key.settings.keySize} bytes, as the others are`);
+    throwInvalidRequest(`expected a key of ${key.settings.keySize} bytes, as the others are`);
   const version = mount.versionOf(key.type, material, call.nowMs);
-  writeKey(call.settings, withVersion(call.settings, key, version));
+  writeKey(call.cachedStorage, withVersion(call.cachedStorage, key, version));
 }
 
 /** Adds the private key to a version that has only a public one. */
@@ -130,15 +133,16 @@ async function completeVersion(
   call: MaterialCall,
   { key, asked }: { key: TransitKey; asked: number },
 ): Promise<undefined> {
-  if (!key.type.material.fromPublicPem) refuse("provided type does not support importing key versions");
-  const version = findVersion(call.settings, key, asked);
-  if (!version) return refuse("no such version of the key");
-  if (version.secret.length > 0) refuse("private key imported, key version cannot be updated");
+  if (!key.type.material.fromPublicPem)
+    throwInvalidRequest("provided type does not support importing key versions");
+  const version = findVersion(call.cachedStorage, key, asked);
+  if (!version) return throwInvalidRequest("no such version of the key");
+  if (version.secret.length > 0) throwInvalidRequest("private key imported, key version cannot be updated");
   const material = await givenMaterial(mount, call, key.type);
-  if (material.secret.length === 0) refuse("expected the private half of the version");
+  if (material.secret.length === 0) throwInvalidRequest("expected the private half of the version");
   if (!keyOfMaterial(material).matches(keyOfMaterial(version)))
-    refuse("cannot import key, key pair does not match");
-  writeKey(call.settings, withChanged(call.settings, key, { ...version, ...material }));
+    throwInvalidRequest("cannot import key, key pair does not match");
+  writeKey(call.cachedStorage, withChanged(call.cachedStorage, key, { ...version, ...material }));
 }
 
 async function givenMaterial(
@@ -148,13 +152,14 @@ async function givenMaterial(
 ): Promise<KeyMaterial> {
   const { ciphertext, public_key: pem = "" } = call.fields;
   if (ciphertext && ciphertext.length > 0) {
-    if (pem !== "") refuse("provide either a ciphertext or a public_key, not both");
+    if (pem !== "") throwInvalidRequest("provide either a ciphertext or a public_key, not both");
     const wrapped = { bytes: ciphertext, hash: hashOf(call.fields.hash_function) };
-    const secret = await unwrapImported(call.settings, work, wrapped);
+    const secret = await unwrapImported(call.cachedStorage, work, wrapped);
     return type.material.fromSecret(secret);
   }
-  if (pem === "") refuse("provide a ciphertext or a public_key");
-  if (!type.material.fromPublicPem) return refuse("provided type does not support public_key import");
+  if (pem === "") throwInvalidRequest("provide a ciphertext or a public_key");
+  if (!type.material.fromPublicPem)
+    return throwInvalidRequest("provided type does not support public_key import");
   return type.material.fromPublicPem(pem);
 }
 
@@ -162,5 +167,5 @@ export function hashOf(name: string | undefined): OaepHash {
   const wanted = (name || "SHA256").toLowerCase();
   return isOaepHash(wanted)
     ? wanted
-    : refuse("unknown hash function: expected SHA1, SHA224, SHA256, SHA384 or SHA512");
+    : throwInvalidRequest("unknown hash function: expected SHA1, SHA224, SHA256, SHA384 or SHA512");
 }

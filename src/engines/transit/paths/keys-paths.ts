@@ -1,14 +1,14 @@
 // <mount>/keys and <mount>/keys/:name: creates, reads, lists and deletes keys.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP } from "../key-types/key-types.ts";
 import { describeKey } from "../keys/describe-key.ts";
 import type { KeySettings, KeyVersion } from "../keys/key-settings.ts";
@@ -55,14 +55,14 @@ export const keyPath = definePath<TransitMount>()(keyFields, {
 export const keysPath = namesPath<TransitMount>({
   pattern: "keys",
   summary: "The names of all keys.",
-  list: ({ settings, fields }) => listKeys(settings, fields),
+  list: ({ cachedStorage, fields }) => listKeys(cachedStorage, fields),
 });
 
 type KeyCall = ReadCall<typeof keyFields>;
 
-function showKey(mount: TransitMount, call: KeyCall): Reply | undefined {
+function showKey(mount: TransitMount, call: KeyCall): Response | undefined {
   const key = findKey(call);
-  return key && { data: describeKey(call.settings, key, publicKeysOf(mount, call, key)) };
+  return key && { data: describeKey(call.cachedStorage, key, publicKeysOf(mount, call, key)) };
 }
 
 function publicKeysOf({ work }: TransitMount, { fields }: KeyCall, key: TransitKey) {
@@ -72,7 +72,7 @@ function publicKeysOf({ work }: TransitMount, { fields }: KeyCall, key: TransitK
   return (version: KeyVersion) => show({ settings: key.settings, version, context, work });
 }
 
-async function makeKey(mount: TransitMount, call: WriteCall<typeof keyFields>): Promise<Reply> {
+async function makeKey(mount: TransitMount, call: WriteCall<typeof keyFields>): Promise<Response> {
   const existing = findKey(call);
   if (existing) {
     call.warn(`key ${existing.name} already existed`);
@@ -82,7 +82,7 @@ async function makeKey(mount: TransitMount, call: WriteCall<typeof keyFields>): 
   const { settings, type } = checkedNewKey(request);
   const managedKey = managedKeyIn(call.fields);
   const first = await mount.newVersion(type, settings.keySize, call.nowMs, managedKey);
-  return described(call, createKey(call.settings, request, first));
+  return described(call, createKey(call.cachedStorage, request, first));
 }
 
 function newKeyRequestOf(call: KeyCall): NewKeyRequest {
@@ -105,13 +105,13 @@ function removeKey(_mount: TransitMount, call: WriteCall<typeof keyFields>): und
   const name = nameOf(call);
   const key = requireKey(call, `error deleting policy ${name}: could not delete key; not found`);
   if (!key.settings.deletionAllowed)
-    refuse(`error deleting policy ${name}: deletion is not allowed for this key`);
-  deleteKey(call.settings, key);
+    throwInvalidRequest(`error deleting policy ${name}: deletion is not allowed for this key`);
+  deleteKey(call.cachedStorage, key);
 }
 
 interface NamesKey {
   readonly fields: { readonly name?: string };
-  readonly settings: ReadCall["settings"];
+  readonly cachedStorage: ReadCall["cachedStorage"];
 }
 
 export function nameOf({ fields }: NamesKey): string {
@@ -119,23 +119,23 @@ export function nameOf({ fields }: NamesKey): string {
 }
 
 export function findKey(call: NamesKey): TransitKey | undefined {
-  return readKey(call.settings, nameOf(call));
+  return readKey(call.cachedStorage, nameOf(call));
 }
 
 /** @throws VaultError invalid_request with the message `refusal` when the key does not exist */
-export function requireKey(call: NamesKey, refusal: string): TransitKey {
+export function requireKey(call: NamesKey, rejection: string): TransitKey {
   const key = findKey(call);
   if (key) return key;
-  refuse(refusal);
+  throwInvalidRequest(rejection);
 }
 
 /** For encryption or signatures. @throws VaultError when it does not exist or is soft-deleted */
-export function requireKeyToUse(call: NamesKey, refusal = "encryption key not found"): TransitKey {
-  return requireUsable(requireKey(call, refusal));
+export function requireKeyToUse(call: NamesKey, rejection = "encryption key not found"): TransitKey {
+  return requireUsable(requireKey(call, rejection));
 }
 
-export function described(call: NamesKey, key: TransitKey): Reply & { data: JsonObject } {
-  return { data: describeKey(call.settings, key) };
+export function described(call: NamesKey, key: TransitKey): Response & { data: JsonObject } {
+  return { data: describeKey(call.cachedStorage, key) };
 }
 
 // <mount>/keys/:name/config: which versions may be used, and whether the key may be exported or deleted.
@@ -161,13 +161,13 @@ export const keyConfigPath = definePath<TransitMount>()(configFields, {
   operations: { update: writes(configure, { summary: "Change the given settings and keep the others." }) },
 });
 
-function configure(_mount: TransitMount, call: ConfigCall): Reply {
+function configure(_mount: TransitMount, call: ConfigCall): Response {
   const key = requireKey(call, `no existing key named ${nameOf(call)} could be found`);
   const settings = changed(call, key);
   const problem = versionsProblem(key.latest, settings);
-  if (problem) refuse(problem);
+  if (problem) throwInvalidRequest(problem);
   const written = { ...key, settings };
-  writeKey(call.settings, written);
+  writeKey(call.cachedStorage, written);
   return described(call, written);
 }
 

@@ -1,11 +1,11 @@
 // <mount>/config/keys and <mount>/cache-config: settings for all keys of the mount.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { TransitMount } from "../transit-mount.ts";
 
 const keysConfigRecord = jsonRecord<{ disableUpsert: boolean }>("transit-keys-config", 1);
@@ -18,22 +18,25 @@ export const keysConfigPath = definePath<TransitMount>()(keysFields, {
   takesBounds: true,
   summary: "Configuration of all keys.",
   operations: {
-    read: reads((_mount, call) => describeKeysConfig(call.settings)),
+    read: reads((_mount, call) => describeKeysConfig(call.cachedStorage)),
     update: writes(configureKeys),
   },
 });
 
-export function isUpsertDisabled(settings: ReadView): boolean {
-  return settings.read(keysConfigRecord, KEYS_CONFIG)?.disableUpsert === true;
+export function isUpsertDisabled(cachedStorage: ReadStorageView): boolean {
+  return cachedStorage.read(keysConfigRecord, KEYS_CONFIG)?.disableUpsert === true;
 }
 
-function describeKeysConfig(settings: ReadView): Reply {
-  return { data: { disable_upsert: isUpsertDisabled(settings) } };
+function describeKeysConfig(cachedStorage: ReadStorageView): Response {
+  return { data: { disable_upsert: isUpsertDisabled(cachedStorage) } };
 }
 
-function configureKeys(_mount: TransitMount, { fields, settings }: WriteCall<typeof keysFields>): Reply {
+function configureKeys(
+  _mount: TransitMount,
+  { fields, cachedStorage }: WriteCall<typeof keysFields>,
+): Response {
   const disableUpsert = fields.disable_upsert ?? false;
-  settings.write(keysConfigRecord, KEYS_CONFIG, { disableUpsert });
+  cachedStorage.write(keysConfigRecord, KEYS_CONFIG, { disableUpsert });
   return { data: { disable_upsert: disableUpsert } };
 }
 
@@ -48,20 +51,20 @@ export const cacheConfigPath = definePath<TransitMount>()(cacheFields, {
   pattern: "cache-config",
   summary: "Size of the cache of keys.",
   operations: {
-    read: reads((_mount, { settings }) => ({
-      data: { size: settings.read(cacheRecord, CACHE_CONFIG)?.size ?? 0 },
+    read: reads((_mount, { cachedStorage }) => ({
+      data: { size: cachedStorage.read(cacheRecord, CACHE_CONFIG)?.size ?? 0 },
     })),
     update: writes(configureCache),
   },
 });
 
-function configureCache(_mount: TransitMount, call: WriteCall<typeof cacheFields>): Reply {
+function configureCache(_mount: TransitMount, call: WriteCall<typeof cacheFields>): Response {
   const size = call.fields.size ?? 0;
   if (size !== 0 && size < MIN_SIZE) {
     const reason = `size must be 0 or a value greater or equal to ${MIN_SIZE}`;
-    refuse(reason);
+    throwInvalidRequest(reason);
   }
   if (size !== 0) call.warn("the size is stored, but has no effect: the server limits its cache of keys");
-  call.settings.write(cacheRecord, CACHE_CONFIG, { size });
+  call.cachedStorage.write(cacheRecord, CACHE_CONFIG, { size });
   return { data: { size } };
 }

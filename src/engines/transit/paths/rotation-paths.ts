@@ -1,10 +1,10 @@
 // <mount>/keys/:name/rotate, /trim, /soft-delete and /soft-delete-restore.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { rotate } from "../keys/key-rotation.ts";
 import { trimmed, writeKey } from "../keys/stored-keys.ts";
 import { requireUsable, type TransitKey } from "../keys/transit-key.ts";
@@ -51,19 +51,19 @@ const softDeleteRestorePath = definePath<TransitMount>()(nameFields, {
 
 export const rotationPaths = [rotatePath, trimPath, softDeletePath, softDeleteRestorePath];
 
-async function rotateKey(mount: TransitMount, call: WriteCall<typeof rotateFields>): Promise<Reply> {
+async function rotateKey(mount: TransitMount, call: WriteCall<typeof rotateFields>): Promise<Response> {
   const key = requireUsable(requireKey(call, "key not found"));
   return described(call, await rotate(mount, call, key, managedKeyIn(call.fields)));
 }
 
-function trimKey(_mount: TransitMount, call: WriteCall<typeof trimFields>): Reply {
+function trimKey(_mount: TransitMount, call: WriteCall<typeof trimFields>): Response {
   const key = requireKey(call, "invalid key name");
   const wanted = call.fields.min_available_version;
-  if (wanted === undefined) refuse("missing min_available_version");
+  if (wanted === undefined) throwInvalidRequest("missing min_available_version");
   const problem = trimProblem(key, wanted);
-  if (problem) refuse(problem);
-  const kept = trimmed(call.settings, key, wanted);
-  writeKey(call.settings, kept);
+  if (problem) throwInvalidRequest(problem);
+  const kept = trimmed(call.cachedStorage, key, wanted);
+  writeKey(call.cachedStorage, kept);
   return described(call, kept);
 }
 
@@ -78,7 +78,7 @@ function trimProblem({ settings }: TransitKey, wanted: number): string | undefin
   return undefined;
 }
 
-function softDelete(_mount: TransitMount, call: NameCall): Reply | undefined {
+function softDelete(_mount: TransitMount, call: NameCall): Response | undefined {
   const key = findKey(call);
   if (!key) return undefined;
   if (key.settings.softDeleted) {
@@ -88,15 +88,15 @@ function softDelete(_mount: TransitMount, call: NameCall): Reply | undefined {
   return described(call, markDeleted(call, key, true));
 }
 
-function restore(_mount: TransitMount, call: NameCall): Reply | undefined {
+function restore(_mount: TransitMount, call: NameCall): Response | undefined {
   const key = findKey(call);
   if (key && !key.settings.softDeleted) call.warn("key was already restored");
   return key && described(call, markDeleted(call, key, false));
 }
 
-function markDeleted({ settings }: NameCall, key: TransitKey, softDeleted: boolean): TransitKey {
+function markDeleted({ cachedStorage }: NameCall, key: TransitKey, softDeleted: boolean): TransitKey {
   if (key.settings.softDeleted === softDeleted) return key;
   const marked = { ...key, settings: { ...key.settings, softDeleted } };
-  writeKey(settings, marked);
+  writeKey(cachedStorage, marked);
   return marked;
 }

@@ -1,14 +1,14 @@
 // <mount>/sign/:name and verify/:name.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type BatchItem, batchField } from "../batch.ts";
 import { ItemOperation } from "../item-operation.ts";
 import type { KeyUse, SignatureScheme, Signer } from "../key-types/key-type.ts";
@@ -71,25 +71,25 @@ const signing = new ItemOperation(itemFields, {
   besideError: '"key_version":0,',
 });
 
-function signData({ work }: TransitMount, call: SignCall): MaybePromise<Reply> {
-  const { fields, settings } = call;
+function signData({ work }: TransitMount, call: SignCall): MaybePromise<Response> {
+  const { fields, cachedStorage } = call;
   const key = requireKeyToUse(call, "signing key not found");
   const signer = requireSigner(key, "signing");
   const keyVersion = fields.key_version ?? 0;
-  const access = { key, settings, work, signer, scheme: schemeOf(fields, key), keyVersion };
-  return signing.withItems(fields.batch_input, (items) => signing.answer(call, items, access));
+  const access = { key, cachedStorage, work, signer, scheme: schemeOf(fields, key), keyVersion };
+  return signing.withItems(fields.batch_input, (items) => signing.respond(call, items, access));
 }
 
 /** @throws VaultError invalid_request for a type of key that cannot sign */
 export function requireSigner({ type }: TransitKey, purpose: "signing" | "verification"): Signer {
   if (type.signer) return type.signer;
-  refuse(`key type ${type.name} does not support ${purpose}`);
+  throwInvalidRequest(`key type ${type.name} does not support ${purpose}`);
 }
 
 function sign(access: SigningAccess, values: FieldValues<typeof itemFields>): MaybePromise<Signature> {
-  const { key, settings, work, signer, scheme } = access;
+  const { key, cachedStorage, work, signer, scheme } = access;
   signer.requireScheme?.(scheme, values.signature_context ?? "");
-  const version = versionToUse(settings, key, access.keyVersion, "signing");
+  const version = versionToUse(cachedStorage, key, access.keyVersion, "signing");
   const use: KeyUse = { settings: key.settings, version, context: contextOf(values), work };
   return andThen(signer.sign(use, values.input ?? EMPTY_BYTES, scheme), (bytes) => ({
     text: versionPrefix(version.number) + encode(bytes, scheme),
@@ -135,21 +135,21 @@ const verification = new ItemOperation(verifyItemFields, {
   besideError: '"valid":false,',
 });
 
-function verifyData({ work }: TransitMount, call: VerifyCall): MaybePromise<Reply> {
-  const { fields, settings } = call;
+function verifyData({ work }: TransitMount, call: VerifyCall): MaybePromise<Response> {
+  const { fields, cachedStorage } = call;
   return verification.withItems(fields.batch_input, (items) => {
     const isHmac = items ? areHmacs(items) : isHmacAlone(fields);
     const missing = isHmac ? "encryption key not found" : "signature verification key not found";
-    const access = { key: requireKeyToUse(call, missing), settings, work };
+    const access = { key: requireKeyToUse(call, missing), cachedStorage, work };
     const verifier = isHmac ? hmacVerifier(access, fields) : signatureVerifier(access, fields);
-    return verification.answer(call, items, verifier);
+    return verification.respond(call, items, verifier);
   });
 }
 
 /** @throws VaultError invalid_request when there is nothing to verify */
 function isHmacAlone({ signature, hmac }: Values): boolean {
   if (signature === undefined && hmac === undefined)
-    refuse("neither a 'signature' nor an 'hmac' were given to verify");
+    throwInvalidRequest("neither a 'signature' nor an 'hmac' were given to verify");
   return signature === undefined;
 }
 
@@ -157,9 +157,9 @@ function isHmacAlone({ signature, hmac }: Values): boolean {
 function areHmacs(items: readonly BatchItem<typeof verifyItemFields>[]): boolean {
   const hasHmacs = items.some(({ values }) => values.hmac !== undefined);
   const hasSignatures = items.some(({ values }) => values.signature !== undefined);
-  if (!hasHmacs && !hasSignatures) refuse("no batch_input elements have 'signature' or 'hmac'");
+  if (!hasHmacs && !hasSignatures) throwInvalidRequest("no batch_input elements have 'signature' or 'hmac'");
   if (hasHmacs && hasSignatures)
-    refuse("elements of batch_input must all provide 'signature' or all provide 'hmac'");
+    throwInvalidRequest("elements of batch_input must all provide 'signature' or all provide 'hmac'");
   return hasHmacs;
 }
 
@@ -167,26 +167,26 @@ function areHmacs(items: readonly BatchItem<typeof verifyItemFields>[]): boolean
 type Verifier = (values: Values) => MaybePromise<boolean>;
 
 function signatureVerifier(access: KeyAccess, fields: Parameters<typeof schemeOf>[0]): Verifier {
-  const { key, settings, work } = access;
+  const { key, cachedStorage, work } = access;
   const signer = requireSigner(key, "verification");
   const scheme = schemeOf(fields, key);
   return (values) => {
     signer.requireScheme?.(scheme, values.signature_context ?? "");
     const given = parseVersioned(values.signature, decoders[scheme.marshaling]);
     const { version: number, bytes } = requireReadable(key, given, "invalid signature");
-    const version = existingVersion(settings, key, number);
+    const version = existingVersion(cachedStorage, key, number);
     const use = { settings: key.settings, version, context: contextOf(values), work };
     return signer.verify(use, values.input ?? EMPTY_BYTES, bytes, scheme);
   };
 }
 
-function hmacVerifier({ key, settings }: KeyAccess, fields: Parameters<typeof hmacHashOf>[0]): Verifier {
+function hmacVerifier({ key, cachedStorage }: KeyAccess, fields: Parameters<typeof hmacHashOf>[0]): Verifier {
   const hash = hmacHashOf(fields);
   return (values) => {
     const given = parseVersioned(values.hmac, decoders.asn1);
     const { version: number, bytes } = requireReadable(key, given, "invalid HMAC");
-    const { hmacKey } = existingVersion(settings, key, number);
-    if (hmacKey.length === 0) refuse("this version has no key for HMAC");
+    const { hmacKey } = existingVersion(cachedStorage, key, number);
+    if (hmacKey.length === 0) throwInvalidRequest("this version has no key for HMAC");
     return equalSecrets(bytes, hmacOf(hash, hmacKey, values.input ?? EMPTY_BYTES));
   };
 }

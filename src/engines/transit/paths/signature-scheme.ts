@@ -1,5 +1,5 @@
 // Reads the signature scheme from a request's parameters.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { SignatureScheme } from "../key-types/key-type.ts";
@@ -45,7 +45,7 @@ export function schemeOf(values: Values, { type }: Pick<TransitKey, "type">): Si
     isDigest: values.prehashed ?? false,
   };
   if (scheme.hash === "none" && !(scheme.isDigest && scheme.padding === "pkcs1v15"))
-    refuse("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
+    throwInvalidRequest("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
   return scheme;
 }
 
@@ -57,24 +57,29 @@ function paddingOf({ signature_algorithm: given }: Values, isRsa: boolean): Sign
 
 function hashOf({ urlalgorithm, hash_algorithm, algorithm }: Values): HashName | "none" {
   const name = urlalgorithm || hash_algorithm || algorithm || DEFAULT_HASH;
-  return isHashName(name) || name === "none" ? name : refuse(`invalid hash algorithm: expected ${KNOWN}`);
+  return isHashName(name) || name === "none"
+    ? name
+    : throwInvalidRequest(`invalid hash algorithm: expected ${KNOWN}`);
 }
 
 /** For HMAC, which has no older parameter names. */
 export function hmacHashOf({ urlalgorithm, algorithm, hash_algorithm }: Values): HashName {
   const name = urlalgorithm || algorithm || hash_algorithm || DEFAULT_HASH;
-  return isHashName(name) ? name : refuse(`unsupported algorithm: expected ${KNOWN}`);
+  return isHashName(name) ? name : throwInvalidRequest(`unsupported algorithm: expected ${KNOWN}`);
 }
 
 function oneOf<T extends string>(value: string | undefined, known: readonly [T, ...T[]], what: string): T {
   if (value === undefined) return known[0];
-  return known.find((name) => name === value) ?? refuse(`invalid ${what}: expected ${known.join(" or ")}`);
+  return (
+    known.find((name) => name === value) ??
+    throwInvalidRequest(`invalid ${what}: expected ${known.join(" or ")}`)
+  );
 }
 
 function saltLengthOf(value: string): SignatureScheme["saltLength"] {
   if (value === "auto" || value === "hash") return value;
   const isNumber = /^-?\d{1,9}$/.test(value);
-  if (!isNumber) refuse("salt length neither 'auto', 'hash', nor an int");
+  if (!isNumber) throwInvalidRequest("salt length neither 'auto', 'hash', nor an int");
   // The name that Go gives this option, which clients use.
   return value === "-1" ? "hash" : Number(value);
 }

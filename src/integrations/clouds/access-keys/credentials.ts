@@ -1,13 +1,13 @@
 // Access keys as credentials of an engine: those of users who exist already, and the one with which the
 // engine itself works.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
-import { type Act, RefusedAct } from "#sdk/logical/effects/act.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { dueWish, newWish, nextChangeMs, overlapOf, requireIdle, rotationTime } from "./key-changes.ts";
 import { ringOf, secretOf, wishOf } from "./key-ring.ts";
 import { changeKeys, type UserKeys } from "./key-rotation.ts";
@@ -28,34 +28,39 @@ async function apply(
   { context }: KeyedMount,
   keys: UserKeys,
   { credential, rotation, overlapMs, sparesOthers = false }: Change,
-  act: Act,
+  externalCall: ExternalCall,
 ) {
   const { next, current } = credential;
   if (!next) return undefined;
   const ring = ringOf(current);
   const wish = dueWish(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
   return secretOf(
-    await changeKeys(keys, { ring, wish, sparesOthers }, rotationTime(context, act, overlapMs)),
+    await changeKeys(keys, { ring, wish, sparesOthers }, rotationTime(context, externalCall, overlapMs)),
   );
 }
 
 /** Those of static roles, by the role's name. */
 export function staticUserCredential<M extends KeyedMount>(
-  keysOf: (mount: M, username: string, act: Act) => UserKeys,
+  keysOf: (mount: M, username: string, externalCall: ExternalCall) => UserKeys,
 ): CredentialKind<M> {
   return {
     name: STATIC,
     describedAt: (name) => [`static-roles/${name}`, `static-creds/${name}`],
-    async apply(mount, name, credential, act) {
-      const role = staticRoles.find(act.settings, name);
-      if (!role) throw new RefusedAct("refused", `there is no static role ${JSON.stringify(name)}`);
+    async apply(mount, name, credential, externalCall) {
+      const role = staticRoles.find(externalCall.cachedStorage, name);
+      if (!role) throw new RejectedCallError("refused", `there is no static role ${JSON.stringify(name)}`);
       const { rotation, username } = role;
       const overlapMs = overlapOf(ringOf(credential.current), rotation);
-      return await apply(mount, keysOf(mount, username, act), { credential, rotation, overlapMs }, act);
+      return await apply(
+        mount,
+        keysOf(mount, username, externalCall),
+        { credential, rotation, overlapMs },
+        externalCall,
+      );
     },
     makeNext: ({ context }) => newWish(context, "tend"),
-    nextChange(_mount, name, { settings, current, wallMs }) {
-      const { rotation } = staticRoles.find(settings, name) ?? {};
+    nextChange(_mount, name, { cachedStorage, current, wallMs }) {
+      const { rotation } = staticRoles.find(cachedStorage, name) ?? {};
       const ring = ringOf(current);
       return (
         rotation && nextChangeMs(ring, { rotation, overlapMs: overlapOf(ring, rotation), nowMs: wallMs })
@@ -80,27 +85,27 @@ const ROOT_OVERLAP_MS = 60_000;
 
 /** @param rotationOf when the key is replaced by itself; `undefined`: never */
 export function rootKeyCredential<M extends KeyedMount>(
-  keysOf: (mount: M, act: Act) => Promise<UserKeys>,
-  rotationOf: (settings: ReadView) => RotationSchedule | undefined,
+  keysOf: (mount: M, externalCall: ExternalCall) => Promise<UserKeys>,
+  rotationOf: (cachedStorage: ReadStorageView) => RotationSchedule | undefined,
 ): CredentialKind<M> {
   return {
     name: ROOT,
     isOwnLogin: true,
     // Each engine has one of these.
     describedAt: () => ["config", "config/root", "config/client"],
-    async apply(mount, _name, credential, act) {
+    async apply(mount, _name, credential, externalCall) {
       const change = {
         credential,
-        rotation: rotationOf(act.settings),
+        rotation: rotationOf(externalCall.cachedStorage),
         overlapMs: ROOT_OVERLAP_MS,
         sparesOthers: true,
       };
-      return await apply(mount, await keysOf(mount, act), change, act);
+      return await apply(mount, await keysOf(mount, externalCall), change, externalCall);
     },
     makeNext: ({ context }) => newWish(context, "tend"),
-    nextChange: (_mount, _name, { settings, current, wallMs }) =>
+    nextChange: (_mount, _name, { cachedStorage, current, wallMs }) =>
       nextChangeMs(ringOf(current), {
-        rotation: rotationOf(settings),
+        rotation: rotationOf(cachedStorage),
         overlapMs: ROOT_OVERLAP_MS,
         nowMs: wallMs,
       }),
@@ -117,7 +122,7 @@ interface RootRotation<M> {
   /** Member of the answer that tells the id of the new key; "": it is not told. */
   readonly idMember?: string;
   /** Makes a credential of a key that lies elsewhere. */
-  readonly adopt?: (mount: M, call: Pick<WriteCall, "storage" | "settings" | "credentials">) => void;
+  readonly adopt?: (mount: M, call: Pick<WriteCall, "storage" | "cachedStorage" | "credentials">) => void;
 }
 
 export function rotateRootPath<M extends KeyedMount>(
@@ -137,12 +142,12 @@ export function rotateRootPath<M extends KeyedMount>(
             const { credentials } = call;
             const root = credentials.find(ROOT, ROOT);
             if (!ringOf(root?.current).current) {
-              refuse(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
+              throwInvalidRequest(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
             }
             requireIdle(root);
             return { name: ROOT, connection, next: newWish(mount.context, "rotate") };
           },
-          settle(_mount, { credentials, warn }) {
+          commitOutcome(_mount, { credentials, warn }) {
             const { current, candidate } = ringOf(credentials.find(ROOT, ROOT)?.current);
             if (candidate) warn(`the new key ${candidate.id} is used as soon as the cloud accepts it`);
             return idMember === "" ? undefined : { data: { [idMember]: current?.id ?? "" } };

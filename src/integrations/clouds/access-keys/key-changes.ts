@@ -3,8 +3,8 @@ import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { nextRotationMs, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type KeyRing, type KeyWish, nextStep, secretOf } from "./key-ring.ts";
 import { EARLY_MS, type RotationTime } from "./key-rotation.ts";
@@ -26,10 +26,16 @@ export function requireIdle(credential: Credential | undefined): void {
 
 export function rotationTime(
   { wallMs, pause }: Pick<MountContext, "wallMs" | "pause">,
-  act: Act,
+  externalCall: ExternalCall,
   overlapMs: number,
 ): RotationTime {
-  return { wallMs, pause, signal: act.signal, remainingMs: () => act.remainingMs(), overlapMs };
+  return {
+    wallMs,
+    pause,
+    signal: externalCall.signal,
+    remainingMs: () => externalCall.remainingMs(),
+    overlapMs,
+  };
 }
 
 /** By the clock on the wall. `undefined`: never */

@@ -1,6 +1,6 @@
 // Carries out what key-ring.ts decides, with the calls of one cloud.
 import type { Pause } from "#lib/base/clock.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import {
   type AccessKey,
   afterStep,
@@ -45,7 +45,7 @@ const ASK_AGAIN_MS = 1000;
 /** What an act keeps for its last calls. */
 const SPARE_MS = 8000;
 
-/** Brings the keys as near to the wish as they get now. @throws RefusedAct for a new key, and as the calls */
+/** Brings the keys as near to the wish as they get now. @throws RejectedCallError for a new key, and as the calls */
 export async function changeKeys(
   keys: UserKeys,
   { ring, wish, sparesOthers = false }: KeyChange,
@@ -84,7 +84,7 @@ async function makeKey(
   const inTheWay = listed ? keysInTheWay(ring, listed, sinceMs) : known;
   const spared = sparesOthers && inTheWay.find(({ isOthers }) => isOthers);
   if (spared) {
-    throw new RefusedAct(
+    throw new RejectedCallError(
       "refused",
       `the user has another access key, ${spared.id}, and cannot have a third one: delete that one first`,
     );
@@ -110,7 +110,7 @@ async function takeSteps(keys: UserKeys, begun: KeyRing, time: RotationTime): Pr
 async function untilItWorks(keys: UserKeys, key: AccessKey, time: RotationTime): Promise<void> {
   while (!(await keys.works(key))) {
     if (time.remainingMs() < SPARE_MS) {
-      throw new RefusedAct("refused", `the new access key ${key.id} is not accepted yet`);
+      throw new RejectedCallError("refused", `the new access key ${key.id} is not accepted yet`);
     }
     await time.pause(ASK_AGAIN_MS, time.signal);
   }

@@ -1,5 +1,5 @@
 // static-roles/:name and static-creds/:name of every engine whose cloud has users with access keys
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
@@ -11,7 +11,7 @@ import { type CredentialKind, changesCredential } from "#sdk/logical/effects/cre
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { KeyedMount } from "./credentials.ts";
 import { newWish, nextReplacementMs, requireIdle } from "./key-changes.ts";
 import { ringOf } from "./key-ring.ts";
@@ -36,13 +36,13 @@ export function staticUserPaths<M extends KeyedMount>(
     namesPath<M>({
       pattern: "static-roles",
       summary: "Names of all static roles.",
-      list: ({ settings, fields: page }) => staticRoles.list(settings, page),
+      list: ({ cachedStorage, fields: page }) => staticRoles.list(cachedStorage, page),
     }),
     definePath<M>()(fields, {
       pattern: "static-roles/:name",
       takesBounds: true,
       summary: "A static role: rotates the access key of an existing user.",
-      exists: (_mount, { settings, fields: { name = "" } }) => staticRoles.has(settings, name),
+      exists: (_mount, { cachedStorage, fields: { name = "" } }) => staticRoles.has(cachedStorage, name),
       operations: {
         read: reads((_mount, call) => describeRole(call), {
           summary: "Read a static role, without its secret.",
@@ -51,14 +51,14 @@ export function staticUserPaths<M extends KeyedMount>(
           credential,
           {
             prepare: (mount, call) => saveRole(mount, call, connection),
-            settle: (_mount, call) => describeRole(call),
+            commitOutcome: (_mount, call) => describeRole(call),
             undo: forgetRole,
           },
           { summary: "Create or change a static role. A new role creates an access key for the user." },
         ),
         delete: changesCredential<M, RoleFields>(
           credential,
-          { prepare: (mount, call) => endKeys(mount, call, connection), settle: forgetRole },
+          { prepare: (mount, call) => endKeys(mount, call, connection), commitOutcome: forgetRole },
           { summary: "Delete a static role, and the access keys that it has created." },
         ),
       },
@@ -72,11 +72,11 @@ export function staticUserPaths<M extends KeyedMount>(
 }
 
 function describeRole({
-  settings,
+  cachedStorage,
   credentials,
   fields: { name = "" },
-}: ReadCall<RoleFields>): Reply | undefined {
-  const role = staticRoles.find(settings, name);
+}: ReadCall<RoleFields>): Response | undefined {
+  const role = staticRoles.find(cachedStorage, name);
   if (!role) return undefined;
   const credential = credentials.find(STATIC, name);
   const ring = ringOf(credential?.current);
@@ -97,32 +97,33 @@ function saveRole(
   call: WriteCall<RoleFields>,
   connection: string,
 ): CredentialChange | undefined {
-  const { settings, credentials, fields: sent } = call;
+  const { cachedStorage, credentials, fields: sent } = call;
   const { name = "" } = sent;
-  const before = staticRoles.find(settings, name);
+  const before = staticRoles.find(cachedStorage, name);
   const username = sent.username ?? before?.username ?? "";
-  if (username === "") refuse('missing "username" parameter');
+  if (username === "") throwInvalidRequest('missing "username" parameter');
   if (before && before.username !== username) {
-    refuse("username cannot be changed: delete the static role and create another one");
+    throwInvalidRequest("username cannot be changed: delete the static role and create another one");
   }
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
-  if (rotation.periodSeconds === 0 && rotation.cron === "") refuse('missing "rotation_period" parameter');
+  if (rotation.periodSeconds === 0 && rotation.cron === "")
+    throwInvalidRequest('missing "rotation_period" parameter');
   if (rotation.cron === "" && rotation.periodSeconds < MIN_PERIOD_SECONDS) {
-    refuse(`role rotation period out of range: must be ${MIN_PERIOD_SECONDS} seconds or more`);
+    throwInvalidRequest(`role rotation period out of range: must be ${MIN_PERIOD_SECONDS} seconds or more`);
   }
   requireOnlyRole(call, username);
-  owners.write(settings, username, { role: name });
-  staticRoles.write(settings, name, { username, rotation });
+  owners.write(cachedStorage, username, { role: name });
+  staticRoles.write(cachedStorage, name, { username, rotation });
   if (!before) return { name, connection, next: newWish(context, "rotate") };
   credentials.reschedule(STATIC, name);
   return undefined;
 }
 
 /** Two roles would delete each other's keys. */
-function requireOnlyRole({ settings, fields: { name } }: WriteCall<RoleFields>, username: string): void {
-  const owner = owners.find(settings, username);
+function requireOnlyRole({ cachedStorage, fields: { name } }: WriteCall<RoleFields>, username: string): void {
+  const owner = owners.find(cachedStorage, username);
   if (owner && owner.role !== name)
-    refuse(`the static role ${JSON.stringify(owner.role)} already manages this user`);
+    throwInvalidRequest(`the static role ${JSON.stringify(owner.role)} already manages this user`);
 }
 
 function endKeys(
@@ -132,26 +133,26 @@ function endKeys(
 ): CredentialChange | undefined {
   const { name = "" } = call.fields;
   const credential = call.credentials.find(STATIC, name);
-  if (!staticRoles.find(call.settings, name)) return undefined;
+  if (!staticRoles.find(call.cachedStorage, name)) return undefined;
   requireIdle(credential);
   return { name, connection, next: newWish(context, "end") };
 }
 
 function forgetRole(
   _mount: KeyedMount,
-  { settings, credentials, fields: { name = "" } }: WriteCall<RoleFields>,
+  { cachedStorage, credentials, fields: { name = "" } }: WriteCall<RoleFields>,
 ): undefined {
-  const role = staticRoles.find(settings, name);
-  if (role) owners.delete(settings, role.username);
-  staticRoles.delete(settings, name);
+  const role = staticRoles.find(cachedStorage, name);
+  if (role) owners.delete(cachedStorage, role.username);
+  staticRoles.delete(cachedStorage, name);
   credentials.delete(STATIC, name);
 }
 
 function showCredential(
   _mount: KeyedMount,
-  { settings, credentials, fields: { name = "" } }: ReadCall<typeof nameFields>,
-): Reply | undefined {
-  const role = staticRoles.find(settings, name);
+  { cachedStorage, credentials, fields: { name = "" } }: ReadCall<typeof nameFields>,
+): Response | undefined {
+  const role = staticRoles.find(cachedStorage, name);
   if (!role) return undefined;
   const ring = ringOf(credentials.find(STATIC, name)?.current);
   if (!ring.current)

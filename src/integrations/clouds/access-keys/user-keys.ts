@@ -1,11 +1,11 @@
 // The keys of one user at a cloud whose calls for them are those of AWS' IAM, as Alibaba Cloud's are too.
-import { explained } from "../refused-call.ts";
-import { ServiceRefusal } from "../service-call.ts";
+import { explained } from "../rejected-call.ts";
+import { ServiceRejection } from "../service-call.ts";
 import type { ListedKey } from "./key-ring.ts";
 import type { UserKeys } from "./key-rotation.ts";
 
 export interface KeyCalls extends Pick<UserKeys, "create" | "works"> {
-  /** Repeatable. @throws ServiceRefusal, OutsideError */
+  /** Repeatable. @throws ServiceRejection, EgressError */
   readonly change: (action: string, parameters: Readonly<Record<string, string>>) => Promise<unknown>;
   /** @throws as `change` */
   readonly list: () => Promise<readonly ListedKey[]>;
@@ -50,5 +50,5 @@ export function userKeysBy(calls: KeyCalls): UserKeys {
 }
 
 function isDenied(error: unknown): boolean {
-  return error instanceof ServiceRefusal && error.status === 403;
+  return error instanceof ServiceRejection && error.status === 403;
 }

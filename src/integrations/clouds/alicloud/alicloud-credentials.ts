@@ -2,17 +2,17 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CredentialError, pathsOf, readCredentialText } from "#sdk/framework/secret-location.ts";
-import type { OutsideExchange } from "#sdk/logical/outside.ts";
+import type { EgressExchange } from "#sdk/logical/egress.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { jsonObjectOf, openMetadata } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
-import { type AliCloudCredentials, aliCloudRefusal, aliCloudRequest } from "./alicloud-request.ts";
+import { type AliCloudCredentials, aliCloudRejection, aliCloudRequest } from "./alicloud-request.ts";
 import type { AliCloudCredentialSettings, AliCloudKeyLocations, OidcRole } from "./alicloud-settings.ts";
 
 const ABOUT_CREDENTIALS =
   /^(InvalidAccessKeyId|InvalidSecurityToken|SignatureDoesNotMatch|IncompleteSignature)/;
 
-/** `obtain` throws CredentialError, ServiceRefusal and OutsideError. */
+/** `obtain` throws CredentialError, ServiceRejection and EgressError. */
 export function aliCloudCredentialSource(
   settings: AliCloudCredentialSettings,
   context: CloudContext,
@@ -30,7 +30,7 @@ async function findCredentials(
 ): Promise<Granted<AliCloudCredentials>> {
   if (keys) return { value: readKeys(keys), endsAtMs: undefined };
   if (oidc) return await assumeRole(oidc, stsEndpoint, context);
-  if (metadataAddress !== undefined) return await askInstance(metadataAddress, context.outside);
+  if (metadataAddress !== undefined) return await askInstance(metadataAddress, context.egress);
   throw new CredentialError(
     "there are no credentials for Alibaba Cloud: no access key and no role is configured",
   );
@@ -64,7 +64,7 @@ async function assumeRole(
       };
       return aliCloudRequest({ url, action: "AssumeRoleWithOIDC", version: "2015-04-01", parameters }, nowMs);
     },
-    refusalOf: (answer) => aliCloudRefusal(`STS at ${new URL(url).host}`, answer),
+    rejectionOf: (response) => aliCloudRejection(`STS at ${new URL(url).host}`, response),
     isRepeatable: true,
   };
   const { bytes } = await callService(call, context);
@@ -73,9 +73,9 @@ async function assumeRole(
   return granted("STS", JSON.stringify(Credentials));
 }
 
-async function askInstance(address: string, outside: OutsideExchange): Promise<Granted<AliCloudCredentials>> {
+async function askInstance(address: string, egress: EgressExchange): Promise<Granted<AliCloudCredentials>> {
   const base = `${withoutLastSlashes(address)}/latest`;
-  const read = await openMetadata(outside, { header: "X-aliyun-ecs-metadata-token", base });
+  const read = await openMetadata(egress, { header: "X-aliyun-ecs-metadata-token", base });
   const roles = "meta-data/ram/security-credentials/";
   const role = (await read(roles))?.split("\n")[0]?.trim();
   if (!role) throw new CredentialError("the instance has no RAM role");
@@ -83,8 +83,8 @@ async function askInstance(address: string, outside: OutsideExchange): Promise<G
 }
 
 /** @throws CredentialError when the answer holds no keys */
-function granted(source: string, answer: string | undefined): Granted<AliCloudCredentials> {
-  const { AccessKeyId, AccessKeySecret, SecurityToken, Expiration } = jsonObjectOf(answer);
+function granted(source: string, response: string | undefined): Granted<AliCloudCredentials> {
+  const { AccessKeyId, AccessKeySecret, SecurityToken, Expiration } = jsonObjectOf(response);
   if (!AccessKeyId || !AccessKeySecret) throw new CredentialError(`${source} returns no credentials`);
   const endsAtMs = Date.parse(String(Expiration));
   return {

@@ -3,9 +3,9 @@
 import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { OutsideExchangeAnswer, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import { jsonObjectOf } from "../metadata-service.ts";
-import { ServiceRefusal } from "../service-call.ts";
+import { ServiceRejection } from "../service-call.ts";
 
 export interface AliCloudCredentials {
   readonly accessKeyId: string;
@@ -26,7 +26,7 @@ export function aliCloudRequest(
   { url, action, version, parameters }: AliCloudCall,
   nowMs: number,
   credentials?: AliCloudCredentials,
-): OutsideExchangeRequest {
+): EgressExchangeRequest {
   const timestamp = new Date(nowMs).toISOString().replace(/\.\d{3}/, "");
   const common = { ...parameters, Action: action, Format: "JSON", Version: version, Timestamp: timestamp };
   const body = credentials
@@ -83,11 +83,11 @@ function percentEncoded(bytes: Uint8Array): Uint8Array {
   return out.subarray(0, at);
 }
 
-export function aliCloudRefusal(
+export function aliCloudRejection(
   place: string,
-  { status, bytes }: OutsideExchangeAnswer,
-): ServiceRefusal | undefined {
+  { status, bytes }: EgressExchangeResponse,
+): ServiceRejection | undefined {
   if (status >= 200 && status < 300) return undefined;
   const { Code, Message } = jsonObjectOf(new TextDecoder().decode(bytes));
-  return new ServiceRefusal(place, { status, code: String(Code ?? ""), said: String(Message ?? "") });
+  return new ServiceRejection(place, { status, code: String(Code ?? ""), said: String(Message ?? "") });
 }

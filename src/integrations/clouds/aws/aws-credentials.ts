@@ -7,11 +7,11 @@ import {
   readCredentialText,
   type SecretLocation,
 } from "#sdk/framework/secret-location.ts";
-import type { OutsideExchange } from "#sdk/logical/outside.ts";
+import type { EgressExchange } from "#sdk/logical/egress.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { askNearby, jsonObjectOf, openMetadata } from "../metadata-service.ts";
-import { type CloudContext, callService, type ServiceCall, type ServiceRefusal } from "../service-call.ts";
-import { type AwsCredentials, awsRefusal, endpointOf } from "./aws-request.ts";
+import { type CloudContext, callService, type ServiceCall, type ServiceRejection } from "../service-call.ts";
+import { type AwsCredentials, awsRejection, endpointOf } from "./aws-request.ts";
 import type {
   AwsCredentialSettings,
   AwsKeyLocations,
@@ -34,11 +34,12 @@ const ABOUT_CREDENTIALS = [
 ];
 
 /** Whether other credentials may help against a refusal. */
-export const isAboutAwsCredentials = ({ code }: ServiceRefusal): boolean => ABOUT_CREDENTIALS.includes(code);
+export const isAboutAwsCredentials = ({ code }: ServiceRejection): boolean =>
+  ABOUT_CREDENTIALS.includes(code);
 
 type Found = Granted<AwsCredentials> | undefined;
 
-/** @param region of the token service. `obtain` throws CredentialError, ServiceRefusal and OutsideError */
+/** @param region of the token service. `obtain` throws CredentialError, ServiceRejection and EgressError */
 export function awsCredentialSource(
   settings: AwsCredentialSettings,
   region: () => string,
@@ -66,8 +67,8 @@ async function findCredentials(
   const shared = readSharedCredentials(settings.sharedFile);
   if (shared) return lasting(shared);
   let found: Found;
-  if (container) found = await askContainer(container, context.outside);
-  else if (metadataAddress !== undefined) found = await askInstance(metadataAddress, context.outside);
+  if (container) found = await askContainer(container, context.egress);
+  else if (metadataAddress !== undefined) found = await askInstance(metadataAddress, context.egress);
   if (found) return found;
   throw new CredentialError(
     "there are no credentials for AWS: no access key, role, shared file or instance provides any",
@@ -96,7 +97,7 @@ export interface TokenRole extends Omit<WebIdentity, "tokenFile"> {
   readonly token: SecretLocation;
 }
 
-/** @param url of the token service. @throws CredentialError, ServiceRefusal, OutsideError */
+/** @param url of the token service. @throws CredentialError, ServiceRejection, EgressError */
 export async function assumeByToken(
   { roleArn, token, sessionName }: TokenRole,
   url: string,
@@ -117,7 +118,7 @@ export async function assumeByToken(
         }).toString(),
       ),
     }),
-    refusalOf: (answer) => awsRefusal(`STS at ${new URL(url).host}`, answer),
+    rejectionOf: (response) => awsRejection(`STS at ${new URL(url).host}`, response),
     isRepeatable: true,
     // STS could not reach who has issued the token
     // (https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRoleWithWebIdentity.html).
@@ -129,21 +130,21 @@ export async function assumeByToken(
   return stsCredentials(xml);
 }
 
-async function askContainer({ url, token }: ContainerCredentials, outside: OutsideExchange): Promise<Found> {
+async function askContainer({ url, token }: ContainerCredentials, egress: EgressExchange): Promise<Found> {
   const headers = token && { Authorization: readCredentialText(token, "container authorization token") };
-  const answer = await askNearby(outside, { method: "GET", url, ...(headers && { headers }) });
-  return granted("the container's credential service", jsonObjectOf(answer));
+  const response = await askNearby(egress, { method: "GET", url, ...(headers && { headers }) });
+  return granted("the container's credential service", jsonObjectOf(response));
 }
 
 /** `undefined`: the instance has no role. */
-async function askInstance(address: string, outside: OutsideExchange): Promise<Found> {
+async function askInstance(address: string, egress: EgressExchange): Promise<Found> {
   const base = `${withoutLastSlashes(address)}/latest`;
-  const read = await openMetadata(outside, { header: "X-aws-ec2-metadata-token", base });
+  const read = await openMetadata(egress, { header: "X-aws-ec2-metadata-token", base });
   const roles = "meta-data/iam/security-credentials/";
   const role = (await read(roles))?.split("\n")[0]?.trim();
   if (!role) return undefined;
-  const answer = await read(`${roles}${encodeURIComponent(role)}`);
-  const { value, endsAtMs } = granted("the instance", jsonObjectOf(answer));
+  const response = await read(`${roles}${encodeURIComponent(role)}`);
+  const { value, endsAtMs } = granted("the instance", jsonObjectOf(response));
   const region = (await read("meta-data/placement/region"))?.trim();
   return { value: { ...value, ...(region && { region }) }, endsAtMs };
 }

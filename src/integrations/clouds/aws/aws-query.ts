@@ -3,11 +3,11 @@
 import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { CloudAccount } from "../cloud-account.ts";
 import type { ServiceCall } from "../service-call.ts";
 import { xmlText } from "../xml-text.ts";
-import { type AwsCredentials, awsRefusal, endpointOf, signedRequest } from "./aws-request.ts";
+import { type AwsCredentials, awsRejection, endpointOf, signedRequest } from "./aws-request.ts";
 
 export interface AwsApi {
   readonly service: "iam" | "sts" | "ec2" | "elasticache";
@@ -53,7 +53,7 @@ export interface AwsQuery {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** @returns the answer's XML. @throws ServiceRefusal, OutsideError, CredentialError */
+/** @returns the answer's XML. @throws ServiceRejection, EgressError, CredentialError */
 export async function queryAws(
   account: CloudAccount<AwsCredentials>,
   { service, region, url }: AwsApi,
@@ -72,14 +72,14 @@ export async function queryAws(
         const request = { method: "POST", url, headers, body: utf8(form), signal } as const;
         return signedRequest(request, { service, region }, credentials, nowMs);
       },
-      refusalOf: (answer) => awsRefusal(place, answer),
+      rejectionOf: (response) => awsRejection(place, response),
       isRepeatable,
     }),
   );
   const xml = utf8Text(bytes);
   bytes.fill(0);
   if (PAGE.test(xml))
-    throw new OutsideError("unusable answer", `${place} returned an HTML page: check for a proxy in between`);
+    throw new EgressError("unusable answer", `${place} returned an HTML page: check for a proxy in between`);
   return xml;
 }
 

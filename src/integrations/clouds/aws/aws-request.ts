@@ -1,8 +1,8 @@
 // Requests that AWS accepts: signed by Signature Version 4, refused in JSON or XML.
 import { AwsV4Signer } from "aws4fetch";
 import { partitionOf } from "#lib/base/aws-partitions.ts";
-import type { OutsideExchangeAnswer, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
-import { ServiceRefusal } from "../service-call.ts";
+import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
+import { ServiceRejection } from "../service-call.ts";
 import { xmlText } from "../xml-text.ts";
 
 export interface AwsCredentials {
@@ -24,7 +24,7 @@ export interface AwsScope {
 const derivedKeys = new WeakMap<AwsCredentials, Map<string, ArrayBuffer>>();
 
 /** What is signed of a request. */
-interface Signable extends Pick<OutsideExchangeRequest, "url" | "headers" | "body"> {
+interface Signable extends Pick<EgressExchangeRequest, "url" | "headers" | "body"> {
   readonly method: string;
 }
 
@@ -59,13 +59,13 @@ export function endpointOf({ service, region }: AwsScope): string {
 }
 
 /** Some services refuse in JSON, `{"__type": "…#NotFoundException", "message": …}`, others in XML. */
-export function awsRefusal(
+export function awsRejection(
   place: string,
-  { status, bytes }: OutsideExchangeAnswer,
-): ServiceRefusal | undefined {
+  { status, bytes }: EgressExchangeResponse,
+): ServiceRejection | undefined {
   if (status >= 200 && status < 300) return undefined;
   const text = new TextDecoder().decode(bytes);
   const code = /"__type"\s*:\s*"(?:[^"#]*#)?([\w.]+)"/.exec(text)?.[1] ?? xmlText(text, "Code") ?? "";
   const said = /"[Mm]essage"\s*:\s*"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? xmlText(text, "Message") ?? "";
-  return new ServiceRefusal(place, { status, code, said });
+  return new ServiceRejection(place, { status, code, said });
 }

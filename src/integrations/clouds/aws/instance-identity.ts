@@ -3,20 +3,20 @@
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
-import type { OutsideExchange } from "#sdk/logical/outside.ts";
+import type { EgressExchange } from "#sdk/logical/egress.ts";
 import { openMetadata } from "../metadata-service.ts";
 
-/** @param address of the metadata service. @throws CredentialError, ServiceRefusal, OutsideError */
+/** @param address of the metadata service. @throws CredentialError, ServiceRejection, EgressError */
 export async function instanceIdentity(
   address: string | undefined,
-  outside: OutsideExchange,
+  egress: EgressExchange,
 ): Promise<{ identity: string; signature: string }> {
   if (address === undefined)
     throw new CredentialError(
       "the identity of an instance comes from the metadata service, which is disabled",
     );
   const base = `${withoutLastSlashes(address)}/latest`;
-  const read = await openMetadata(outside, { header: "X-aws-ec2-metadata-token", base });
+  const read = await openMetadata(egress, { header: "X-aws-ec2-metadata-token", base });
   const folder = "dynamic/instance-identity";
   const [document, signature] = [await read(`${folder}/document`), await read(`${folder}/signature`)];
   if (!document || !signature) throw new CredentialError("the metadata service returns no identity document");

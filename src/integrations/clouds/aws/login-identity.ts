@@ -25,7 +25,7 @@ export interface AwsLogin extends IdentityQuestion {
   readonly role?: { readonly arn: string; readonly externalId: string | undefined } | undefined;
 }
 
-/** @returns the parameters of the login. @throws CredentialError, ServiceRefusal, OutsideError */
+/** @returns the parameters of the login. @throws CredentialError, ServiceRejection, EgressError */
 export async function proveAwsLogin(login: AwsLogin, context: CloudContext): Promise<Record<string, string>> {
   const first = await credentialsOf(login, context);
   const credentials = login.role ? await assumeRole(login.role, first, login, context) : first;

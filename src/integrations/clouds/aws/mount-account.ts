@@ -1,7 +1,7 @@
 // As whom a mount asks AWS: by its access key, as a role that trusts its identity tokens, or as the server.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
 import { CloudAccount } from "../cloud-account.ts";
 import { serverIdentity } from "../server-identity.ts";
 import { isAboutAwsCredentials } from "./aws-credentials.ts";
@@ -31,7 +31,7 @@ export function awsMountAccount(
     const obtain = () => firstReached(stsApis, ({ url }) => assumeByIdentity(identity, url, context));
     return new CloudAccount({ files: [], isAboutCredentials, obtain }, context);
   }
-  const obtain = context.ownIdentity.awsKeys ?? refuse(missing);
+  const obtain = context.ownIdentity.awsKeys ?? throwInvalidRequest(missing);
   return new CloudAccount(serverIdentity(missing, { obtain, isAboutCredentials }), context);
 }
 
@@ -58,7 +58,7 @@ export async function firstReached<T>(apis: readonly AwsApi[], ask: (api: AwsApi
     try {
       return await ask(api);
     } catch (error) {
-      const isAway = error instanceof OutsideError && error.failure === "unreachable";
+      const isAway = error instanceof EgressError && error.failure === "unreachable";
       if (!isAway || at === apis.length - 1) throw error;
     }
   }

@@ -1,5 +1,5 @@
 // Passwords of one application (https://learn.microsoft.com/graph/api/application-addpassword).
-import { ServiceRefusal } from "../service-call.ts";
+import { ServiceRejection } from "../service-call.ts";
 import { type AzureClient, valuesOf } from "./azure-client.ts";
 
 export interface NewPassword {
@@ -34,7 +34,7 @@ export async function removePassword(
   } catch (error) {
     // The list that named it was older than its end, or the server that answers now does not know it yet.
     const isAbsent =
-      error instanceof ServiceRefusal && error.message.includes("No password credential found");
+      error instanceof ServiceRejection && error.message.includes("No password credential found");
     if (!isAbsent) throw error;
     return false;
   }

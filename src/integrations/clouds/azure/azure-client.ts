@@ -2,10 +2,10 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { allPages } from "#sdk/framework/next-page.ts";
-import type { OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import { bearerCall } from "../bearer-token.ts";
 import { CloudAccount } from "../cloud-account.ts";
-import { answeredObject } from "../metadata-service.ts";
+import { responseObject } from "../metadata-service.ts";
 import type { CloudContext } from "../service-call.ts";
 import { azureCloud } from "./azure-cloud.ts";
 import { azureTokenSource } from "./azure-token.ts";
@@ -21,7 +21,7 @@ export interface Application {
 export type AzurePart = "graph" | "manager";
 
 export interface AzureCall {
-  readonly method: OutsideExchangeRequest["method"];
+  readonly method: EgressExchangeRequest["method"];
   /** With its leading slash. */
   readonly path: string;
   readonly body?: object;
@@ -29,7 +29,7 @@ export interface AzureCall {
   readonly isRepeatable?: boolean;
 }
 
-/** @returns the answer's JSON. @throws ServiceRefusal, OutsideError */
+/** @returns the answer's JSON. @throws ServiceRejection, EgressError */
 export type AzureClient = (call: AzureCall) => Promise<Record<string, unknown>>;
 
 /** @param proof its secret, or what makes tokens of an issuer that it trusts */
@@ -67,7 +67,7 @@ export function azureClient(
     const { bytes } = await account.call((token) =>
       bearerCall(token, { ...request, ...(body && { body: () => utf8(JSON.stringify(body)) }) }),
     );
-    return answeredObject("Azure", bytes);
+    return responseObject("Azure", bytes);
   };
 }
 
@@ -79,8 +79,8 @@ export function valuesOf({ value }: Record<string, unknown>): Record<string, unk
 /** The items of all pages. One may be empty although another follows (learn.microsoft.com/graph/paging). */
 export function listAzure(client: AzureClient, first: string): Promise<Record<string, unknown>[]> {
   return allPages(first, async (path) => {
-    const answer = await client({ method: "GET", path });
-    return { items: valuesOf(answer), next: nextPath(answer["@odata.nextLink"] ?? answer.nextLink) };
+    const response = await client({ method: "GET", path });
+    return { items: valuesOf(response), next: nextPath(response["@odata.nextLink"] ?? response.nextLink) };
   });
 }
 

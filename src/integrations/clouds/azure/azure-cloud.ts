@@ -1,6 +1,6 @@
 // The separate clouds of Azure
 // (https://learn.microsoft.com/azure/azure-government/documentation-government-developer-guide).
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 export interface AzureCloud {
   /** Gives tokens, and publishes the keys that sign them. */
@@ -35,5 +35,8 @@ export function azureCloud(environment: string): AzureCloud {
   const name = environment.toLowerCase().replace("azuregovernmentcloud", "azureusgovernmentcloud");
   if (name === "") return PUBLIC;
   const known = Object.hasOwn(CLOUDS, name) ? CLOUDS[name] : undefined;
-  return known ?? refuse("environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud");
+  return (
+    known ??
+    throwInvalidRequest("environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud")
+  );
 }

@@ -4,8 +4,8 @@ import { dirname, extname } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CredentialError, pathsOf, readCredentialText } from "#sdk/framework/secret-location.ts";
-import type { OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
-import { grantedToken, isAboutToken, jsonRefusal } from "../bearer-token.ts";
+import type { EgressExchangeResponse } from "#sdk/logical/egress.ts";
+import { grantedToken, isAboutToken, jsonRejection } from "../bearer-token.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
 import type { AzureCredentialSettings, IdentityService } from "./azure-settings.ts";
@@ -44,7 +44,7 @@ async function askIdentityService(
   }
   // Azure Arc: whoever can read a file that the answer names may have a token.
   const question = { ...wanted, url, version: "2019-11-01", headers: { Metadata: "true" } };
-  const { status, headers } = await context.outside.exchange({ ...requestOf(question), isNearby: true });
+  const { status, headers } = await context.egress.exchange({ ...requestOf(question), isNearby: true });
   const path = /^Basic realm=(.+)$/i.exec(String(headers["www-authenticate"] ?? ""))?.[1] ?? "";
   if (status !== 401 || dirname(path) !== keyFolder || extname(path) !== ".key") {
     throw new CredentialError(`the identity service at ${new URL(url).host} names no key in ${keyFolder}`);
@@ -58,7 +58,7 @@ async function tokenFor(question: Question, context: CloudContext): Promise<Gran
   const place = `the identity service at ${new URL(question.url).host}`;
   const call: ServiceCall = {
     request: async () => ({ ...requestOf(question), isNearby: true }),
-    refusalOf: (answer: OutsideExchangeAnswer) => jsonRefusal(place, answer),
+    rejectionOf: (response: EgressExchangeResponse) => jsonRejection(place, response),
     isRepeatable: true,
     mayPass: ({ status }) => PASSING.includes(status),
   };
@@ -125,7 +125,7 @@ async function askAuthority(
       headers: { "Content-Type": "application/x-www-form-urlencoded" },
       body: utf8(new URLSearchParams(form).toString()),
     }),
-    refusalOf: (answer) => jsonRefusal(`the authority at ${new URL(url).host}`, answer),
+    rejectionOf: (response) => jsonRejection(`the authority at ${new URL(url).host}`, response),
     isRepeatable: true,
   };
   const { bytes } = await callService(call, context);

@@ -2,9 +2,9 @@
 // (https://learn.microsoft.com/rest/api/storageservices/blob-service-rest-api).
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
-import type { OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import type { EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import type { CredentialSource } from "../cloud-account.ts";
-import { ServiceRefusal } from "../service-call.ts";
+import { ServiceRejection } from "../service-call.ts";
 import { xmlText } from "../xml-text.ts";
 
 // Proves that a request to Azure Storage comes from someone who has the account's key
@@ -103,10 +103,10 @@ export function blobHeaders(
   return [...dated, ["Authorization", authorization]];
 }
 
-export function blobRefusal({ status, headers, bytes }: OutsideExchangeAnswer): ServiceRefusal {
+export function blobRejection({ status, headers, bytes }: EgressExchangeResponse): ServiceRejection {
   const xml = new TextDecoder().decode(bytes);
   const code = String(headers["x-ms-error-code"] ?? xmlText(xml, "Code") ?? "");
   // The second line has the id of the request.
   const said = xmlText(xml, "Message")?.split("\n")[0] ?? "";
-  return new ServiceRefusal("Azure Blob Storage", { status, code, said });
+  return new ServiceRejection("Azure Blob Storage", { status, code, said });
 }

@@ -1,6 +1,6 @@
 // As whom a mount asks Azure: as an application, by its secret or by identity tokens that it trusts, or as
 // the server itself.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { isAboutToken } from "../bearer-token.ts";
@@ -26,7 +26,7 @@ export function mountAccount(
   if (clientSecret !== "") return applicationAccount(credentials, clientSecret, part, context);
   if (identity) return applicationAccount(credentials, identityTokens(context, identity), part, context);
   const missing = "config has no client_secret";
-  const make = context.ownIdentity.azureToken ?? refuse(missing);
+  const make = context.ownIdentity.azureToken ?? throwInvalidRequest(missing);
   const cloud = azureCloud(environment);
   const wanted = { resource: cloud[part], authority: cloud.authority, tenantId, clientId };
   const source = { obtain: () => make(wanted), isAboutCredentials: isAboutToken };

@@ -3,7 +3,7 @@
 // (https://google.aip.dev/auth/4117).
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { CredentialError, readCredentialText } from "#sdk/framework/secret-location.ts";
-import { bearerCall, grantedToken, jsonRefusal } from "../bearer-token.ts";
+import { bearerCall, grantedToken, jsonRejection } from "../bearer-token.ts";
 import type { Granted } from "../cloud-account.ts";
 import { jsonObjectOf } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
@@ -103,7 +103,7 @@ export async function exchangeToken(
       headers: { "Content-Type": "application/x-www-form-urlencoded" },
       body: utf8(new URLSearchParams({ ...form, subject_token: await foreignToken() }).toString()),
     }),
-    refusalOf: (answer) => jsonRefusal(`the token service at ${new URL(tokenUrl).host}`, answer),
+    rejectionOf: (response) => jsonRejection(`the token service at ${new URL(tokenUrl).host}`, response),
     isRepeatable: true,
   };
   const { bytes } = await callService(call, context);
@@ -116,23 +116,23 @@ async function subjectToken({ credential_source: source }: Fields, context: Clou
   const text =
     typeof file === "string"
       ? readCredentialText({ kind: "file", path: file }, "subject token")
-      : await answerAt(url, headers, context);
+      : await responseAt(url, headers, context);
   const { type, subject_token_field_name: field } = objectOf(format);
   const token = type === "json" ? jsonObjectOf(text)[String(field)] : text.trim();
   if (typeof token === "string" && token !== "") return token;
   throw new CredentialError("credential_source returns no token");
 }
 
-async function answerAt(url: unknown, headers: unknown, { outside }: CloudContext): Promise<string> {
+async function responseAt(url: unknown, headers: unknown, { egress }: CloudContext): Promise<string> {
   if (typeof url !== "string" || !URL.canParse(url)) {
     throw new CredentialError("credential_source: only `file` and `url` are supported");
   }
   const names = objectOf(headers) as Readonly<Record<string, string>>;
-  const answer = await outside.exchange({ method: "GET", url, headers: names });
-  const refusal = jsonRefusal(`the service at ${new URL(url).host}`, answer);
-  if (refusal) throw refusal;
-  const text = utf8Text(answer.bytes);
-  answer.bytes.fill(0);
+  const response = await egress.exchange({ method: "GET", url, headers: names });
+  const rejection = jsonRejection(`the service at ${new URL(url).host}`, response);
+  if (rejection) throw rejection;
+  const text = utf8Text(response.bytes);
+  response.bytes.fill(0);
   return text;
 }
 

@@ -8,7 +8,7 @@ import {
   readCredentialText,
   type SecretLocation,
 } from "#sdk/framework/secret-location.ts";
-import { grantedToken, isAboutToken, jsonRefusal } from "../bearer-token.ts";
+import { grantedToken, isAboutToken, jsonRejection } from "../bearer-token.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { jsonObjectOf } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
@@ -104,7 +104,7 @@ async function tokenFor(
       headers: { "Content-Type": "application/x-www-form-urlencoded" },
       body: utf8(new URLSearchParams(await formAt(nowMs)).toString()),
     }),
-    refusalOf: (answer) => jsonRefusal(`the token service at ${new URL(url).host}`, answer),
+    rejectionOf: (response) => jsonRejection(`the token service at ${new URL(url).host}`, response),
     isRepeatable: true,
   };
   const { bytes } = await callService(call, context);
@@ -131,15 +131,15 @@ async function signed(
     .sign(key);
 }
 
-async function askInstance(address: string, { outside, wallMs }: CloudContext): Promise<Granted<string>> {
+async function askInstance(address: string, { egress, wallMs }: CloudContext): Promise<Granted<string>> {
   const url = `${withoutLastSlashes(address)}/computeMetadata/v1/instance/service-accounts/default/token`;
-  const answer = await outside.exchange({
+  const response = await egress.exchange({
     method: "GET",
     url,
     headers: { "Metadata-Flavor": "Google" },
     isNearby: true,
   });
-  const refusal = jsonRefusal(`the metadata service at ${new URL(url).host}`, answer);
-  if (refusal) throw refusal;
-  return grantedToken("the instance", answer.bytes, wallMs());
+  const rejection = jsonRejection(`the metadata service at ${new URL(url).host}`, response);
+  if (rejection) throw rejection;
+  return grantedToken("the instance", response.bytes, wallMs());
 }

@@ -2,13 +2,13 @@
 // tokens, or as the server itself.
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
+import type { EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
-import type { OutsideExchangeRequest } from "#sdk/logical/outside.ts";
 import { bearerCall, isAboutToken } from "../bearer-token.ts";
 import { CloudAccount, type CredentialSource } from "../cloud-account.ts";
-import { answeredObject } from "../metadata-service.ts";
+import { responseObject } from "../metadata-service.ts";
 import { serverIdentity } from "../server-identity.ts";
 import type { CloudContext } from "../service-call.ts";
 import { tokenForAccount } from "./gcp-federation.ts";
@@ -19,7 +19,7 @@ import { type GoogleEndpoints, urlAt } from "./google-endpoints.ts";
 export const SCOPE = "https://www.googleapis.com/auth/cloud-platform";
 
 export interface GoogleCall {
-  readonly method: OutsideExchangeRequest["method"];
+  readonly method: EgressExchangeRequest["method"];
   readonly url: string;
   readonly body?: object;
   /** Sent twice, it changes nothing more than once. Default: reads are. */
@@ -69,11 +69,11 @@ export class GoogleApi {
       return new GoogleApi({ files: [], isAboutCredentials, obtain }, context, endpoints);
     }
     const missing = "config has no credentials";
-    const obtain = context.ownIdentity.googleToken ?? refuse(missing);
+    const obtain = context.ownIdentity.googleToken ?? throwInvalidRequest(missing);
     return new GoogleApi(serverIdentity(missing, { obtain, isAboutCredentials }), context, endpoints);
   }
 
-  /** @returns the answer's JSON. @throws ServiceRefusal, OutsideError, CredentialError */
+  /** @returns the answer's JSON. @throws ServiceRejection, EgressError, CredentialError */
   async call({ body, isRepeatable, ...request }: GoogleCall): Promise<Record<string, unknown>> {
     const { bytes } = await this.#account.call((token) =>
       bearerCall(token, {
@@ -84,6 +84,6 @@ export class GoogleApi {
         ...(body && { body: () => utf8(JSON.stringify(body)) }),
       }),
     );
-    return answeredObject("Google Cloud", bytes);
+    return responseObject("Google Cloud", bytes);
   }
 }

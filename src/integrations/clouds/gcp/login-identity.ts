@@ -42,7 +42,7 @@ const FLAVOR = { "Metadata-Flavor": "Google" };
 /** The server takes no longer ones. */
 const KEY_TOKEN_SECONDS = 600;
 
-/** @returns the token. @throws CredentialError, ServiceRefusal, OutsideError */
+/** @returns the token. @throws CredentialError, ServiceRejection, EgressError */
 export async function signedGcpLogin(login: GcpLogin, context: CloudContext): Promise<string> {
   const { identity, role } = login;
   if (identity.kind === "key") return signedByKey(identity.file, `vault/${role}`, context.wallMs());
@@ -100,18 +100,18 @@ async function signedForAccount(
     }),
     context,
   );
-  const answer = jsonObjectOf(utf8Text(bytes));
+  const response = jsonObjectOf(utf8Text(bytes));
   bytes.fill(0);
-  return textAt(answer, "token");
+  return textAt(response, "token");
 }
 
 async function askMachine(
   { metadataAddress }: GcpLogin,
   path: string,
-  { outside }: CloudContext,
+  { egress }: CloudContext,
 ): Promise<string> {
   const url = `${withoutLastSlashes(metadataAddress)}/computeMetadata/v1/${path}`;
-  const text = await askNearby(outside, { method: "GET", url, headers: FLAVOR });
+  const text = await askNearby(egress, { method: "GET", url, headers: FLAVOR });
   if (text) return text;
   throw new CredentialError(`the machine's metadata service has no ${path.split("?")[0]}`);
 }

@@ -1,6 +1,6 @@
 // Service accounts and their keys
 // (https://cloud.google.com/iam/docs/reference/rest/v1/projects.serviceAccounts).
-import { ServiceRefusal, unlessAbsent } from "../service-call.ts";
+import { ServiceRejection, unlessAbsent } from "../service-call.ts";
 import type { GoogleApi } from "./google-api.ts";
 
 const IAM = "https://iam.googleapis.com/v1/projects";
@@ -36,7 +36,7 @@ export async function createAccount(
   const body = { accountId: id, serviceAccount: { displayName } };
   const url = `${IAM}/${encodeURIComponent(project)}/serviceAccounts`;
   await google.call({ method: "POST", url, body, signal }).catch((error: unknown) => {
-    if (!(error instanceof ServiceRefusal && error.status === 409)) throw error;
+    if (!(error instanceof ServiceRejection && error.status === 409)) throw error;
   });
 }
 

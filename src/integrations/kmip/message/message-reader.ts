@@ -1,5 +1,5 @@
 // Cuts what a connection brings into messages: each begins with its own length.
-import { KmipRefusal } from "./refusal.ts";
+import { KmipRejection } from "./rejection.ts";
 import { encodedLength, HEADER_BYTES } from "./ttlv.ts";
 
 export class MessageReader {
@@ -23,13 +23,13 @@ export class MessageReader {
     this.#length += chunk.length;
   }
 
-  /** `undefined`: the next message is not whole yet. @throws KmipRefusal when it is too long */
+  /** `undefined`: the next message is not whole yet. @throws KmipRejection when it is too long */
   next(): Uint8Array | undefined {
     if (this.#length < this.#needed) return undefined;
     const held: Uint8Array = Buffer.concat(this.#chunks);
     const length = encodedLength(held);
     if (length > this.#maxBytes)
-      throw new KmipRefusal("invalidMessage", `a message can have at most ${this.#maxBytes} bytes`);
+      throw new KmipRejection("invalidMessage", `a message can have at most ${this.#maxBytes} bytes`);
     const isWhole = held.length >= length;
     const rest = isWhole ? held.subarray(length) : held;
     this.#chunks = rest.length > 0 ? [rest] : [];

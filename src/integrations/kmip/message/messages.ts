@@ -1,5 +1,5 @@
 // Requests and responses (KMIP 1.4 §7): a header with the version, and one or more operations in a batch.
-import { KmipRefusal, refuseKmip } from "./refusal.ts";
+import { KmipRejection, rejectKmip } from "./rejection.ts";
 import { type Content, decodeItem, encodeItem, type Item, numberIn } from "./ttlv.ts";
 import { find, findAll, item, need, numberOf, STATUS, TAG, textOf } from "./vocabulary.ts";
 
@@ -27,25 +27,28 @@ export interface KmipRequest {
 
 export type Result =
   | { readonly content: Content }
-  | { readonly refusal: KmipRefusal /** It had succeeded, and was undone with the batch. */; undone?: true };
+  | {
+      readonly rejection: KmipRejection /** It had succeeded, and was undone with the batch. */;
+      undone?: true;
+    };
 
 const CONTINUATIONS = { 1: "continue", 2: "stop", 3: "undo" } as const;
 const MAX_OPERATIONS = 1000;
 const EMPTY_PAYLOAD = item.structure("requestPayload");
 
-/** @throws KmipRefusal. Header fields that are not known here are no error. */
+/** @throws KmipRejection. Header fields that are not known here are no error. */
 export function readRequest(bytes: Uint8Array): KmipRequest {
   const message = decodeItem(bytes);
-  if (message.tag !== TAG.requestMessage) refuseKmip("invalidMessage", "the message is not a request");
+  if (message.tag !== TAG.requestMessage) rejectKmip("invalidMessage", "the message is not a request");
   const header = need(message, "requestHeader");
   const option = numberOf(header, "batchErrorContinuationOption") ?? 2;
   const entries = findAll(message, "batchItem");
   if (entries.length === 0 || entries.length > MAX_OPERATIONS)
-    refuseKmip("invalidMessage", `a request must have 1 to ${MAX_OPERATIONS} operations`);
+    rejectKmip("invalidMessage", `a request must have 1 to ${MAX_OPERATIONS} operations`);
   return {
     version: versionOf(header),
     afterFailure:
-      CONTINUATIONS[option as 1] ?? refuseKmip("invalidField", "unknown Batch Error Continuation Option"),
+      CONTINUATIONS[option as 1] ?? rejectKmip("invalidField", "unknown Batch Error Continuation Option"),
     maxResponseBytes: numberOf(header, "maximumResponseSize") ?? Number.POSITIVE_INFINITY,
     operations: entries.map((entry) => ({
       number: numberIn(need(entry, "operation")),
@@ -67,7 +70,7 @@ function versionOf(header: Item): Version {
     numberOf(version, "protocolVersionMinor"),
   ];
   const known = VERSIONS.find((one) => major === 1 && minor === one);
-  return known ?? refuseKmip("invalidMessage", "this server supports KMIP 1.0 to 1.4");
+  return known ?? rejectKmip("invalidMessage", "this server supports KMIP 1.0 to 1.4");
 }
 
 export function versionItem(version: Version): Item {
@@ -108,18 +111,22 @@ function outcomeOf(result: Result): Content {
       item.enumeration("resultStatus", STATUS.success),
       item.structure("responsePayload", ...result.content),
     ];
-  const { refusal, undone } = result;
+  const { rejection, undone } = result;
   return [
     item.enumeration("resultStatus", undone ? STATUS.undone : STATUS.failed),
-    item.enumeration("resultReason", refusal.reason),
-    item.text("resultMessage", refusal.message),
+    item.enumeration("resultReason", rejection.reason),
+    item.text("resultMessage", rejection.message),
   ];
 }
 
 /** The response to a request that cannot be read, or is not served at all. */
-export function writeRefusal(refusal: KmipRefusal, nowSeconds: number, request?: KmipRequest): Uint8Array {
+export function writeRejection(
+  rejection: KmipRejection,
+  nowSeconds: number,
+  request?: KmipRequest,
+): Uint8Array {
   const { version = 4, operations = [] } = request ?? {};
-  const results = operations.length > 0 ? operations.map(() => ({ refusal })) : [{ refusal }];
+  const results = operations.length > 0 ? operations.map(() => ({ rejection })) : [{ rejection }];
   return writeResponse({ version, operations }, results, nowSeconds);
 }
 
@@ -134,12 +141,12 @@ export function writeRequest(version: Version, operation: number, content: Conte
   return encodeItem(item.structure("requestMessage", header, entry));
 }
 
-/** @returns the payload of the only operation. @throws KmipRefusal with the server's words when it failed */
+/** @returns the payload of the only operation. @throws KmipRejection with the server's words when it failed */
 export function readResponse(bytes: Uint8Array): Item {
   const message = decodeItem(bytes);
-  if (message.tag !== TAG.responseMessage) refuseKmip("invalidMessage", "the message is not a response");
+  if (message.tag !== TAG.responseMessage) rejectKmip("invalidMessage", "the message is not a response");
   const entry = need(message, "batchItem");
   if (numberOf(entry, "resultStatus") !== STATUS.success)
-    throw new KmipRefusal(numberOf(entry, "resultReason") ?? 0x100, textOf(entry, "resultMessage") ?? "");
+    throw new KmipRejection(numberOf(entry, "resultReason") ?? 0x100, textOf(entry, "resultMessage") ?? "");
   return find(entry, "responsePayload") ?? item.structure("responsePayload");
 }

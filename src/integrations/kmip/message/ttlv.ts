@@ -1,7 +1,7 @@
 // TTLV, the encoding of KMIP: each item is a tag, a type, a length and a value, padded to eight bytes
 // (KMIP 1.4 §9.1). A structure's value is the items in it.
 import { sameBytes, setUint32At, uint32At, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { refuseKmip } from "./refusal.ts";
+import { rejectKmip } from "./rejection.ts";
 
 export const TYPE = {
   structure: 1,
@@ -55,28 +55,28 @@ function padded(length: number): number {
   return Math.ceil(length / 8) * 8;
 }
 
-/** @param bytes of one item; its values share their memory. @throws KmipRefusal for anything else */
+/** @param bytes of one item; its values share their memory. @throws KmipRejection for anything else */
 export function decodeItem(bytes: Uint8Array, maxItems = MAX_ITEMS): Item {
   const budget = { items: maxItems };
   const [item, ...others] = decodeItems(bytes, 0, budget);
-  if (!item || others.length > 0) refuseKmip("invalidMessage", "the message is not a single TTLV item");
+  if (!item || others.length > 0) rejectKmip("invalidMessage", "the message is not a single TTLV item");
   return item;
 }
 
 function decodeItems(bytes: Uint8Array, depth: number, budget: { items: number }): Item[] {
-  if (depth > MAX_DEPTH) refuseKmip("invalidMessage", `items are nested deeper than ${MAX_DEPTH}`);
+  if (depth > MAX_DEPTH) rejectKmip("invalidMessage", `items are nested deeper than ${MAX_DEPTH}`);
   const items: Item[] = [];
   for (let at = 0; at < bytes.length; ) {
-    if (--budget.items < 0) refuseKmip("invalidMessage", `the message has more than ${MAX_ITEMS} items`);
-    if (bytes.length - at < HEADER_BYTES) refuseKmip("invalidMessage", "an item is truncated");
+    if (--budget.items < 0) rejectKmip("invalidMessage", `the message has more than ${MAX_ITEMS} items`);
+    if (bytes.length - at < HEADER_BYTES) rejectKmip("invalidMessage", "an item is truncated");
     const tagAndType = uint32At(bytes, at);
     const [tag, type] = [Math.floor(tagAndType / 256), tagAndType % 256];
     const length = uint32At(bytes, at + 4);
     const begin = at + HEADER_BYTES;
     const end = begin + length;
-    if (end > bytes.length) refuseKmip("invalidMessage", "an item is longer than its enclosing structure");
+    if (end > bytes.length) rejectKmip("invalidMessage", "an item is longer than its enclosing structure");
     if (type < TYPE.structure || type > TYPE.interval || (LENGTHS[type] ?? length) !== length)
-      refuseKmip("invalidMessage", `an item of type ${type} cannot be ${length} bytes long`);
+      rejectKmip("invalidMessage", `an item of type ${type} cannot be ${length} bytes long`);
     const value = bytes.subarray(begin, end);
     const inner = type === TYPE.structure ? decodeItems(value, depth + 1, budget) : NO_ITEMS;
     items.push({ tag, type, value, items: inner });
@@ -150,21 +150,21 @@ export function sameValue(a: Item, b: Item): boolean {
   return a.type === b.type && sameBytes(a.value, b.value);
 }
 
-/** An integer, enumeration, interval, boolean or date. @throws KmipRefusal for anything else */
+/** An integer, enumeration, interval, boolean or date. @throws KmipRejection for anything else */
 export function numberIn({ type, value }: Item): number {
   if (type === TYPE.integer) return uint32At(value, 0) | 0;
   if (value.length === 4) return uint32At(value, 0);
-  if (LENGTHS[type] !== 8) refuseKmip("invalidField", "expected a number, but got another type");
+  if (LENGTHS[type] !== 8) rejectKmip("invalidField", "expected a number, but got another type");
   const number = Number(new DataView(value.buffer, value.byteOffset, 8).getBigInt64(0));
-  return Number.isSafeInteger(number) ? number : refuseKmip("invalidField", "a number is out of range");
+  return Number.isSafeInteger(number) ? number : rejectKmip("invalidField", "a number is out of range");
 }
 
-/** @throws KmipRefusal for anything but text */
+/** @throws KmipRejection for anything but text */
 export function textIn({ type, value }: Item): string {
-  if (type !== TYPE.text) refuseKmip("invalidField", "expected a text string, but got another type");
+  if (type !== TYPE.text) rejectKmip("invalidField", "expected a text string, but got another type");
   try {
     return utf8Text(value);
   } catch {
-    return refuseKmip("invalidField", "a text string is not valid UTF-8");
+    return rejectKmip("invalidField", "a text string is not valid UTF-8");
   }
 }

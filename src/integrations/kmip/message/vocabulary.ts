@@ -1,6 +1,6 @@
 // Numbers of tags and enumerations (KMIP 1.4 §9.1.3), of those that are used here, and what reads and makes
 // items by these names.
-import { refuseKmip } from "./refusal.ts";
+import { rejectKmip } from "./rejection.ts";
 import { type Item, itemMaker, numberIn, TYPE, textIn } from "./ttlv.ts";
 
 export const TAG = {
@@ -166,12 +166,12 @@ export function findAll(structure: Item | undefined, tag: TagName): readonly Ite
   return structure?.items.filter((one) => one.tag === TAG[tag]) ?? [];
 }
 
-/** @throws KmipRefusal when it is absent */
+/** @throws KmipRejection when it is absent */
 export function need(structure: Item | undefined, tag: TagName): Item {
-  return find(structure, tag) ?? refuseKmip("missingData", `the request is missing ${wordsOf(tag)}`);
+  return find(structure, tag) ?? rejectKmip("missingData", `the request is missing ${wordsOf(tag)}`);
 }
 
-/** @throws KmipRefusal for a value of another type, as below */
+/** @throws KmipRejection for a value of another type, as below */
 export function numberOf(structure: Item | undefined, tag: TagName): number | undefined {
   const found = find(structure, tag);
   return found && numberIn(found);
@@ -185,7 +185,7 @@ export function textOf(structure: Item | undefined, tag: TagName): string | unde
 export function bytesOf(structure: Item | undefined, tag: TagName): Uint8Array | undefined {
   const found = find(structure, tag);
   if (!found || found.type === TYPE.bytes) return found?.value;
-  return refuseKmip("invalidField", `${wordsOf(tag)} must be a byte string`);
+  return rejectKmip("invalidField", `${wordsOf(tag)} must be a byte string`);
 }
 
 /** `keyBlock` → `Key Block`, as the specification writes it. */

@@ -5,8 +5,8 @@ import type { Connection } from "#lib/base/connection.ts";
 import { peerOf } from "#lib/http/client-connection.ts";
 import { listen } from "#lib/http/listen.ts";
 import { MessageReader } from "../message/message-reader.ts";
-import { writeRefusal } from "../message/messages.ts";
-import { KmipRefusal } from "../message/refusal.ts";
+import { writeRejection } from "../message/messages.ts";
+import { KmipRejection } from "../message/rejection.ts";
 
 export interface KmipListenerOptions {
   readonly host: string;
@@ -14,9 +14,9 @@ export interface KmipListenerOptions {
   readonly tls: SecureContextOptions;
   readonly limits?: Partial<KmipLimits>;
   /** `undefined`: nobody knows what has become of the request. The connection ends without an answer. */
-  answer(message: Uint8Array, client: Connection): Promise<Uint8Array | undefined>;
+  respond(message: Uint8Array, client: Connection): Promise<Uint8Array | undefined>;
   /** A client was not let in. */
-  refused(reason: string, client: Connection): void;
+  rejected(reason: string, client: Connection): void;
 }
 
 export interface KmipLimits {
@@ -62,7 +62,7 @@ export class KmipListener {
       if (this.#server.listening) void this.#serve(socket);
       else socket.destroy();
     });
-    this.#server.on("tlsClientError", (error, socket) => options.refused(reasonOf(error), peerOf(socket)));
+    this.#server.on("tlsClientError", (error, socket) => options.rejected(reasonOf(error), peerOf(socket)));
   }
 
   /** Nodes on one machine share the port. @returns it. @throws the system's error when it is taken */
@@ -99,12 +99,12 @@ export class KmipListener {
         for (let message = reader.next(); message; message = reader.next()) {
           clearTimeout(late);
           late = undefined;
-          if (Date.now() > endMs || !(await this.#answer(socket, message, client))) return;
+          if (Date.now() > endMs || !(await this.#respond(socket, message, client))) return;
         }
         if (reader.isWaiting) late ??= setTimeout(() => socket.destroy(), this.#limits.messageMs);
       }
     } catch (error) {
-      if (error instanceof KmipRefusal) socket.write(writeRefusal(error, Math.floor(Date.now() / 1000)));
+      if (error instanceof KmipRejection) socket.write(writeRejection(error, Math.floor(Date.now() / 1000)));
     } finally {
       clearTimeout(late);
       socket.destroySoon();
@@ -112,12 +112,12 @@ export class KmipListener {
   }
 
   /** @returns whether the connection goes on */
-  async #answer(socket: TLSSocket, message: Uint8Array, client: Connection): Promise<boolean> {
+  async #respond(socket: TLSSocket, message: Uint8Array, client: Connection): Promise<boolean> {
     this.#open.set(socket, true);
-    const answer = await this.#options.answer(message, client);
-    if (!answer || socket.destroyed) return false;
+    const response = await this.#options.respond(message, client);
+    if (!response || socket.destroyed) return false;
     const late = setTimeout(() => socket.destroy(), this.#limits.messageMs);
-    await new Promise((written) => socket.write(answer, written));
+    await new Promise((written) => socket.write(response, written));
     clearTimeout(late);
     if (this.#open.has(socket)) this.#open.set(socket, false);
     return this.#server.listening;

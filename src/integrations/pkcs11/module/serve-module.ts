@@ -1,8 +1,8 @@
 // The program beside the server that holds a PKCS#11 module: a library that hangs or crashes costs one call.
-import { type AnswerMessage, type QuestionMessage, TokenError } from "../token-work.ts";
+import { type QuestionMessage, type ResponseMessage, TokenError } from "../token-work.ts";
 import { type Cryptoki, loadCryptoki } from "./cryptoki.ts";
 import { operationsOf } from "./token-operations.ts";
-import { isLost, RefusedPinError, TokenSessions } from "./token-sessions.ts";
+import { isLost, RejectedPinError, TokenSessions } from "./token-sessions.ts";
 
 /**
  * Answers the process that started this one, and ends with it. @param load stands for the library in tests
@@ -11,9 +11,9 @@ export function serveModule(load: () => Promise<Cryptoki>): void {
   const loading = load().then((cryptoki) => new TokenSessions(cryptoki));
   loading.catch(() => {});
   process.on("message", async (question: QuestionMessage) => {
-    const answer = await answerTo(loading, question);
+    const response = await respondTo(loading, question);
     question.access.pin.fill(0);
-    process.send?.(answer);
+    process.send?.(response);
   });
   process.on("disconnect", async () => {
     await loading.then((sessions) => sessions.close()).catch(() => {});
@@ -21,12 +21,15 @@ export function serveModule(load: () => Promise<Cryptoki>): void {
   });
 }
 
-async function answerTo(loading: Promise<TokenSessions>, question: QuestionMessage): Promise<AnswerMessage> {
-  const { id, access, refusedPins, operation, argument } = question;
+async function respondTo(
+  loading: Promise<TokenSessions>,
+  question: QuestionMessage,
+): Promise<ResponseMessage> {
+  const { id, access, rejectedPins, operation, argument } = question;
   let sessions: TokenSessions | undefined;
   try {
     sessions = await loading;
-    const value = sessions.run(access, refusedPins, (token) => {
+    const value = sessions.run(access, rejectedPins, (token) => {
       const run = operationsOf(token)[operation] as (given: typeof argument) => unknown;
       return run(argument);
     });
@@ -34,8 +37,8 @@ async function answerTo(loading: Promise<TokenSessions>, question: QuestionMessa
   } catch (error) {
     const { message } = error as Error;
     if (error instanceof TokenError) {
-      const refusedPin = error instanceof RefusedPinError ? error.pinName : undefined;
-      return { id, failure: error.failure, message, refusedPin };
+      const rejectedPin = error instanceof RejectedPinError ? error.pinName : undefined;
+      return { id, failure: error.failure, message, rejectedPin };
     }
     return { id, failure: sessions && !isLost(error) ? "refused" : "away", message };
   }

@@ -13,7 +13,7 @@ export interface OpenToken {
   readonly handles: Map<string, number>;
 }
 
-export class RefusedPinError extends TokenError {
+export class RejectedPinError extends TokenError {
   /** Names token and PIN. */
   readonly pinName: string;
 
@@ -44,7 +44,7 @@ const LOST: readonly number[] = [
   CODES.DEVICE_ERROR,
   CODES.CRYPTOKI_NOT_INITIALIZED,
 ];
-const PIN_REFUSALS: readonly number[] = [
+const PIN_REJECTIONS: readonly number[] = [
   CODES.PIN_INCORRECT,
   CODES.PIN_INVALID,
   CODES.PIN_LEN_RANGE,
@@ -89,13 +89,13 @@ export class TokenSessions {
   }
 
   /**
-   * @param refusedPins names of PINs
+   * @param rejectedPins names of PINs
    * @throws TokenError, CryptokiError
    */
-  run<T>(access: TokenAccess, refusedPins: readonly string[], work: (token: OpenToken) => T): T {
+  run<T>(access: TokenAccess, rejectedPins: readonly string[], work: (token: OpenToken) => T): T {
     const attempt = (): T => {
       try {
-        return work(this.#sessionOf(access, refusedPins));
+        return work(this.#sessionOf(access, rejectedPins));
       } finally {
         this.#cryptoki.release();
       }
@@ -122,11 +122,11 @@ export class TokenSessions {
     }
   }
 
-  #sessionOf({ token: address, pin }: TokenAccess, refusedPins: readonly string[]): OpenToken {
+  #sessionOf({ token: address, pin }: TokenAccess, rejectedPins: readonly string[]): OpenToken {
     this.#initialize();
     const token = this.#tokenAt(address);
     const pinName = encodeHex(sha256(Buffer.concat([Buffer.from(`${token.serial}\0`), pin])));
-    if (refusedPins.includes(pinName)) throw new RefusedPinError(token.label, pinName);
+    if (rejectedPins.includes(pinName)) throw new RejectedPinError(token.label, pinName);
     const known = this.#open.get(token.slot);
     if (known?.pinName === pinName) return known;
     // A login counts for all sessions of a process, so whoever has another PIN must show it to the token.
@@ -172,8 +172,8 @@ export class TokenSessions {
       }
     } catch (error) {
       this.#cryptoki.call("C_CloseAllSessions", slot);
-      if (error instanceof CryptokiError && PIN_REFUSALS.includes(error.code))
-        throw new RefusedPinError(label, pinName);
+      if (error instanceof CryptokiError && PIN_REJECTIONS.includes(error.code))
+        throw new RejectedPinError(label, pinName);
       throw error;
     }
   }

@@ -55,21 +55,21 @@ class HclParser {
     const opening = this.#tokens.next();
     if (opening.kind === "{") return { keys, value: this.#object(opening.position), assigned: false };
     if (opening.kind !== "=") {
-      throw refusal(opening, `key ${JSON.stringify(first.name)} must be followed by = or {`);
+      throw rejection(opening, `key ${JSON.stringify(first.name)} must be followed by = or {`);
     }
-    if (second !== undefined) throw refusal(opening, "only one key is allowed before =");
+    if (second !== undefined) throw rejection(opening, "only one key is allowed before =");
     return { keys, value: this.#value(), assigned: true };
   }
 
   #keys(): [HclKey, ...HclKey[]] {
     const first = this.#tokens.next();
-    if (first.kind !== "word" && first.kind !== "string") throw refusal(first, "a key is expected here");
-    refuseBooleanKey(first);
+    if (first.kind !== "word" && first.kind !== "string") throw rejection(first, "a key is expected here");
+    rejectBooleanKey(first);
     const keys: [HclKey, ...HclKey[]] = [{ name: first.value, position: first.position }];
     for (;;) {
       const ahead = this.#tokens.peek();
       if (ahead.kind !== "word" && ahead.kind !== "string") return keys;
-      refuseBooleanKey(ahead);
+      rejectBooleanKey(ahead);
       this.#budget.countItem(ahead.position);
       keys.push({ name: ahead.value, position: ahead.position });
       this.#tokens.next();
@@ -89,13 +89,13 @@ class HclParser {
         if (token.value === "true" || token.value === "false") {
           return { kind: "boolean", value: token.value === "true", position };
         }
-        throw refusal(token, "text must be in quotes");
+        throw rejection(token, "text must be in quotes");
       case "{":
         return this.#object(position);
       case "[":
         return this.#list(position);
       default:
-        throw refusal(token, "a value is expected here");
+        throw rejection(token, "a value is expected here");
     }
   }
 
@@ -103,7 +103,7 @@ class HclParser {
     this.#budget.enter(position);
     const items = this.#items("}");
     const closing = this.#tokens.next();
-    if (closing.kind !== "}") throw refusal(closing, `{ of line ${position.line} is not closed`);
+    if (closing.kind !== "}") throw rejection(closing, `{ of line ${position.line} is not closed`);
     this.#budget.leave();
     return { kind: "object", items, position };
   }
@@ -113,13 +113,14 @@ class HclParser {
     const values: HclValue[] = [];
     while (this.#tokens.peek().kind !== "]") {
       const ahead = this.#tokens.peek();
-      if (ahead.kind === "end") throw refusal(ahead, `[ of line ${position.line} is not closed`);
+      if (ahead.kind === "end") throw rejection(ahead, `[ of line ${position.line} is not closed`);
       this.#budget.countItem(ahead.position);
       values.push(this.#value());
       const separator = this.#tokens.peek();
       if (separator.kind === ",") this.#tokens.next();
-      else if (separator.kind === "end") throw refusal(separator, `[ of line ${position.line} is not closed`);
-      else if (separator.kind !== "]") throw refusal(separator, "values of a list are separated by commas");
+      else if (separator.kind === "end")
+        throw rejection(separator, `[ of line ${position.line} is not closed`);
+      else if (separator.kind !== "]") throw rejection(separator, "values of a list are separated by commas");
     }
     this.#tokens.next();
     this.#budget.leave();
@@ -128,12 +129,12 @@ class HclParser {
 }
 
 /** As in Go's parser, where the words true and false are values even before an equals sign. */
-function refuseBooleanKey(token: HclToken): void {
+function rejectBooleanKey(token: HclToken): void {
   if (token.kind === "word" && (token.value === "true" || token.value === "false")) {
-    throw refusal(token, "true and false cannot be keys; put the key in quotes");
+    throw rejection(token, "true and false cannot be keys; put the key in quotes");
   }
 }
 
-function refusal(token: HclToken, reason: string): HclError {
+function rejection(token: HclToken, reason: string): HclError {
   return new HclError("syntax", token.position, reason);
 }

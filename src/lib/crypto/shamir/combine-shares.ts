@@ -26,22 +26,22 @@ export function combineShares(shares: readonly Uint8Array[]): Uint8Array {
 
 function checkLengths(shares: readonly Uint8Array[], length: number): void {
   if (shares.some((share) => share.length !== length)) {
-    throw refused("unequal-lengths", "shares of one secret have the same length");
+    throw rejected("unequal-lengths", "shares of one secret have the same length");
   }
   if (length < 2) throw tooShort();
 }
 
 function checkCoordinates(coordinates: Uint8Array): void {
-  if (coordinates.includes(0)) throw refused("zero-coordinate", "no share lies at coordinate 0");
+  if (coordinates.includes(0)) throw rejected("zero-coordinate", "no share lies at coordinate 0");
   if (new Set(coordinates).size !== coordinates.length) {
-    throw refused("duplicate-coordinate", "two shares lie at the same coordinate");
+    throw rejected("duplicate-coordinate", "two shares lie at the same coordinate");
   }
 }
 
 function tooShort(): ShamirError {
-  return refused("share-too-short", "a share has at least one byte of value and its coordinate");
+  return rejected("share-too-short", "a share has at least one byte of value and its coordinate");
 }
 
-function refused(problem: ShamirProblem, message: string): ShamirError {
+function rejected(problem: ShamirProblem, message: string): ShamirError {
   return new ShamirError(problem, message);
 }

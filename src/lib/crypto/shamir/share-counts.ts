@@ -38,15 +38,15 @@ export interface ShareCounts {
  */
 export function checkShareCounts({ shares, threshold }: ShareCounts): void {
   assert(Number.isInteger(shares) && Number.isInteger(threshold), "share counts are whole numbers");
-  if (shares < 1) throw refused("shares must be at least one");
-  if (threshold < 1) throw refused("threshold must be at least one");
+  if (shares < 1) throw rejected("shares must be at least one");
+  if (threshold < 1) throw rejected("threshold must be at least one");
   if (shares > 1 && threshold === 1) {
-    throw refused("threshold must be greater than one for multiple shares");
+    throw rejected("threshold must be greater than one for multiple shares");
   }
-  if (shares > MAX_SHARES) throw refused("shares must be less than 256");
-  if (threshold > shares) throw refused("threshold cannot be larger than shares");
+  if (shares > MAX_SHARES) throw rejected("shares must be less than 256");
+  if (threshold > shares) throw rejected("threshold cannot be larger than shares");
 }
 
-function refused(message: string): ShamirError {
+function rejected(message: string): ShamirError {
   return new ShamirError("share-counts", message);
 }

@@ -41,8 +41,8 @@ export function questionAbout({ certificate, issuer }: Pick<Asked, "certificate"
 }
 
 /** @returns the status, or why the answer proves nothing */
-export function provenStatus(answer: Uint8Array, asked: Asked): ProvenStatus | string {
-  const response = readOcspResponse(answer);
+export function provenStatus(result: Uint8Array, asked: Asked): ProvenStatus | string {
+  const response = readOcspResponse(result);
   if (!response) return "the response is malformed or unsuccessful";
   const { certificate, issuer, nowMs } = asked;
   const own = response.statuses.find(

@@ -125,7 +125,7 @@ export interface StatusOf {
   readonly status: CertificateStatus;
 }
 
-export interface OcspAnswer {
+export interface OcspResponseContent {
   readonly statuses: readonly StatusOf[];
   /** SHA-1 of the responder's key. */
   readonly responderKeyId: Uint8Array;
@@ -140,8 +140,8 @@ export interface OcspAnswer {
  * for that of a delegate.
  * @returns DER
  */
-export async function signOcspResponse(answer: OcspAnswer, signer: Signer): Promise<Uint8Array> {
-  const { statuses, responderKeyId, thisUpdateMs, nextUpdateMs, nonce } = answer;
+export async function signOcspResponse(response: OcspResponseContent, signer: Signer): Promise<Uint8Array> {
+  const { statuses, responderKeyId, thisUpdateMs, nextUpdateMs, nonce } = response;
   const next = nextUpdateMs === undefined ? [] : [explicit(0, generalizedTime(nextUpdateMs))];
   const singles = statuses.map(({ id, status }) =>
     sequence(id.der, statusDer(status), generalizedTime(thisUpdateMs), ...next),

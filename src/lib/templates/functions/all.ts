@@ -22,12 +22,12 @@ import { SPRIG_VERSIONS } from "./sprig/versions.ts";
 import { systemFunctions } from "./system.ts";
 import { TEXT_FUNCTIONS } from "./texts.ts";
 import { UNSUPPORTED } from "./unsupported.ts";
-import { type FindAnswer, vaultFunctions } from "./vault.ts";
+import { type FindResponse, vaultFunctions } from "./vault.ts";
 
 /** What functions use during one rendering besides their arguments. */
 export interface FunctionDependencies {
   ports: TemplatePorts;
-  findAnswer: FindAnswer;
+  findResponse: FindResponse;
   hasTemplate: (name: string) => boolean;
   runTemplate: (name: string, dot: Value) => string;
 }
@@ -61,12 +61,12 @@ function mapOf(functions: Functions): Map<string, TemplateFunction> {
 
 /** Functions that use more than their arguments. */
 function impureFunctions(dependencies: FunctionDependencies): ReadonlyMap<string, TemplateFunction> {
-  const { ports, findAnswer } = dependencies;
+  const { ports, findResponse } = dependencies;
   return mapOf({
     ...prefixed(sprigDates(() => ports.nowMs())),
     ...scratchFunction(),
     ...systemFunctions(ports),
-    ...vaultFunctions(findAnswer),
+    ...vaultFunctions(findResponse),
     executeTemplate: executeTemplate(dependencies),
   });
 }
@@ -95,7 +95,7 @@ export const FUNCTION_NAMES: ReadonlySet<string> = new Set([
   ...PURE.keys(),
   ...impureFunctions({
     ports: { files: {} } as TemplatePorts,
-    findAnswer: () => undefined,
+    findResponse: () => undefined,
     hasTemplate: () => false,
     runTemplate: () => "",
   }).keys(),

@@ -34,22 +34,22 @@ const RANDOM: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Of sprig's functions, under their own names. */
-export const SPRIG_UNSUPPORTED: Functions = refusals(LASTING);
+export const SPRIG_UNSUPPORTED: Functions = rejections(LASTING);
 
 export const UNSUPPORTED: Functions = {
-  ...refusals(REASONS),
-  ...refusals({ ...LASTING, ...RANDOM }, "sprig_"),
+  ...rejections(REASONS),
+  ...rejections({ ...LASTING, ...RANDOM }, "sprig_"),
 };
 
-function refusals(reasons: Readonly<Record<string, readonly string[]>>, prefix = ""): Functions {
+function rejections(reasons: Readonly<Record<string, readonly string[]>>, prefix = ""): Functions {
   return Object.fromEntries(
     Object.entries(reasons).flatMap(([reason, names]) =>
-      names.map((name) => [prefix + name, refusing(prefix + name, reason)]),
+      names.map((name) => [prefix + name, rejecting(prefix + name, reason)]),
     ),
   );
 }
 
-function refusing(name: string, reason: string): Functions[string] {
+function rejecting(name: string, reason: string): Functions[string] {
   return defineOpen([], "any", () => {
     throw new FunctionError(`${name} is not supported: ${reason}`);
   });

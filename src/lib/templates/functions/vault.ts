@@ -5,14 +5,14 @@ import { trimSpace } from "../text/letters.ts";
 import { quote } from "../text/quoted.ts";
 import { copyOf } from "../values/copy.ts";
 import { ANY, anyDict, Dict, List, Struct, textList, type Value } from "../values/value.ts";
-import { cleanPath, readDependency, type VaultAnswer, type VaultDependency } from "../vault/dependency.ts";
+import { cleanPath, readDependency, type VaultDependency, type VaultResponse } from "../vault/dependency.ts";
 import { certificateValue, secretValue } from "../vault/secret-value.ts";
 import { define, defineOpen, type Functions } from "./define.ts";
 
-export type FindAnswer = (dependency: VaultDependency) => VaultAnswer | undefined;
+export type FindResponse = (dependency: VaultDependency) => VaultResponse | undefined;
 
-/** @param findAnswer records the dependency and returns its answer, if there is one */
-export function vaultFunctions(findAnswer: FindAnswer): Functions {
+/** @param findResponse records the dependency and returns its answer, if there is one */
+export function vaultFunctions(findResponse: FindResponse): Functions {
   return {
     secret: defineOpen([], "string", (path, ...data) => {
       if (path === undefined) return null;
@@ -20,24 +20,25 @@ export function vaultFunctions(findAnswer: FindAnswer): Functions {
         data.length === 0
           ? readDependency(path)
           : { kind: "write", path: cleanPath(path, "write"), data: pairsOf(data) };
-      return secretOf(findAnswer(dependency));
+      return secretOf(findResponse(dependency));
     }),
     secrets: define(["string"], (path) => {
-      const answer = path === "" ? undefined : findAnswer({ kind: "list", path: cleanPath(path, "list") });
-      const names = answer?.kind === "names" ? answer.names.map(toBytes) : [];
+      const response =
+        path === "" ? undefined : findResponse({ kind: "list", path: cleanPath(path, "list") });
+      const names = response?.kind === "names" ? response.names.map(toBytes) : [];
       return names.length === 0 ? new List("string", [], true) : textList(names);
     }),
     pkiCert: defineOpen([], "string", (path, ...data) => {
       if (path === undefined) return null;
-      const answer = findAnswer({
+      const response = findResponse({
         kind: "certificate",
         path: readDependency(path).path,
         data: pairsOf(data),
       });
-      return answer?.kind === "certificate" ? certificateValue(answer) : null;
+      return response?.kind === "certificate" ? certificateValue(response) : null;
     }),
     // Not in consul-template.
-    secretFolder: define(["string"], (path) => folderOf(path, findAnswer)),
+    secretFolder: define(["string"], (path) => folderOf(path, findResponse)),
   };
 }
 
@@ -54,29 +55,34 @@ function pairsOf(arguments_: readonly string[]): Record<string, string> {
   return Object.fromEntries(pairs) as Record<string, string>;
 }
 
-function secretOf(answer: VaultAnswer | undefined): Value {
-  if (answer?.kind !== "secret") return null;
-  const { secret } = answer;
+function secretOf(response: VaultResponse | undefined): Value {
+  if (response?.kind !== "secret") return null;
+  const { secret } = response;
   if (secret === undefined) return new Struct("dependency.Secret", {}, { isPointer: true, isNil: true });
   return secretValue(secret);
 }
 
 /** The fields of all secrets in a folder by name, without its subfolders. */
-function folderOf(path: string, findAnswer: FindAnswer): Dict {
+function folderOf(path: string, findResponse: FindResponse): Dict {
   const folder = anyDict();
-  const list = findAnswer({ kind: "list", path: cleanPath(path, "list") });
+  const list = findResponse({ kind: "list", path: cleanPath(path, "list") });
   if (list?.kind !== "names") return folder;
   for (const name of list.names) {
     if (name.endsWith("/")) continue;
     // Secrets whose newest version is deleted are still listed.
-    const answer = findAnswer({ kind: "read", path: `${list.folder}${name}`, query: "", mayBeAbsent: true });
-    const fields = answer?.kind === "secret" ? fieldsOf(answer) : undefined;
+    const response = findResponse({
+      kind: "read",
+      path: `${list.folder}${name}`,
+      query: "",
+      mayBeAbsent: true,
+    });
+    const fields = response?.kind === "secret" ? fieldsOf(response) : undefined;
     if (fields) folder.entries.set(toBytes(name), fields);
   }
   return folder;
 }
 
-function fieldsOf({ secret, isKv2 }: VaultAnswer & { kind: "secret" }): Value {
+function fieldsOf({ secret, isKv2 }: VaultResponse & { kind: "secret" }): Value {
   const fields = isKv2 ? secret?.data?.entries.get("data") : secret?.data;
   return fields instanceof Dict && fields.valueType === ANY ? copyOf(fields) : undefined;
 }

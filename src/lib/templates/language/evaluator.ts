@@ -125,11 +125,11 @@ export class Evaluator {
       case "chain":
         return this.#reference(dot, first, { operands, piped });
       case "pipeline":
-        this.#refuseArguments(command, piped);
+        this.#rejectArguments(command, piped);
         return this.pipeline(dot, first);
       default:
         this.at(first);
-        this.#refuseArguments(command, piped);
+        this.#rejectArguments(command, piped);
         if (first.kind === "dot") return dot;
         return first.kind === "nil"
           ? this.fail("nil is not a command")
@@ -137,7 +137,7 @@ export class Evaluator {
     }
   }
 
-  #refuseArguments(command: CommandNode, piped: Piped): void {
+  #rejectArguments(command: CommandNode, piped: Piped): void {
     if (command.operands.length === 1 && piped === ABSENT) return;
     this.fail(`can't give argument to non-function ${describe(command.operands[0])}`);
   }

@@ -15,8 +15,8 @@ export function printValue(value: Value, verb: string, flags: Flags): string {
     return verb === "v" || verb === "T" ? pad(NOTHING, flags) : `%!${verb}(${NOTHING})`;
   if (verb === "T") return printText(typeName(value), "s", flags) ?? "";
   // %w is for errors, which do not exist in templates.
-  if (verb === "w") return refusal(value, verb, flags);
-  if (verb === "p") return isReference(value) ? ADDRESS : refusal(value, verb, flags);
+  if (verb === "w") return rejection(value, verb, flags);
+  if (verb === "p") return isReference(value) ? ADDRESS : rejection(value, verb, flags);
   if (value instanceof Struct && value.isPointer && !value.isNil && value.text === undefined) {
     return `&${printFields(value, verb, flags)}`;
   }
@@ -29,7 +29,7 @@ const isReference = (value: Value): boolean =>
   value instanceof Count ||
   (value instanceof Struct && value.isPointer);
 
-function refusal(value: Value, verb: string, flags: Flags): string {
+function rejection(value: Value, verb: string, flags: Flags): string {
   return `%!${verb}(${typeName(value)}=${printValue(value, "v", flags)})`;
 }
 
@@ -40,7 +40,7 @@ function printPart(value: Value, verb: string, flags: Flags): string {
   if (value instanceof Dict) return printDict(value, verb, flags);
   if (value instanceof Struct) return printStruct(value, verb, flags);
   if (value instanceof Count) return ADDRESS;
-  return printScalar(value, verb, flags) ?? refusal(value, verb, flags);
+  return printScalar(value, verb, flags) ?? rejection(value, verb, flags);
 }
 
 function printScalar(
@@ -77,7 +77,7 @@ function printDict(dict: Dict, verb: string, flags: Flags): string {
 function printStruct(struct: Struct, verb: string, flags: Flags): string {
   if (struct.isNil) return pad(NOTHING, flags);
   if (struct.text !== undefined && !flags.sharpV)
-    return printText(struct.text, verb, flags) ?? refusal(struct.text, verb, flags);
+    return printText(struct.text, verb, flags) ?? rejection(struct.text, verb, flags);
   return struct.isPointer ? ADDRESS : printFields(struct, verb, flags);
 }
 

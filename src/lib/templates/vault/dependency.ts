@@ -45,7 +45,7 @@ export interface VaultWrapping {
   wrappedAccessor: string;
 }
 
-export type VaultAnswer =
+export type VaultResponse =
   | {
       kind: "secret";
       /** Undefined if the response to a write was empty. */

@@ -9,10 +9,10 @@ import { valuesOf } from "#lib/crypto/x509/name.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { toBytes } from "../text/byte-text.ts";
 import { anyDict, JsonNumber } from "../values/value.ts";
-import type { VaultAnswer, VaultDependency } from "./dependency.ts";
+import type { VaultDependency, VaultResponse } from "./dependency.ts";
 
 export interface ExistingCertificate {
-  readonly answer: VaultAnswer & { readonly kind: "certificate" };
+  readonly response: VaultResponse & { readonly kind: "certificate" };
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
@@ -48,7 +48,7 @@ export function certificateIn(
   const key = csr ? "" : keys.find((pem) => isPair(own.pem, pem));
   if (key === undefined) return undefined;
   const { notBeforeMs, notAfterMs } = own.facts;
-  return { answer: answerOf(own, key, issuersOf(own, certificates)), notBeforeMs, notAfterMs };
+  return { response: responseOf(own, key, issuersOf(own, certificates)), notBeforeMs, notAfterMs };
 }
 
 function isPair(certificate: string, key: string): boolean {
@@ -107,11 +107,11 @@ function issuersOf(own: Found, all: readonly Found[]): string[] {
   return chain.slice(1).map(({ pem }) => `${pem}\n`);
 }
 
-function answerOf(
+function responseOf(
   { pem, facts }: Found,
   key: string,
   caChain: readonly string[],
-): ExistingCertificate["answer"] {
+): ExistingCertificate["response"] {
   const certificate = `${pem}\n`;
   const expiration = new JsonNumber(String(Math.floor(facts.notAfterMs / 1000)));
   const data = anyDict([

@@ -3,7 +3,12 @@ import { posix } from "node:path";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { compareTexts } from "../values/order.ts";
-import { nameOfDependency, type VaultAnswer, type VaultDependency, type VaultSecret } from "./dependency.ts";
+import {
+  nameOfDependency,
+  type VaultDependency,
+  type VaultResponse,
+  type VaultSecret,
+} from "./dependency.ts";
 import { dictAt, member, parseBody, secretOfBody, textAt, textsAt } from "./response.ts";
 
 export interface VaultRequest {
@@ -50,7 +55,7 @@ export class VaultFetcher {
   }
 
   /** @throws VaultFetchError that names the dependency */
-  async fetch(dependency: VaultDependency): Promise<VaultAnswer> {
+  async fetch(dependency: VaultDependency): Promise<VaultResponse> {
     switch (dependency.kind) {
       case "read":
         return this.#read(dependency);
@@ -63,7 +68,7 @@ export class VaultFetcher {
     }
   }
 
-  async #read(dependency: VaultDependency & { kind: "read" }): Promise<VaultAnswer> {
+  async #read(dependency: VaultDependency & { kind: "read" }): Promise<VaultResponse> {
     const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
     const path = isKv2 ? secretPath(dependency.path, mount) : dependency.path;
     const secret = await this.#request(dependency, { method: "GET", path: escaped(path, dependency.query) });
@@ -74,7 +79,7 @@ export class VaultFetcher {
     throw new VaultFetchError(`${nameOfDependency(dependency)}: no secret exists at ${path}`, 404);
   }
 
-  async #write(dependency: VaultDependency & { kind: "write" }): Promise<VaultAnswer> {
+  async #write(dependency: VaultDependency & { kind: "write" }): Promise<VaultResponse> {
     const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
     const path = isKv2 ? secretPath(dependency.path, mount) : dependency.path;
     const body = jsonOf(isKv2 ? { data: dependency.data } : dependency.data);
@@ -85,7 +90,7 @@ export class VaultFetcher {
     };
   }
 
-  async #list(dependency: VaultDependency & { kind: "list" }): Promise<VaultAnswer> {
+  async #list(dependency: VaultDependency & { kind: "list" }): Promise<VaultResponse> {
     const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
     const path = isKv2 ? listPath(dependency.path, mount) : dependency.path;
     const secret = await this.#request(dependency, { method: "GET", path: escaped(path, "list=true") });
@@ -95,7 +100,7 @@ export class VaultFetcher {
     return { kind: "names", names: names.sort((a, b) => compareTexts(bytesOf(a), bytesOf(b))), folder };
   }
 
-  async #certificate(dependency: VaultDependency & { kind: "certificate" }): Promise<VaultAnswer> {
+  async #certificate(dependency: VaultDependency & { kind: "certificate" }): Promise<VaultResponse> {
     const secret = await this.#request(dependency, {
       method: "PUT",
       path: escaped(dependency.path),
@@ -127,11 +132,11 @@ export class VaultFetcher {
     const isSuccess = status >= 200 && status < 300;
     const data = parsed && dictAt(parsed, "data");
     // A 404 is a valid response to a read, but for a write it means that nothing was written.
-    const isAnswered = isSuccess || (status === 404 && (data !== undefined || request.method === "GET"));
-    if (!isAnswered) {
+    const hasResponse = isSuccess || (status === 404 && (data !== undefined || request.method === "GET"));
+    if (!hasResponse) {
       const errors = parsed ? textsAt(parsed, "errors").map(onOneLine) : [];
-      const isRefused = status === 403 && !errors.some((error) => error.includes(INVALID_TOKEN));
-      const remedy = isRefused ? this.#missingCapability(dependency, request) : "";
+      const isRejected = status === 403 && !errors.some((error) => error.includes(INVALID_TOKEN));
+      const remedy = isRejected ? this.#missingCapability(dependency, request) : "";
       throw new VaultFetchError(
         `${nameOfDependency(dependency)}: ${errors.join("; ") || "no reason given"} (status ${status})${remedy}`,
         status,
@@ -193,8 +198,8 @@ export class VaultFetcher {
       method: "GET",
       path: `sys/internal/ui/mounts/${escaped(path)}`,
     });
-    const reply = status === 200 ? parseBody(body) : undefined;
-    const data = reply && dictAt(reply, "data");
+    const response = status === 200 ? parseBody(body) : undefined;
+    const data = response && dictAt(response, "data");
     if (data === undefined) return UNKNOWN;
     const options = dictAt(data, "options");
     const isKv2 =

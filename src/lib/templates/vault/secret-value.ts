@@ -12,7 +12,7 @@ import {
   textList,
   type Value,
 } from "../values/value.ts";
-import type { VaultAnswer, VaultAuth, VaultSecret, VaultWrapping } from "./dependency.ts";
+import type { VaultAuth, VaultResponse, VaultSecret, VaultWrapping } from "./dependency.ts";
 
 const pointer = (typeName: string, fields: Record<string, Value> | undefined): Struct =>
   new Struct(`dependency.${typeName}`, fields ?? {}, { isPointer: true, isNil: fields === undefined });
@@ -61,12 +61,12 @@ function wrappingValue(wrapping: VaultWrapping | undefined): Struct {
 }
 
 /** `.Data` has the same fields, for compatibility with the function `secret`. */
-export function certificateValue(answer: VaultAnswer & { kind: "certificate" }): Struct {
+export function certificateValue(response: VaultResponse & { kind: "certificate" }): Struct {
   const fields = {
-    Cert: toBytes(answer.certificate),
-    Key: toBytes(answer.privateKey),
-    CA: toBytes(answer.caChain[0] ?? ""),
-    CAChain: texts(answer.caChain),
+    Cert: toBytes(response.certificate),
+    Key: toBytes(response.privateKey),
+    CA: toBytes(response.caChain[0] ?? ""),
+    CAChain: texts(response.caChain),
   };
   const data: TemplateFunction = { parameters: [], call: () => new Struct("dependency.PemEncoded", fields) };
   return new Struct("dependency.PemEncoded", fields, { methods: { Data: data } });

@@ -11,7 +11,7 @@ export type ChangeOutcome =
       /** Members from before the change; every other one of the new membership starts without history. */
       readonly kept: ReadonlySet<number>;
     }
-  | { readonly ok: false; readonly refusal: string };
+  | { readonly ok: false; readonly rejection: string };
 
 /** Applies `change` by the transition that it asks for. */
 export function applyChange(current: Membership, change: ConfChange): ChangeOutcome {
@@ -29,12 +29,12 @@ export function applyChange(current: Membership, change: ConfChange): ChangeOutc
 
 /** Changes at most one voter directly: old and new majorities then always overlap. */
 export function simpleChange(current: Membership, steps: readonly ConfChangeStep[]): ChangeOutcome {
-  if (isJoint(current)) return refuse("can't apply simple config change in joint config");
+  if (isJoint(current)) return reject("can't apply simple config change in joint config");
   const draft = new MembershipDraft(current);
-  if (!draft.apply(steps)) return refuse("removed all voters");
+  if (!draft.apply(steps)) return reject("removed all voters");
   const outcome = finish(draft);
   if (outcome.ok && differences(current.voters, outcome.membership.voters) > 1) {
-    return refuse("more than one voter changed without entering joint config");
+    return reject("more than one voter changed without entering joint config");
   }
   return outcome;
 }
@@ -45,17 +45,17 @@ export function enterJoint(
   autoLeave: boolean,
   steps: readonly ConfChangeStep[],
 ): ChangeOutcome {
-  if (isJoint(current)) return refuse("config is already joint");
-  if (current.voters.length === 0) return refuse("can't make a zero-voter config joint");
+  if (isJoint(current)) return reject("config is already joint");
+  if (current.voters.length === 0) return reject("can't make a zero-voter config joint");
   const draft = new MembershipDraft({ ...current, votersOutgoing: current.voters });
-  if (!draft.apply(steps)) return refuse("removed all voters");
+  if (!draft.apply(steps)) return reject("removed all voters");
   draft.autoLeave = autoLeave;
   return finish(draft);
 }
 
 /** Drops the outgoing half; its members stay only if the incoming half names them. */
 export function leaveJoint(current: Membership): ChangeOutcome {
-  if (!isJoint(current)) return refuse("can't leave a non-joint config");
+  if (!isJoint(current)) return reject("can't leave a non-joint config");
   const draft = new MembershipDraft(current);
   draft.leave();
   return finish(draft);
@@ -81,11 +81,11 @@ export function brokenInvariant(membership: Membership): string | undefined {
 function finish(draft: MembershipDraft): ChangeOutcome {
   const membership = draft.membership();
   const broken = brokenInvariant(membership);
-  return broken === undefined ? { ok: true, membership, kept: draft.kept } : refuse(broken);
+  return broken === undefined ? { ok: true, membership, kept: draft.kept } : reject(broken);
 }
 
-function refuse(refusal: string): ChangeOutcome {
-  return { ok: false, refusal };
+function reject(rejection: string): ChangeOutcome {
+  return { ok: false, rejection };
 }
 
 /** How many ids are in one list but not the other. */

@@ -14,17 +14,17 @@ import { malformation } from "./message-check.ts";
  * Why a message had no effect at all. `malformed` and `term-jump` deserve an alarm: no correct member sends
  * such. `unknown-peer`: an answer from a node that is not, or no longer, a member. `dropped`: a proposal.
  */
-export type StepRefusal =
+export type StepRejection =
   | { readonly kind: "malformed"; readonly detail: string }
   | { readonly kind: "term-jump"; readonly term: number; readonly ownTerm: number }
   | { readonly kind: "unknown-peer" }
   | { readonly kind: "dropped"; readonly reason: DropReason };
 
 /** Handles a message from a peer, or one to this node itself that storage has released. */
-export function step(state: RaftState, message: Message): StepRefusal | undefined {
+export function step(state: RaftState, message: Message): StepRejection | undefined {
   const detail = message.to === state.id ? malformation(message) : "the message is for another node";
   if (detail !== undefined) return { kind: "malformed", detail };
-  if (isAnswer(message) && state.tracker.progressOf(message.from) === undefined) {
+  if (isResponse(message) && state.tracker.progressOf(message.from) === undefined) {
     return { kind: "unknown-peer" };
   }
   if (message.kind === "propose") return stepProposal(state, message);
@@ -42,7 +42,7 @@ export function step(state: RaftState, message: Message): StepRefusal | undefine
 /** Raises this node's term to the message's where necessary. False when the message is done with. */
 function admitTerm(state: RaftState, message: TermedMessage): boolean {
   if (message.term < state.term) {
-    answerStale(state, message);
+    respondStale(state, message);
     return false;
   }
   if (message.term === state.term) return true;
@@ -70,7 +70,7 @@ function admitTerm(state: RaftState, message: TermedMessage): boolean {
 }
 
 /** The sender is behind. It is answered only where it could not find out otherwise. */
-function answerStale(state: RaftState, message: TermedMessage): void {
+function respondStale(state: RaftState, message: TermedMessage): void {
   const envelope = { from: state.id, to: message.from, term: state.term };
   const { checkQuorum, preVote } = state.options;
   switch (message.kind) {
@@ -112,14 +112,14 @@ function stepRole(state: RaftState, message: Message): void {
 function stepProposal(
   state: RaftState,
   { entries, from }: Message & { kind: "propose" },
-): StepRefusal | undefined {
+): StepRejection | undefined {
   // A leader that checks proposals before it accepts them must not get any past that check.
   if (!state.options.proposalForwarding) return { kind: "dropped", reason: "not-leader" };
   const outcome = propose(state, entries, from);
   return outcome.kind === "dropped" ? { kind: "dropped", reason: outcome.reason } : undefined;
 }
 
-function isAnswer(message: Message): boolean {
+function isResponse(message: Message): boolean {
   switch (message.kind) {
     case "append-response":
     case "vote-response":

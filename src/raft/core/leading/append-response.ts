@@ -48,7 +48,7 @@ function handleRejection(
   { from, index, hintIndex, hintTerm }: MessageOf<"append-response">,
 ): void {
   const hint = hintTerm > 0 ? state.log.findConflictByTerm(hintIndex, hintTerm).index : hintIndex;
-  if (!progress.refuse(index, hint)) return;
+  if (!progress.reject(index, hint)) return;
   if (progress.state === "replicate") progress.becomeProbe();
   sendAppend(state, from, true);
 }

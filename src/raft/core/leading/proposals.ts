@@ -39,23 +39,23 @@ function proposeAsLeader(state: RaftState, entries: readonly ProposedEntry[]): P
   if (state.transferee !== 0) return dropped("transferring");
   const firstIndex = state.log.lastIndex + 1;
   let pendingConfIndex = state.pendingConfIndex;
-  let refusedChange: string | undefined;
+  let rejectedChange: string | undefined;
   const accepted = entries.map((entry, offset): ProposedEntry => {
     if (entry.kind === "data") return entry;
-    const refusal = refuseChange(state, entry.data, pendingConfIndex);
-    if (refusal === undefined) {
+    const rejection = rejectChange(state, entry.data, pendingConfIndex);
+    if (rejection === undefined) {
       pendingConfIndex = firstIndex + offset;
       return entry;
     }
     // An empty entry keeps its place, or the entries proposed with it would move.
-    refusedChange = refusal;
+    rejectedChange = rejection;
     return { kind: "data", data: EMPTY_BYTES };
   });
   if (!appendAsLeader(state, accepted)) return dropped("uncommitted-limit");
   state.pendingConfIndex = pendingConfIndex;
   broadcastAppend(state);
   const lastIndex = firstIndex + entries.length - 1;
-  return { kind: "appended", term: state.term, firstIndex, lastIndex, refusedChange };
+  return { kind: "appended", term: state.term, firstIndex, lastIndex, rejectedChange };
 }
 
 /**
@@ -64,7 +64,7 @@ function proposeAsLeader(state: RaftState, entries: readonly ProposedEntry[]): P
  * cannot occur: a change takes effect only when it is applied, so only after this term's first entry, before
  * it in the log, is committed.
  */
-function refuseChange(state: RaftState, data: Uint8Array, pendingConfIndex: number): string | undefined {
+function rejectChange(state: RaftState, data: Uint8Array, pendingConfIndex: number): string | undefined {
   const change = decodeConfChange(data);
   if (change === undefined) return "the configuration change cannot be decoded";
   if (!state.options.validateConfChanges) return undefined;
@@ -77,7 +77,7 @@ function refuseChange(state: RaftState, data: Uint8Array, pendingConfIndex: numb
   if (!joint && leaves) return "there is no joint configuration to leave";
   // With no other change pending it will be applied to this very membership, where a refusal stops all nodes.
   const outcome = applyChange(state.tracker.membership, change);
-  return outcome.ok ? undefined : outcome.refusal;
+  return outcome.ok ? undefined : outcome.rejection;
 }
 
 function dropped(reason: DropReason): ProposalOutcome {
@@ -109,7 +109,7 @@ export type ProposalOutcome =
       readonly firstIndex: number;
       readonly lastIndex: number;
       /** Why a configuration change among the entries was replaced by an empty entry. */
-      readonly refusedChange: string | undefined;
+      readonly rejectedChange: string | undefined;
     }
   /** On its way to the leader; nothing reports whether it arrives. */
   | { readonly kind: "forwarded"; readonly leader: number }

@@ -28,13 +28,13 @@ export function handleReadRound(state: RaftState, from: number, round: number): 
   if (!leased && state.reads.waiting === 0) return;
   const confirmed = state.reads.quorumRound(state.tracker.membership);
   if (leased) state.lease.confirm(confirmed);
-  for (const { request, index } of state.reads.confirm(confirmed)) answerRead(state, request, index);
+  for (const { request, index } of state.reads.confirm(confirmed)) respondToRead(state, request, index);
 }
 
 function serveRead(state: RaftState, request: ReadRequest): void {
   const index = state.log.committed;
   if (state.tracker.isSoleVoter(state.id) || mayUseLease(state)) {
-    answerRead(state, request, index);
+    respondToRead(state, request, index);
   } else {
     state.reads.wait({ request, index, round: broadcastHeartbeat(state) });
   }
@@ -47,7 +47,7 @@ function mayUseLease(state: RaftState): boolean {
   return state.lease.holds(state.ticks, state.options.electionTicks);
 }
 
-function answerRead(state: RaftState, { from, context }: ReadRequest, index: number): void {
+function respondToRead(state: RaftState, { from, context }: ReadRequest, index: number): void {
   if (from === state.id) {
     state.readStates.push({ context, index });
   } else {

@@ -12,10 +12,10 @@ import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } fro
 export type CampaignKind = "pre-vote" | "vote" | "transfer";
 
 /** Why a node did not campaign. */
-export type CampaignRefusal = "already-leader" | "not-a-voter" | "changes-not-applied";
+export type CampaignRejection = "already-leader" | "not-a-voter" | "changes-not-applied";
 
 /** Starts an election if this node may lead. */
-export function tryCampaign(state: RaftState, kind: CampaignKind): CampaignRefusal | undefined {
+export function tryCampaign(state: RaftState, kind: CampaignKind): CampaignRejection | undefined {
   if (state.role === "leader") return "already-leader";
   if (!isPromotable(state)) return "not-a-voter";
   // An entry not yet applied may remove this node or change the quorums.

@@ -108,7 +108,7 @@ export class Progress {
    * The member refused an append that followed `rejected`; its log may agree up to `hint`. Moves `next` back
    * and returns whether another attempt makes sense; a stale refusal changes nothing.
    */
-  refuse(rejected: number, hint: number): boolean {
+  reject(rejected: number, hint: number): boolean {
     if (this.state === "replicate") {
       // Refusals can arrive late: an entry that is acknowledged already cannot have been refused.
       if (rejected <= this.match) return false;

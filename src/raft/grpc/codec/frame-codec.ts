@@ -19,7 +19,7 @@ import { decodeMessages } from "./decode-messages.ts";
 import { encodeMessages } from "./encode-message.ts";
 import { ReusedWriter } from "./reused-writer.ts";
 
-const { Frame, FrameReply } = coffer.cluster.v1;
+const { Frame, FrameReply: FrameResponse } = coffer.cluster.v1;
 
 /** Above the length of any node's texts. */
 const MAX_TEXT = 512;
@@ -52,8 +52,8 @@ export function encodeBatch({ messages, note }: PeerBatch): Uint8Array {
   return writer.encode({ note: noteProto(note), batch: encodeMessages(messages) });
 }
 
-export function encodeReply(hello: Greeting, facts: PeerDescription): Uint8Array {
-  return FrameReply.encode({ hello: helloProto(hello), facts: factsProto(facts) }).finish();
+export function encodeResponse(hello: Greeting, facts: PeerDescription): Uint8Array {
+  return FrameResponse.encode({ hello: helloProto(hello), facts: factsProto(facts) }).finish();
 }
 
 /** @throws FrameError */
@@ -78,8 +78,8 @@ export function decodeIntroduction(bytes: Uint8Array): Introduction | undefined 
 }
 
 /** @throws FrameError */
-export function decodeReply(bytes: Uint8Array): Pick<ReceivedFrame, "hello" | "facts"> {
-  const { hello, facts } = parsed(() => FrameReply.decode(bytes));
+export function decodeResponse(bytes: Uint8Array): Pick<ReceivedFrame, "hello" | "facts"> {
+  const { hello, facts } = parsed(() => FrameResponse.decode(bytes));
   return { hello: hello ? helloOf(hello) : undefined, facts: facts ? factsOf(facts) : undefined };
 }
 

@@ -52,11 +52,15 @@ export class Inbox {
       pulls.offer(message);
       return;
     }
-    const refusal = raw.step(message);
-    if (refusal?.kind === "malformed") {
-      observer.alarm({ kind: "malformed", peer: from, detail: refusal.detail });
-    } else if (refusal?.kind === "term-jump") {
-      observer.alarm({ kind: "term-jump", peer: from, detail: `from ${refusal.ownTerm} to ${refusal.term}` });
+    const rejection = raw.step(message);
+    if (rejection?.kind === "malformed") {
+      observer.alarm({ kind: "malformed", peer: from, detail: rejection.detail });
+    } else if (rejection?.kind === "term-jump") {
+      observer.alarm({
+        kind: "term-jump",
+        peer: from,
+        detail: `from ${rejection.ownTerm} to ${rejection.term}`,
+      });
     }
   }
 
@@ -69,7 +73,7 @@ export class Inbox {
 
   #measure({ from, round }: MessageOf<"heartbeat-response">, { nowMs, latenessMs }: Arrival): void {
     const { readiness } = this.#options;
-    const tookMs = readiness.roundTrips.answered(from, round, nowMs);
+    const tookMs = readiness.roundTrips.responded(from, round, nowMs);
     if (tookMs !== undefined) readiness.measuredRoundTrip(from, Math.max(0, tookMs - latenessMs), nowMs);
   }
 }

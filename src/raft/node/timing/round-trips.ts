@@ -16,7 +16,7 @@ export class RoundTrips {
   }
 
   /** @returns how long it took; undefined: nothing new is learned */
-  answered(peer: number, round: number, nowMs: number): number | undefined {
+  responded(peer: number, round: number, nowMs: number): number | undefined {
     const sent = this.#rounds[round % ROUNDS];
     if (sent?.round !== round) return undefined;
     if (sent.sentAtMs < (this.#measuredAtMs.get(peer) ?? Number.NEGATIVE_INFINITY)) return undefined;

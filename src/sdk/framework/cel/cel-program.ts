@@ -2,7 +2,7 @@
 // expressions, one after the other, and a last one that gives a message, a text that refuses, or false.
 import { setImmediate } from "node:timers/promises";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { timeSlices } from "../time-slices.ts";
 import type { CelEnvironment, Message } from "./evaluator.ts";
@@ -34,23 +34,23 @@ const NAME = /^[A-Za-z_]\w*$/;
 
 /** @throws VaultError invalid_request, naming the part that is wrong */
 export async function checkedProgram(given: JsonObject | undefined): Promise<CelProgram> {
-  if (given === undefined) refuse("missing required field 'cel_program'");
+  if (given === undefined) throwInvalidRequest("missing required field 'cel_program'");
   const { variables = [], expression } = given;
   if (typeof expression !== "string" || expression.trim() === "")
-    refuse("cel_program.expression cannot be empty");
+    throwInvalidRequest("cel_program.expression cannot be empty");
   const program = { variables: variablesOf(variables ?? []), expression };
   const length = partsOf(program).reduce((sum, part) => sum + part.expression.length, 0);
-  if (length > MAX_CHARACTERS) refuse(`cel_program is longer than ${MAX_CHARACTERS} characters`);
+  if (length > MAX_CHARACTERS) throwInvalidRequest(`cel_program is longer than ${MAX_CHARACTERS} characters`);
   const { faultInSyntax } = await loadEvaluator();
   const pause = timeSlices();
   for (const { place, expression: text } of partsOf(program)) {
     if ((text.match(TOKEN)?.length ?? 0) > MAX_TOKENS)
-      refuse(
+      throwInvalidRequest(
         `cel_program: ${place} exceeds the limit of ${MAX_TOKENS} tokens: move parts of it to variables`,
       );
     await pause();
     const fault = faultInSyntax(text);
-    if (fault !== undefined) refuse(`invalid CEL syntax in ${place}: ${fault}`);
+    if (fault !== undefined) throwInvalidRequest(`invalid CEL syntax in ${place}: ${fault}`);
   }
   return program;
 }
@@ -63,11 +63,14 @@ async function loadEvaluator() {
 }
 
 function variablesOf(given: unknown): CelProgram["variables"] {
-  if (!Array.isArray(given)) refuse("cel_program.variables must be a list of {name, expression}");
+  if (!Array.isArray(given))
+    throwInvalidRequest("cel_program.variables must be a list of {name, expression}");
   return given.map((one: unknown, at) => {
     const { name, expression } = (one ?? {}) as Record<string, unknown>;
     if (typeof name !== "string" || !NAME.test(name) || typeof expression !== "string")
-      refuse(`cel_program.variables[${at}] must have a name of letters, digits and _, and an expression`);
+      throwInvalidRequest(
+        `cel_program.variables[${at}] must have a name of letters, digits and _, and an expression`,
+      );
     return { name, expression };
   });
 }
@@ -87,7 +90,7 @@ function partsOf({ variables, expression }: CelProgram): Part[] {
 }
 
 /** A program's answer: the message it made, or why it refuses ("" without a reason). */
-export type CelVerdict = { readonly message: Message } | { readonly refusal: string };
+export type CelVerdict = { readonly message: Message } | { readonly rejection: string };
 
 /** @throws VaultError invalid_request when an expression fails */
 export async function runProgram(program: CelProgram, surroundings: CelEnvironment): Promise<CelVerdict> {
@@ -98,13 +101,15 @@ export async function runProgram(program: CelProgram, surroundings: CelEnvironme
   for (const { place, name, expression } of partsOf(program)) {
     await pause();
     const outcome = await evaluator.evaluate(expression, pause);
-    if ("fault" in outcome) refuse(`cel_program: ${place}: ${outcome.fault}`);
+    if ("fault" in outcome) throwInvalidRequest(`cel_program: ${place}: ${outcome.fault}`);
     if (name !== undefined) evaluator.define(name, outcome.value);
     result = outcome.value;
   }
-  if (typeof result === "string") return { refusal: result };
-  if (result === false) return { refusal: "" };
+  if (typeof result === "string") return { rejection: result };
+  if (result === false) return { rejection: "" };
   return {
-    message: evaluator.messageOf(result) ?? refuse("cel_program returned neither a message nor a rejection"),
+    message:
+      evaluator.messageOf(result) ??
+      throwInvalidRequest("cel_program returned neither a message nor a rejection"),
   };
 }

@@ -2,14 +2,14 @@
 // automatically, and then only Coffer knows it.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { nextRotationMs, type RotationSchedule } from "../rotation-schedule.ts";
 import { changeBindPassword, type PasswordSchema } from "./password.ts";
 import type { DirectorySettings } from "./settings.ts";
@@ -19,7 +19,7 @@ const BIND = "bind";
 export const DIRECTORY = "directory";
 
 export interface DirectoryMount {
-  readonly outside: Outside;
+  readonly egress: Egress;
   readonly makePassword: MountContext["makePassword"];
 }
 
@@ -29,24 +29,25 @@ export interface DirectoryConfig {
   readonly rotation: RotationSchedule;
 }
 
-export type ReadConfig = (settings: ReadView) => DirectoryConfig | undefined;
+export type ReadConfig = (cachedStorage: ReadStorageView) => DirectoryConfig | undefined;
 
 export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig): CredentialKind<M> {
   return {
     name: BIND,
     isOwnLogin: true,
     describedAt: () => ["config"],
-    async apply({ outside }, _name, { next, current, previous }, act) {
-      const { directory } = readConfig(act.settings) ?? {};
-      if (!next || !directory) throw new RefusedAct("refused", "the directory is no longer configured");
+    async apply({ egress }, _name, { next, current, previous }, externalCall) {
+      const { directory } = readConfig(externalCall.cachedStorage) ?? {};
+      if (!next || !directory)
+        throw new RejectedCallError("refused", "the directory is no longer configured");
       const passwords = valuesOf({ next, current, previous }, directory);
-      const change = { passwords, next: textOf(next), timeMs: act.remainingMs() };
-      await orRefused(changeBindPassword(outside, directory, change));
+      const change = { passwords, next: textOf(next), timeMs: externalCall.remainingMs() };
+      await orRejected(changeBindPassword(egress, directory, change));
     },
-    makeNext: ({ makePassword }, _name, { settings }) =>
-      Secret.ofText(makePassword(readConfig(settings)?.directory.password_policy ?? "")),
-    nextChange(_mount, _name, { settings, changedAtWallMs, wallMs }) {
-      const { rotation, directory } = readConfig(settings) ?? {};
+    makeNext: ({ makePassword }, _name, { cachedStorage }) =>
+      Secret.ofText(makePassword(readConfig(cachedStorage)?.directory.password_policy ?? "")),
+    nextChange(_mount, _name, { cachedStorage, changedAtWallMs, wallMs }) {
+      const { rotation, directory } = readConfig(cachedStorage) ?? {};
       if (!rotation || directory?.disable_automated_rotation) return undefined;
       return nextRotationMs(rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
     },
@@ -54,12 +55,12 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
 }
 
 /** What the directory refuses has changed nothing. */
-export async function orRefused<T>(work: Promise<T>): Promise<T> {
+export async function orRejected<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
-    if (!(error instanceof OutsideError) || error.failure !== "refused") throw error;
-    throw new RefusedAct("refused", error.message, { cause: error });
+    if (!(error instanceof EgressError) || error.failure !== "refused") throw error;
+    throw new RejectedCallError("refused", error.message, { cause: error });
   }
 }
 
@@ -77,9 +78,9 @@ export function rotateBindPath<M extends DirectoryMount>(
       update: changesCredential<M, None>(
         credential,
         {
-          prepare({ makePassword }, { settings }: WriteCall<None>) {
-            const directory = readConfig(settings)?.directory;
-            if (!directory?.binddn || !directory.bindpass) refuse(missing);
+          prepare({ makePassword }, { cachedStorage }: WriteCall<None>) {
+            const directory = readConfig(cachedStorage)?.directory;
+            if (!directory?.binddn || !directory.bindpass) throwInvalidRequest(missing);
             const next = Secret.ofText(makePassword(directory.password_policy));
             return { name: BIND, connection: DIRECTORY, next };
           },

@@ -1,6 +1,6 @@
 // Changes of passwords, in the way of the directory.
 import { utf8 } from "#lib/base/bytes.ts";
-import { type Directory, type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { nameOfPrincipal, withSomeServer } from "./server.ts";
 import { DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
 
@@ -18,17 +18,16 @@ export interface PasswordSchema {
   readonly isPhrase?: boolean;
 }
 
-/** Of `binddn` itself. @throws OutsideError, "refused" when the directory says no: nothing has changed */
+/** Of `binddn` itself. @throws EgressError, "refused" when the directory says no: nothing has changed */
 export function changeBindPassword(
-  outside: Outside,
+  egress: Egress,
   config: DirectorySettings & PasswordSchema,
   { passwords, next, timeMs }: PasswordChange,
 ): Promise<void> {
   const settings = withinTime({ ...config, url: config.rotation_url || config.url }, timeMs);
-  return withSomeServer(outside, settings, async (directory) => {
+  return withSomeServer(egress, settings, async (directory) => {
     const inForce = await firstAccepted(directory, config.binddn, passwords);
-    if (inForce === undefined)
-      throw new OutsideError("refused", "the directory rejected binddn and bindpass");
+    if (inForce === undefined) throw new EgressError("refused", "the directory rejected binddn and bindpass");
     if (inForce === next) return;
     await setPassword(directory, await nameOfAccount(directory, config), next, config);
   });
@@ -41,7 +40,7 @@ export function withinTime<S extends DirectorySettings>(config: S, timeMs: numbe
   return { ...config, request_timeout: seconds };
 }
 
-/** @throws OutsideError, "refused" when the directory says no and nothing has changed */
+/** @throws EgressError, "refused" when the directory says no and nothing has changed */
 export async function setPassword(
   directory: Directory,
   name: string,
@@ -60,7 +59,7 @@ export async function setPassword(
     replaced("racfAttributes", "noexpired"),
   ];
   const outcome = await directory.change({ kind: "modify", name, steps });
-  if (outcome !== "done") throw new OutsideError("refused", `the directory has no entry ${name}`);
+  if (outcome !== "done") throw new EgressError("refused", `the directory has no entry ${name}`);
 }
 
 /** Binds with it. */
@@ -79,7 +78,7 @@ async function nameOfAccount(directory: Directory, config: DirectorySettings): P
   if (binddn.includes("=")) return binddn;
   const found = await nameOfPrincipal(directory, config, binddn);
   if (found !== "") return found;
-  throw new OutsideError(
+  throw new EgressError(
     "refused",
     `binddn is not a distinguished name, and no entry under ${userdn} matches it`,
   );

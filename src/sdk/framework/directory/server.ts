@@ -1,6 +1,6 @@
 // Connections to the servers of a directory, and the login as its account `binddn`.
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
-import { type Directory, type DirectoryServer, type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type Directory, type DirectoryServer, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { fillFilter } from "./names.ts";
 import { addressesOf, DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
 
@@ -11,22 +11,22 @@ export interface SearchedDirectory extends DirectorySettings {
   readonly bindPasswords: readonly string[];
 }
 
-/** Works with the first server that can be reached. @throws OutsideError */
+/** Works with the first server that can be reached. @throws EgressError */
 export async function withSomeServer<T>(
-  outside: Outside,
+  egress: Egress,
   config: DirectorySettings,
   work: (directory: Directory) => Promise<T>,
 ): Promise<T> {
   const failures: string[] = [];
   for (const url of addressesOf(config)) {
     try {
-      return await outside.withDirectory(serverOf(url, config), work);
+      return await egress.withDirectory(serverOf(url, config), work);
     } catch (error) {
-      if (!(error instanceof OutsideError) || error.failure !== "unreachable") throw error;
+      if (!(error instanceof EgressError) || error.failure !== "unreachable") throw error;
       failures.push(error.message);
     }
   }
-  throw new OutsideError("unreachable", failures.join("; "));
+  throw new EgressError("unreachable", failures.join("; "));
 }
 
 function serverOf(url: string, config: DirectorySettings): DirectoryServer {
@@ -56,19 +56,19 @@ export async function bindAccount(
 ): Promise<void> {
   for (const password of bindPasswords) {
     const isIn = await directory.bind(binddn, password).catch((error: unknown) => {
-      throw isRefusal(error) ? unusableAccount(error.message) : error;
+      throw isRejection(error) ? unusableAccount(error.message) : error;
     });
     if (isIn) return;
   }
   throw unusableAccount("wrong name or password");
 }
 
-function unusableAccount(reason: string): OutsideError {
-  return new OutsideError("unusable answer", `the directory rejected binddn and bindpass: ${reason}`);
+function unusableAccount(reason: string): EgressError {
+  return new EgressError("unusable answer", `the directory rejected binddn and bindpass: ${reason}`);
 }
 
-function isRefusal(error: unknown): error is OutsideError {
-  return error instanceof OutsideError && error.failure === "refused";
+function isRejection(error: unknown): error is EgressError {
+  return error instanceof EgressError && error.failure === "refused";
 }
 
 export async function nameOfPrincipal(

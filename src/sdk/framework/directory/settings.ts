@@ -1,7 +1,7 @@
 // The settings of a directory (LDAP), which the login method and the secrets engine share: where it is, as
 // whom it is asked, and how people are found in it.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
@@ -114,17 +114,18 @@ function serversOf(directory: DirectorySettings): string[] {
 
 function requireUsable(config: DirectorySettings, schemas: readonly string[]): void {
   if (addressesOf(config).length === 0 || !addressesOf(config).every(isAddress)) {
-    refuse("url: expected comma-separated addresses like ldaps://ldap.example.com");
+    throwInvalidRequest("url: expected comma-separated addresses like ldaps://ldap.example.com");
   }
   if (!isFilterTemplate(config.userfilter, ["UserAttr", "Username"]))
-    refuse("invalid userfilter: only {{.UserAttr}} and {{.Username}} are filled in");
+    throwInvalidRequest("invalid userfilter: only {{.UserAttr}} and {{.Username}} are filled in");
   if (!isFilterTemplate(config.groupfilter, ["UserDN", "Username"]))
-    refuse("invalid groupfilter: only {{.UserDN}} and {{.Username}} are filled in");
+    throwInvalidRequest("invalid groupfilter: only {{.UserDN}} and {{.Username}} are filled in");
   if (!ALIAS_RULES.includes(config.dereference_aliases))
-    refuse(`invalid dereference_aliases: expected ${ALIAS_RULES.join(", ")}`);
-  if (!schemas.includes(config.schema)) refuse(`invalid schema: expected ${schemas.join(" or ")}`);
+    throwInvalidRequest(`invalid dereference_aliases: expected ${ALIAS_RULES.join(", ")}`);
+  if (!schemas.includes(config.schema))
+    throwInvalidRequest(`invalid schema: expected ${schemas.join(" or ")}`);
   if (config.rotation_url !== "" && !isAddress(config.rotation_url)) {
-    refuse("rotation_url: expected an address like ldaps://ldap.example.com");
+    throwInvalidRequest("rotation_url: expected an address like ldaps://ldap.example.com");
   }
   requireTls(config);
 }
@@ -134,17 +135,20 @@ function requireTls(config: DirectorySettings): void {
   // A lower minimum comes along from older servers. The connection then uses TLS 1.2 at least.
   const minimums = ["tls10", "tls11", "tls12", "tls13"];
   if (!minimums.includes(config.tls_min_version))
-    refuse(`invalid 'tls_min_version': expected "tls12" or "tls13"`);
+    throwInvalidRequest(`invalid 'tls_min_version': expected "tls12" or "tls13"`);
   if (!["tls12", "tls13"].includes(config.tls_max_version))
-    refuse(`invalid 'tls_max_version': expected "tls12" or "tls13", since older versions are not secure`);
+    throwInvalidRequest(
+      `invalid 'tls_max_version': expected "tls12" or "tls13", since older versions are not secure`,
+    );
   if (config.tls_max_version < config.tls_min_version)
-    refuse("'tls_max_version' must be greater than or equal to 'tls_min_version'");
+    throwInvalidRequest("'tls_max_version' must be greater than or equal to 'tls_min_version'");
   if (certificate !== "" && !holdsCertificates(certificate))
-    refuse("failed to parse server tls cert: expected PEM");
-  if ((own === "") !== (key === "")) refuse("both client_tls_cert and client_tls_key must be set");
+    throwInvalidRequest("failed to parse server tls cert: expected PEM");
+  if ((own === "") !== (key === ""))
+    throwInvalidRequest("both client_tls_cert and client_tls_key must be set");
   if (own === "") return;
   const found = inspectCertificatePair({ certificatePem: own, keyPem: key, passphrase: undefined });
-  if (typeof found === "string") refuse(`failed to parse client X509 key pair: ${found}`);
+  if (typeof found === "string") throwInvalidRequest(`failed to parse client X509 key pair: ${found}`);
 }
 
 function isAddress(address: string): boolean {

@@ -14,9 +14,9 @@ import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { JsonScanner } from "#lib/base/json/scan-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { type PublicKey, readPublicKeys } from "#lib/crypto/public-key.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 
 const MAX_AGE_MS = 300_000;
 /** After a provider has not answered. */
@@ -40,14 +40,14 @@ interface Kept {
 }
 
 export class KeySet {
-  readonly #outside: Outside;
+  readonly #egress: Egress;
   readonly #logger: Logger;
   #kept: Kept | undefined;
   /** All who need the keys now wait for the same answer. */
   #fetching: { readonly place: string; readonly kept: Promise<Kept> } | undefined;
 
-  constructor(outside: Outside, logger: Logger) {
-    this.#outside = outside;
+  constructor(egress: Egress, logger: Logger) {
+    this.#egress = egress;
     this.#logger = logger;
   }
 
@@ -111,7 +111,7 @@ export class KeySet {
 
   async #ask({ url, caPem, namedBy }: KeySetPlace, place: string): Promise<Kept> {
     try {
-      const { status, text } = await this.#outside.request({ method: "GET", url, caPem, namedBy });
+      const { status, text } = await this.#egress.request({ method: "GET", url, caPem, namedBy });
       if (status !== 200) throw new Error(`the JWKS server responded with ${status}`);
       const published = JSON.parse(text, withoutEmptyMembers) as JSONWebKeySet;
       const all = createLocalJWKSet(published).jwks().keys.map(asSigningKey);
@@ -184,7 +184,10 @@ const MAX_TOKEN_LENGTH = 256 * 1024;
 export function parsePublicKeys(field: string, pems: readonly string[]): PublicKey[] {
   return pems.flatMap((pem, at) => {
     const keys = readPublicKeys(pem);
-    return keys ?? refuse(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`);
+    return (
+      keys ??
+      throwInvalidRequest(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`)
+    );
   });
 }
 

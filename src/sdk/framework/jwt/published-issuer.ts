@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { claimsOf, KeySet } from "./key-set.ts";
 
 const MAX_AGE_MS = 600_000;
@@ -17,15 +17,15 @@ interface Published {
 }
 
 export class PublishedIssuer {
-  readonly #outside: Outside;
+  readonly #egress: Egress;
   readonly #logger: Logger;
   readonly #keys: KeySet;
   #published: Published | undefined;
 
-  constructor(outside: Outside, logger: Logger) {
-    this.#outside = outside;
+  constructor(egress: Egress, logger: Logger) {
+    this.#egress = egress;
     this.#logger = logger;
-    this.#keys = new KeySet(outside, logger);
+    this.#keys = new KeySet(egress, logger);
   }
 
   /**
@@ -44,7 +44,7 @@ export class PublishedIssuer {
     const known = this.#published?.url === url ? this.#published : undefined;
     if (known && performance.now() - known.readAtMs < MAX_AGE_MS) return known;
     try {
-      const { status, text } = await this.#outside.request({ method: "GET", url });
+      const { status, text } = await this.#egress.request({ method: "GET", url });
       const { issuer, jwks_uri: keysUrl } = status === 200 ? JSON.parse(text) : {};
       if (typeof issuer !== "string" || typeof keysUrl !== "string" || !URL.canParse(keysUrl))
         throw new Error(`the response has status ${status} and names no issuer with keys`);

@@ -2,7 +2,7 @@
 // happen to keep the rules would do the same, but takes for ever when a policy demands what is rare.
 import { assert } from "#lib/base/assert.ts";
 import type { Random } from "#lib/base/random.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CharsetRule, PasswordPolicy } from "./password-policy.ts";
 
 /** Characters that the same rules count. */
@@ -53,7 +53,7 @@ export class PasswordMaker {
   constructor({ length, rules }: PasswordPolicy) {
     const demanding = rules.filter(({ minimum }) => minimum > 0);
     const groups = groupsOf(rules, demanding);
-    if (groups.length > MAX_GROUPS) refuseOverlap();
+    if (groups.length > MAX_GROUPS) rejectOverlap();
     this.#groups = groups;
     this.#lastGroups = demanding.map((_, rule) =>
       groups.findLastIndex((group) => group.rules.includes(rule)),
@@ -66,7 +66,7 @@ export class PasswordMaker {
       length,
     };
     if (this.#waysOf(this.#whole) > 0n) return;
-    refuse("unable to construct test password from provided policy: are the rules impossible?");
+    throwInvalidRequest("unable to construct test password from provided policy: are the rules impossible?");
   }
 
   make(random: Random): string {
@@ -101,7 +101,7 @@ export class PasswordMaker {
     if (known !== undefined) return known;
     let sum = 0n;
     for (const { ways } of this.#choices(rest)) sum += ways;
-    if (++this.#rests > MAX_RESTS) refuseOverlap();
+    if (++this.#rests > MAX_RESTS) rejectOverlap();
     state.ways.set(length, sum);
     return sum;
   }
@@ -141,8 +141,8 @@ export class PasswordMaker {
   }
 }
 
-function refuseOverlap(): never {
-  refuse("invalid password policy: too many rules with the same characters");
+function rejectOverlap(): never {
+  throwInvalidRequest("invalid password policy: too many rules with the same characters");
 }
 
 /** @param demanding the rules that have a minimum */

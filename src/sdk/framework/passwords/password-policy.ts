@@ -2,7 +2,7 @@
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 const MIN_LENGTH = 4;
 const MAX_LENGTH = 100;
@@ -35,7 +35,7 @@ export const DEFAULT_PASSWORD_POLICY: PasswordPolicy = {
 
 /** @param text HCL or JSON. @throws VaultError invalid_request, also for rules that mean nothing */
 export function newPasswordPolicy(text: string): PasswordPolicy {
-  return checked(readPolicy(text, refuseMeaningless));
+  return checked(readPolicy(text, rejectMeaningless));
 }
 
 /** A stored policy. Those of earlier releases may hold keys that nobody knows. */
@@ -48,10 +48,10 @@ function checked(policy: PasswordPolicy): PasswordPolicy {
   if (faults.length > 0) {
     const count = faults.length === 1 ? "1 error" : `${faults.length} errors`;
     // The form in which Go programs join errors: clients search it for the words.
-    refuseText(`${count} occurred:\n${faults.map((fault) => `\t* ${fault}\n`).join("")}\n`);
+    rejectText(`${count} occurred:\n${faults.map((fault) => `\t* ${fault}\n`).join("")}\n`);
   }
   if (policy.length < MIN_LENGTH || policy.length > MAX_LENGTH)
-    refuse(`passwords must be between ${MIN_LENGTH} and ${MAX_LENGTH} characters`);
+    throwInvalidRequest(`passwords must be between ${MIN_LENGTH} and ${MAX_LENGTH} characters`);
   return policy;
 }
 
@@ -67,25 +67,25 @@ function readPolicy(text: string, inspect: Inspect): PasswordPolicy {
     return policy;
   } catch (error) {
     if (!(error instanceof HclError)) throw error;
-    refuseText(`unable to decode: ${error.message}`);
+    rejectText(`unable to decode: ${error.message}`);
   }
 }
 
 /** A misspelt `min-chars` would be no rule at all. */
-function refuseMeaningless(reader: HclReader): void {
+function rejectMeaningless(reader: HclReader): void {
   const [unknown] = reader.unread();
   if (unknown) {
     const { name, position } = unknown.keys[0];
-    refuseText(`line ${position.line}: unknown key ${JSON.stringify(name.slice(0, 50))}`);
+    rejectText(`line ${position.line}: unknown key ${JSON.stringify(name.slice(0, 50))}`);
   }
-  if ((reader.integer("min-chars") ?? 0) < 0) refuseText("min-chars must not be negative");
+  if ((reader.integer("min-chars") ?? 0) < 0) rejectText("min-chars must not be negative");
 }
 
 function readRule({ labels, object }: HclBlock, inspect: Inspect): CharsetRule {
   const [type = ""] = labels;
   if (type !== "charset") {
     const shown = type.slice(0, 50);
-    refuseText(`unable to parse rules: unable to parse rule ${shown}: unrecognized rule type ${shown}`);
+    rejectText(`unable to parse rules: unable to parse rule ${shown}: unrecognized rule type ${shown}`);
   }
   const reader = new HclReader(object);
   const characters = [...new Set(reader.text("charset") ?? "")];
@@ -107,6 +107,6 @@ function faultsOf({ length, rules }: PasswordPolicy): string[] {
   return faults;
 }
 
-function refuseText(reason: string): never {
-  refuse(`invalid password policy: ${reason}`);
+function rejectText(reason: string): never {
+  throwInvalidRequest(`invalid password policy: ${reason}`);
 }

@@ -3,16 +3,16 @@ import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Fields } from "../fields/field.ts";
 import type { OperationDeclaration, WriteCall } from "../path.ts";
-import type { Reply } from "../reply.ts";
-import type { ReadView } from "../view.ts";
-import type { Act } from "./act.ts";
+import type { Response } from "../response.ts";
+import type { ReadStorageView } from "../storage-view.ts";
 import type { Credential } from "./credentials.ts";
+import type { ExternalCall } from "./external-call.ts";
 import type { CredentialChange } from "./intent.ts";
 
 /** The mount's data, for decisions about a credential. */
 export interface CredentialViews {
-  readonly storage: ReadView;
-  readonly settings: ReadView;
+  readonly storage: ReadStorageView;
+  readonly cachedStorage: ReadStorageView;
   /** The clock on the wall. */
   readonly wallMs: number;
 }
@@ -35,7 +35,7 @@ export interface CredentialKind<E> {
   readonly isLeased?: true;
   /**
    * Makes `credential.next` the password. It runs again with the same value until it has succeeded once, so
-   * it must not matter whether that is the password already. @throws RefusedAct
+   * it must not matter whether that is the password already. @throws RejectedCallError
    * @returns the value in force, where the server makes it, as clouds do with access keys: then
    * `credential.next` only says what is wanted
    */
@@ -43,7 +43,7 @@ export interface CredentialKind<E> {
     engine: E,
     name: string,
     credential: Credential,
-    act: Act,
+    externalCall: ExternalCall,
   ): Promise<Secret | undefined> | Promise<void>;
   /** Paths in the mount that describe it. The rotation overview shows it to callers who may read one. */
   describedAt?(name: string): readonly string[];
@@ -76,7 +76,7 @@ export interface CredentialSteps<E, F extends Fields> {
    */
   prepare(engine: E, call: WriteCall<F>): MaybePromise<CredentialChange | undefined>;
   /** The answer, once the new value is in force. May run again. Absent: 204. */
-  settle?(engine: E, call: WriteCall<F>): MaybePromise<Reply | undefined>;
+  commitOutcome?(engine: E, call: WriteCall<F>): MaybePromise<Response | undefined>;
   /** Takes back the writes of `prepare`, when the new value has surely not come into force. */
   undo?(engine: E, call: WriteCall<F>): MaybePromise<void>;
 }
@@ -90,18 +90,19 @@ export function changesCredential<E, F extends Fields>(
   return {
     ...options,
     writes: true,
-    isOutside: true,
+    isExternal: true,
     async run(engine, call) {
       const change = await steps.prepare(engine, call);
       if (!change) return undefined;
       return {
         intent: { kind: "credential", credential: kind.name, change },
-        async act(open, act) {
-          const credential = act.credentials.find(kind.name, change.name);
+        async execute(open, externalCall) {
+          const credential = externalCall.credentials.find(kind.name, change.name);
           // Absent: somebody has deleted it, or brought the change to its end.
-          return credential?.next && (await kind.apply(open as E, change.name, credential, act));
+          return credential?.next && (await kind.apply(open as E, change.name, credential, externalCall));
         },
-        settle: (open, _made, settled) => steps.settle?.(open as E, settled as unknown as WriteCall<F>),
+        commitOutcome: (open, _made, settled) =>
+          steps.commitOutcome?.(open as E, settled as unknown as WriteCall<F>),
         undo: (open, undone) => steps.undo?.(open as E, undone as unknown as WriteCall<F>),
       };
     },

@@ -43,7 +43,7 @@ export interface Credentials extends ReadCredentials {
    */
   release(kind: string, name: string): string | undefined;
   /** Leases that this server has refused to revoke are tried again at once: its settings have changed. */
-  retryRefused(connection: string): void;
+  retryRejected(connection: string): void;
 }
 
 /** The values with which an engine logs in, in this order: each after the server refused those before. */

@@ -3,17 +3,17 @@
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Fields } from "../fields/field.ts";
 import type { OperationDeclaration, WriteCall } from "../path.ts";
-import type { Reply } from "../reply.ts";
-import type { Act } from "./act.ts";
-import { defineOutsideSecret, type ExtendedSecret, type OutsideSecret } from "./leased-secret.ts";
+import type { Response } from "../response.ts";
+import type { ExternalCall } from "./external-call.ts";
+import { defineExternalSecret, type ExtendedSecret, type ExternalSecret } from "./leased-secret.ts";
 
 export interface DelegatedSteps<E, F extends Fields, M> {
   /** Sent once. @throws VaultError for what the program refuses */
-  ask(engine: E, call: WriteCall<F>, act: Act): Promise<M>;
+  ask(engine: E, call: WriteCall<F>, externalCall: ExternalCall): Promise<M>;
   /** Writes what follows from the answer. May run again. */
-  settle(engine: E, answered: M, call: WriteCall<F>): MaybePromise<Reply | undefined>;
+  commitOutcome(engine: E, received: M, call: WriteCall<F>): MaybePromise<Response | undefined>;
   /** The outcome cannot be committed: what the program has made for the request ends. */
-  withdraw(engine: E, answered: M, act: Act): Promise<void>;
+  withdraw(engine: E, received: M, externalCall: ExternalCall): Promise<void>;
 }
 
 export function delegates<E, F extends Fields, M>(
@@ -23,26 +23,27 @@ export function delegates<E, F extends Fields, M>(
   return {
     ...options,
     writes: true,
-    isOutside: true,
+    isExternal: true,
     run: (_engine, call) => ({
       intent: { kind: "delegated" },
-      act: (open, act) => steps.ask(open as E, call, act),
-      settle: (open, made, settled) => steps.settle(open as E, made as M, settled as unknown as WriteCall<F>),
-      withdraw: (open, made, act) => steps.withdraw(open as E, made as M, act),
+      execute: (open, externalCall) => steps.ask(open as E, call, externalCall),
+      commitOutcome: (open, made, settled) =>
+        steps.commitOutcome(open as E, made as M, settled as unknown as WriteCall<F>),
+      withdraw: (open, made, externalCall) => steps.withdraw(open as E, made as M, externalCall),
     }),
   };
 }
 
 /** The kind of the secrets that such a program makes: it alone knows what they are. */
 export function defineDelegatedSecret<E>(
-  secret: Pick<OutsideSecret<E>, "name" | "revoke"> & {
+  secret: Pick<ExternalSecret<E>, "name" | "revoke"> & {
     extend(
       engine: E,
-      ...of: Parameters<NonNullable<OutsideSecret<E>["extend"]>> extends [E, ...infer R] ? R : never
+      ...of: Parameters<NonNullable<ExternalSecret<E>["extend"]>> extends [E, ...infer R] ? R : never
     ): Promise<ExtendedSecret>;
   },
-): OutsideSecret<E> {
-  return defineOutsideSecret<E>()({
+): ExternalSecret<E> {
+  return defineExternalSecret<E>()({
     ...secret,
     create: () => Promise.reject(new TypeError(`${secret.name} is made with an answer`)),
     exists: () => Promise.resolve("unknown"),

@@ -4,10 +4,10 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Fields } from "../fields/field.ts";
 import type { OperationDeclaration, WriteCall } from "../path.ts";
-import type { Reply } from "../reply.ts";
-import type { MountViews, ReadView } from "../view.ts";
-import type { Act } from "./act.ts";
+import type { Response } from "../response.ts";
+import type { MountViews, ReadStorageView } from "../storage-view.ts";
 import type { Credentials } from "./credentials.ts";
+import type { ExternalCall } from "./external-call.ts";
 import type { NewAccount, Validity } from "./intent.ts";
 
 /** How long a secret may live. 0: as its mount says. */
@@ -25,7 +25,7 @@ export interface RevocationViews extends MountViews {
 export interface StoredSecret<E> {
   /** Stored with each lease. */
   readonly name: string;
-  readonly isOutside: false;
+  readonly isExternal: false;
   /** Idempotent. Also called for leases that have ended by time. */
   revoke(engine: E, internal: JsonObject, views: RevocationViews): MaybePromise<void>;
   /** Absent: nothing is to be done when a lease is renewed. */
@@ -44,12 +44,12 @@ export const KNOWN_AFTER_MS = 90_000;
 /** For accounts that have lost their leases, as after the restore of an older snapshot. */
 export interface AccountListing<E> {
   /** The servers of the mount. */
-  connections(settings: ReadView): MaybePromise<readonly string[]>;
+  connections(cachedStorage: ReadStorageView): MaybePromise<readonly string[]>;
   /**
    * Of accounts that this engine has made, as their form or a mark says. Leases know them by the same names.
    * `undefined`: this server does not list them
    */
-  names(engine: E, connection: string, act: Act): Promise<readonly string[] | undefined>;
+  names(engine: E, connection: string, externalCall: ExternalCall): Promise<readonly string[] | undefined>;
 }
 
 /**
@@ -57,28 +57,28 @@ export interface AccountListing<E> {
  *
  * `I` is stored with the lease. `P` is for `create` only, such as the new password. `M` is what that made.
  */
-export interface OutsideSecret<E, I extends JsonObject = JsonObject, P = unknown, M = unknown> {
+export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknown, M = unknown> {
   readonly name: string;
-  readonly isOutside: true;
+  readonly isExternal: true;
   /** The terms that a renewal follows, such as those that its role has now. Absent: those of its creation. */
-  terms?(engine: E, internal: I, settings: ReadView): LeaseTerms | undefined;
-  /** Called once for each lease. @throws RefusedAct */
-  create(engine: E, wanted: { internal: I; plan: P } & Validity, act: Act): Promise<M>;
+  terms?(engine: E, internal: I, cachedStorage: ReadStorageView): LeaseTerms | undefined;
+  /** Called once for each lease. @throws RejectedCallError */
+  create(engine: E, wanted: { internal: I; plan: P } & Validity, externalCall: ExternalCall): Promise<M>;
   /**
    * Asked before a revocation that is not the first, when a creation may have failed, and to compare leases
    * with accounts. "unknown": nobody can be asked, so it counts as there.
    */
-  exists(engine: E, internal: I, act: Act): Promise<boolean | "unknown">;
+  exists(engine: E, internal: I, externalCall: ExternalCall): Promise<boolean | "unknown">;
   /** Absent: the server does not list such accounts, or nothing tells them from others. */
   readonly listing?: AccountListing<E>;
-  /** @throws RefusedAct. @returns "absent" if the server has no such account: a new one may appear later */
-  revoke(engine: E, internal: I, act: Act): Promise<void> | Promise<"absent" | undefined>;
+  /** @throws RejectedCallError. @returns "absent" if the server has no such account: a new one may appear later */
+  revoke(engine: E, internal: I, externalCall: ExternalCall): Promise<void> | Promise<"absent" | undefined>;
   /** How long some servers may not know a new account that others have. Default: `KNOWN_AFTER_MS` */
   readonly knownAfterMs?: number;
-  /** Extends what the other server knows of the end. Absent: it knows nothing. @throws RefusedAct */
-  renew?(engine: E, internal: I, validity: Validity, act: Act): Promise<void>;
-  /** In place of `renew` and `terms`, where the other program decides on the lifetime. @throws RefusedAct */
-  extend?(engine: E, internal: I, wanted: Extension, act: Act): Promise<ExtendedSecret>;
+  /** Extends what the other server knows of the end. Absent: it knows nothing. @throws RejectedCallError */
+  renew?(engine: E, internal: I, validity: Validity, externalCall: ExternalCall): Promise<void>;
+  /** In place of `renew` and `terms`, where the other program decides on the lifetime. @throws RejectedCallError */
+  extend?(engine: E, internal: I, wanted: Extension, externalCall: ExternalCall): Promise<ExtendedSecret>;
 }
 
 /** What a client asks for. */
@@ -90,17 +90,17 @@ export interface Extension {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: an engine has secrets with different contents
-export type SecretKind<E> = StoredSecret<E> | OutsideSecret<E, any, any, any>;
+export type SecretKind<E> = StoredSecret<E> | ExternalSecret<E, any, any, any>;
 
-export function defineStoredSecret<E>(secret: Omit<StoredSecret<E>, "isOutside">): StoredSecret<E> {
-  return { ...secret, isOutside: false };
+export function defineStoredSecret<E>(secret: Omit<StoredSecret<E>, "isExternal">): StoredSecret<E> {
+  return { ...secret, isExternal: false };
 }
 
 /** Checks the declaration of an account against the engine's type `E`. */
-export function defineOutsideSecret<E>(): <I extends JsonObject, P, M>(
-  secret: Omit<OutsideSecret<E, I, P, M>, "isOutside">,
-) => OutsideSecret<E, I, P, M> {
-  return (secret) => ({ ...secret, isOutside: true });
+export function defineExternalSecret<E>(): <I extends JsonObject, P, M>(
+  secret: Omit<ExternalSecret<E, I, P, M>, "isExternal">,
+) => ExternalSecret<E, I, P, M> {
+  return (secret) => ({ ...secret, isExternal: true });
 }
 
 export interface SecretSteps<E, F extends Fields, I extends JsonObject, P, M> {
@@ -110,27 +110,29 @@ export interface SecretSteps<E, F extends Fields, I extends JsonObject, P, M> {
    */
   prepare(engine: E, call: WriteCall<F>): MaybePromise<NewAccount<I> & { plan: P }>;
   /** The answer, and records of the engine. May run again. Absent: what `create` made is the data. */
-  settle?(engine: E, made: M, call: WriteCall<F>): MaybePromise<Reply>;
+  commitOutcome?(engine: E, made: M, call: WriteCall<F>): MaybePromise<Response>;
 }
 
 /** An operation that makes an account on another server and gives it to the client with a lease. */
 export function makesSecret<E, F extends Fields, I extends JsonObject, P, M>(
-  secret: OutsideSecret<E, I, P, M>,
+  secret: ExternalSecret<E, I, P, M>,
   steps: SecretSteps<E, F, I, P, M>,
   options: { summary?: string } = {},
 ): OperationDeclaration<E, F> {
-  const { settle = (_engine: E, made: M): Reply => ({ data: made as JsonObject }) } = steps;
+  const { commitOutcome = (_engine: E, made: M): Response => ({ data: made as JsonObject }) } = steps;
   return {
     ...options,
     writes: true,
-    isOutside: true,
+    isExternal: true,
     async run(engine, call) {
       const { plan, ...account } = await steps.prepare(engine, call);
       const { internal } = account;
       return {
         intent: { kind: "secret", secret: secret.name, account },
-        act: (open, act, { untilWallMs }) => secret.create(open as E, { internal, plan, untilWallMs }, act),
-        settle: (open, made, settled) => settle(open as E, made as M, settled as unknown as WriteCall<F>),
+        execute: (open, externalCall, { untilWallMs }) =>
+          secret.create(open as E, { internal, plan, untilWallMs }, externalCall),
+        commitOutcome: (open, made, settled) =>
+          commitOutcome(open as E, made as M, settled as unknown as WriteCall<F>),
       };
     },
   };

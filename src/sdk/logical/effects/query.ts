@@ -2,29 +2,30 @@
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Fields } from "../fields/field.ts";
 import type { OperationDeclaration, ReadCall, WriteCall } from "../path.ts";
-import type { Reply } from "../reply.ts";
-import type { Act } from "./act.ts";
+import type { Response } from "../response.ts";
+import type { ExternalCall } from "./external-call.ts";
 
 export interface QuerySteps<E, F extends Fields, M> {
   /** Must change nothing outside. */
-  ask(engine: E, call: ReadCall<F>, act: Act): Promise<M>;
+  ask(engine: E, call: ReadCall<F>, externalCall: ExternalCall): Promise<M>;
   /** Writes what follows from the answer. May run again. */
-  settle(engine: E, answered: M, call: WriteCall<F>): MaybePromise<Reply | undefined>;
+  commitOutcome(engine: E, received: M, call: WriteCall<F>): MaybePromise<Response | undefined>;
 }
 
 /** An operation that asks another server before it writes. */
-export function queriesOutside<E, F extends Fields, M>(
+export function queriesExternal<E, F extends Fields, M>(
   steps: QuerySteps<E, F, M>,
   options: { summary?: string } = {},
 ): OperationDeclaration<E, F> {
   return {
     ...options,
     writes: true,
-    isOutside: true,
+    isExternal: true,
     run: (_engine, call) => ({
       intent: { kind: "query" },
-      act: (open, act) => steps.ask(open as E, call, act),
-      settle: (open, made, settled) => steps.settle(open as E, made as M, settled as unknown as WriteCall<F>),
+      execute: (open, externalCall) => steps.ask(open as E, call, externalCall),
+      commitOutcome: (open, made, settled) =>
+        steps.commitOutcome(open as E, made as M, settled as unknown as WriteCall<F>),
     }),
   };
 }

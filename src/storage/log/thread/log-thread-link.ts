@@ -8,7 +8,7 @@ import { DEFAULT_LOG_LIMITS, type LogLimits } from "../log-limits.ts";
 import { LogReader } from "../log-reader.ts";
 import { LogState, type LogStateDump } from "../log-state.ts";
 import type { LogWrite } from "../log-write.ts";
-import type { DurableWrite, GroupTiming, LogThreadReply, LogThreadRequest } from "./log-thread-message.ts";
+import type { DurableWrite, GroupTiming, LogThreadRequest, LogThreadResponse } from "./log-thread-message.ts";
 import type { WakeSignal } from "./wake-signal.ts";
 
 export interface LogThreadLinkOptions {
@@ -47,12 +47,12 @@ export class LogThreadLink {
   static open(options: LogThreadLinkOptions): Promise<LogThreadLink> {
     return new Promise((resolve) => {
       let link: LogThreadLink | undefined;
-      options.port.on("message", (reply: LogThreadReply) => {
-        if (reply.kind === "opened") {
-          link = new LogThreadLink(options, reply.state);
+      options.port.on("message", (response: LogThreadResponse) => {
+        if (response.kind === "opened") {
+          link = new LogThreadLink(options, response.state);
           resolve(link);
-        } else if (link !== undefined) link.#take(reply);
-        else if (reply.kind === "failed") options.onFailure(reply.reason);
+        } else if (link !== undefined) link.#take(response);
+        else if (response.kind === "failed") options.onFailure(response.reason);
       });
     });
   }
@@ -112,15 +112,15 @@ export class LogThreadLink {
     this.#options.wakeSignal.ring();
   }
 
-  #take(reply: LogThreadReply): void {
-    switch (reply.kind) {
+  #take(response: LogThreadResponse): void {
+    switch (response.kind) {
       case "durable":
-        for (const write of reply.writes) this.#settle(write);
-        this.#options.onGroup?.(reply.timing);
+        for (const write of response.writes) this.#settle(write);
+        this.#options.onGroup?.(response.timing);
         break;
       case "failed":
         this.#isOver = true;
-        this.#options.onFailure(reply.reason);
+        this.#options.onFailure(response.reason);
         break;
       case "closed":
         this.#isOver = true;
@@ -131,7 +131,7 @@ export class LogThreadLink {
       case "opened":
         break;
       default:
-        unreachable(reply);
+        unreachable(response);
     }
   }
 

@@ -6,7 +6,7 @@ import type { Clock } from "#lib/base/clock.ts";
 import type { Disk } from "../../disk/disk.ts";
 import { DEFAULT_LOG_LIMITS, type LogLimits } from "../log-limits.ts";
 import { type OpenLogOptions, SegmentedLog } from "../segmented-log.ts";
-import type { DurableWrite, LogThreadReply, LogThreadRequest } from "./log-thread-message.ts";
+import type { DurableWrite, LogThreadRequest, LogThreadResponse } from "./log-thread-message.ts";
 import { TimedDisk } from "./timed-disk.ts";
 import type { WakeSignal } from "./wake-signal.ts";
 
@@ -31,10 +31,10 @@ export function runLogThread(options: LogThreadOptions): void {
     new LogThread(options).run();
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    port.postMessage({ kind: "failed", reason } satisfies LogThreadReply);
+    port.postMessage({ kind: "failed", reason } satisfies LogThreadResponse);
     throw error;
   }
-  port.postMessage({ kind: "closed" } satisfies LogThreadReply);
+  port.postMessage({ kind: "closed" } satisfies LogThreadResponse);
 }
 
 class LogThread {
@@ -121,7 +121,7 @@ class LogThread {
     else if (!this.#wakeSignal.wait(rings, IDLE_MS)) this.#log.acknowledge();
   }
 
-  #post(reply: LogThreadReply, transfer: ArrayBuffer[] = []): void {
-    this.#port.postMessage(reply, transfer);
+  #post(response: LogThreadResponse, transfer: ArrayBuffer[] = []): void {
+    this.#port.postMessage(response, transfer);
   }
 }

@@ -23,7 +23,7 @@ export interface DurableWrite {
   readonly records: readonly Uint8Array[];
 }
 
-export type LogThreadReply =
+export type LogThreadResponse =
   /** First, once: the log is open in this state. */
   | { readonly kind: "opened"; readonly state: LogStateDump }
   /** The oldest unanswered write requests are durable, one element each. */

@@ -91,8 +91,8 @@ test("a proxy without a login passes requests on with their own tokens, until SI
   try {
     await until("the socket", () => existsSync(socket) || proxy.hasEnded || undefined, START_MS);
     const client = new VaultClient({ address: `unix://${socket}`, token: Secret.ofText("given") });
-    const answer = await client.read("kv/data/a");
-    assert.deepEqual(answer?.data?.data, { url: "hidden-value" });
+    const response = await client.read("kv/data/a");
+    assert.deepEqual(response?.data?.data, { url: "hidden-value" });
     await assert.rejects(client.with({ token: Secret.ofText("other") }).read("kv/data/a"), /403/);
     client.close();
     assert.equal(await proxy.end("SIGTERM"), 0, proxy.output);

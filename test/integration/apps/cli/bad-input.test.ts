@@ -186,13 +186,13 @@ const inputs: readonly BadInput[] = [
     id: "a question that is forbidden",
     words: ["login", "-non-interactive"],
     stderr: /-non-interactive disables prompts/,
-    options: { answers: ["x"] },
+    options: { responses: ["x"] },
   },
   {
     id: "an interrupted question",
     words: ["login"],
     stderr: /^Interrupted: nothing was entered$/,
-    options: { answers: [] },
+    options: { responses: [] },
   },
   {
     id: "a login without user name",

@@ -123,13 +123,13 @@ describe("login -method=oidc", () => {
       runCommand(["login", "-method=oidc", "-path=staff", "skip_browser=true", `port=${port}`, ...words], {
         environment: { VAULT_ADDR: server.process.address },
       });
-    const refused: [string, RegExp][] = [
+    const rejected: [string, RegExp][] = [
       ["callbackhost=evil.test", /Unable to authorize role "" with redirect_uri "http:\/\/evil\.test/],
       ["role=nobody", /role could not be found/],
       ["callbackmode=other", /callbackmode must be client, direct or device/],
       ["password=x", /does not accept "password"/],
     ];
-    for (const [word, reason] of refused) assert.match((await run(word)).stderr, reason);
+    for (const [word, reason] of rejected) assert.match((await run(word)).stderr, reason);
     const { command } = await begin();
     assert.match((await run()).stderr, /the port is in use/);
     await command.end("SIGTERM");

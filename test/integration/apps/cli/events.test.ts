@@ -42,12 +42,12 @@ test("events: a node that never answered is an error, and so is a refusal", asyn
   const run = await runCommand("events subscribe kv*", { environment: { VAULT_ADDR: broken.address } });
   assert.equal(run.code, 2);
   assert.match(run.stderr, /^Error subscribing to events: /);
-  await using refusing = await FakeVault.start(() => ({
+  await using rejecting = await FakeVault.start(() => ({
     status: 403,
     json: { errors: ["permission denied"] },
   }));
-  const environment = { VAULT_ADDR: refusing.address, VAULT_TOKEN: "s.t" };
-  const refused = await runCommand("events subscribe kv*", { environment });
-  assert.deepEqual([refused.code, refusing.requests.length], [2, 1]);
-  assert.match(refused.stderr, /permission denied/);
+  const environment = { VAULT_ADDR: rejecting.address, VAULT_TOKEN: "s.t" };
+  const rejected = await runCommand("events subscribe kv*", { environment });
+  assert.deepEqual([rejected.code, rejecting.requests.length], [2, 1]);
+  assert.match(rejected.stderr, /permission denied/);
 });

@@ -8,7 +8,7 @@ import { nodeFiles } from "#config/files/file-access.ts";
 import { type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
-const ANSWERS: Readonly<Record<string, object>> = {
+const RESPONSES: Readonly<Record<string, object>> = {
   "/v1/secret/metadata/shop?list=true": { keys: ["db", "old/"] },
   "/v1/secret/metadata/shop/old?list=true": { keys: ["db"] },
   "/v1/secret/data/shop/db": { data: { "max.pool": "5", url: "hidden-value" } },
@@ -16,17 +16,17 @@ const ANSWERS: Readonly<Record<string, object>> = {
   "/v1/one/plain": { key: "hidden-value" },
 };
 
-function answer({ url }: FakeRequest) {
+function respond({ url }: FakeRequest) {
   const [, mount] = /^\/v1\/sys\/internal\/ui\/mounts\/(secret|one)/.exec(url) ?? [];
   const options = mount === "secret" ? { version: "2" } : null;
   if (mount !== undefined) return { json: { data: { path: `${mount}/`, type: "kv", options } } };
-  const data = ANSWERS[url];
+  const data = RESPONSES[url];
   return data ? { json: { data } } : { status: 404, json: { errors: [] } };
 }
 
 test("the agent takes the configuration that is written for it, with a variable for each field", async () => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-generate-"));
-  await using vault = await FakeVault.start(answer);
+  await using vault = await FakeVault.start(respond);
   try {
     const file = join(folder, "my.hcl");
     const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
@@ -53,7 +53,7 @@ test("the agent takes the configuration that is written for it, with a variable 
 });
 
 test("a path without a secret is named, and nothing is written", async () => {
-  await using vault = await FakeVault.start(answer);
+  await using vault = await FakeVault.start(respond);
   const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
   const { code, stderr } = await runCommand("agent generate-config -path=secret/none", { environment });
   assert.equal(code, 2);

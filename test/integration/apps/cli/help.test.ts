@@ -107,7 +107,7 @@ for (const [extension, content] of Object.entries(files))
   await writeFile(join(folder, `file.${extension}`), content);
 
 /** Has whatever a command looks for: a version 2 engine, a login, an operation in progress. */
-const richAnswer = {
+const richResponse = {
   ...{
     request_id: "1",
     initialized: true,
@@ -143,7 +143,7 @@ const TESTED_ELSEWHERE =
 
 test("every example works as it stands", async () => {
   await using vault = await FakeVault.start(({ url, method }, response) => {
-    if (method !== "GET" || !url.endsWith("/snapshot")) return { json: richAnswer };
+    if (method !== "GET" || !url.endsWith("/snapshot")) return { json: richResponse };
     response.end(archive);
     return undefined;
   });
@@ -155,8 +155,8 @@ test("every example works as it stands", async () => {
     const words = wordsOf(example);
     if (TESTED_ELSEWHERE.test(words.join(" "))) continue;
     const input = example.includes("{") ? '{"key":"value"}' : "value";
-    const answers = { input, answers: ["value"], homeDirectory: folder };
-    const run = await runCommand(words, { environment, ...answers });
+    const responses = { input, responses: ["value"], homeDirectory: folder };
+    const run = await runCommand(words, { environment, ...responses });
     assert.equal(run.code, 0, `${example}\n${run.stderr}`);
   }
 });

@@ -3,7 +3,7 @@ import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type FakeAnswer, type FakeHandler, FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeHandler, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
 const METADATA = {
@@ -24,8 +24,8 @@ function withMounts(handler: FakeHandler): FakeHandler {
   };
 }
 
-async function aVault(answer: FakeAnswer) {
-  return await FakeVault.start(withMounts(() => answer));
+async function aVault(response: FakeResponse) {
+  return await FakeVault.start(withMounts(() => response));
 }
 
 const environmentOf = (vault: FakeVault) => ({ VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" });

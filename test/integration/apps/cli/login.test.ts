@@ -21,7 +21,7 @@ async function logIn(handler: FakeHandler, line: string, options: CommandOptions
 }
 
 test("userpass asks for the password, sends it in the body and the name in the path, without an old token", async () => {
-  const options = { answers: ["hunter2"], environment: { VAULT_TOKEN: "s.old" } };
+  const options = { responses: ["hunter2"], environment: { VAULT_TOKEN: "s.old" } };
   const run = await logIn(
     () => ({ json: { auth } }),
     "login -no-store -method=userpass -path=staff username=bob",
@@ -39,9 +39,9 @@ test("userpass asks for the password, sends it in the body and the name in the p
 test("a typed password keeps the blanks at its ends; a token has none", async () => {
   const handler = () => ({ json: { auth, data: { id: "s.new", policies: [] } } });
   const line = "login -no-store -method=userpass username=bob";
-  const withPassword = await logIn(handler, line, { answers: [" two words "] });
+  const withPassword = await logIn(handler, line, { responses: [" two words "] });
   assert.equal(withPassword.requests[0]?.body, '{"password":" two words "}');
-  const withToken = await logIn(handler, "login -no-store", { answers: [" s.new "] });
+  const withToken = await logIn(handler, "login -no-store", { responses: [" s.new "] });
   assert.equal(withToken.requests[0]?.headers["x-vault-token"], "s.new");
 });
 
@@ -131,7 +131,7 @@ test("one second factor is asked for and validated; several are left to the user
   const handler: FakeHandler = ({ url }) =>
     url.endsWith("mfa/validate") ? { json: { auth } } : { json: { auth: { mfa_requirement: requirement } } };
   const line = "login -no-store -method=userpass username=b password=p";
-  const asked = await logIn(handler, line, { answers: ["123456"] });
+  const asked = await logIn(handler, line, { responses: ["123456"] });
   assert.equal(asked.code, 0, asked.stderr);
   assert.deepEqual(JSON.parse(asked.requests[1]?.body ?? ""), {
     mfa_request_id: "r1",

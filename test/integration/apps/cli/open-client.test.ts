@@ -38,13 +38,13 @@ test("VAULT_HEADERS adds headers to every request", async () => {
     VAULT_HEADERS: '{"X-Proxy": "p", "X-Id": "1"}',
   });
   assert.deepEqual([sent["x-proxy"], sent["x-id"], sent["x-flag"]], ["p", "1", "f"]);
-  const refused: [string, RegExp][] = [
+  const rejected: [string, RegExp][] = [
     ['{"X-Proxy": "hidden"', /could not parse VAULT_HEADERS: expected a JSON object of strings/],
     ['{"X-Id": 1}', /could not parse VAULT_HEADERS/],
     ['["a"]', /could not parse VAULT_HEADERS/],
     ['{"X-Vault-Token": "hidden"}', /failed to setup Headers\[X-Vault-Token\]/],
   ];
-  for (const [VAULT_HEADERS, reason] of refused) {
+  for (const [VAULT_HEADERS, reason] of rejected) {
     const { code, stderr } = await runCommand("read a", { environment: { VAULT_HEADERS } });
     assert.equal(code, 2);
     assert.match(stderr, reason);
@@ -90,10 +90,10 @@ test("TLS: the CA by file, by text and by directory; skipping verification; advi
   assert.equal((await run({ VAULT_CACERT: caFile })).code, 0);
   assert.equal((await run({ VAULT_CACERT_BYTES: await readFile(caFile, "utf8") })).code, 0);
   assert.equal((await run({ VAULT_SKIP_VERIFY: "true" })).code, 0);
-  const refused = await run({});
-  assert.equal(refused.code, 2);
+  const rejected = await run({});
+  assert.equal(rejected.code, 2);
   assert.match(
-    refused.stderr,
+    rejected.stderr,
     /x509: certificate signed by unknown authority \(specify its CA with -ca-cert or VAULT_CACERT\)/,
   );
   const missing = await run({ VAULT_CACERT: "/none.pem" });
@@ -132,7 +132,7 @@ const DENIED = "1 error occurred:\n\t* permission denied\n\n";
 const INVALID_TOKEN = "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n";
 
 test("a failure says what to do next", async () => {
-  const answers: [path: string, status: number, reason: string, advice: RegExp][] = [
+  const responses: [path: string, status: number, reason: string, advice: RegExp][] = [
     [
       "sys/mounts/pki",
       400,
@@ -161,7 +161,7 @@ test("a failure says what to do next", async () => {
     ["a", 500, "local node not active but active cluster node not found", /The cluster has no leader\./],
     ["v1/a", 403, "permission denied", /Omit \/v1 in addresses and paths/],
   ];
-  for (const [path, status, reason, advice] of answers) {
+  for (const [path, status, reason, advice] of responses) {
     await using vault = await FakeVault.start(() => ({ status, json: { errors: [reason] } }));
     const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
     const run = await runCommand(["write", path, "x=y"], { environment });
@@ -170,12 +170,12 @@ test("a failure says what to do next", async () => {
 });
 
 test("what a refusal, a sealed server and a closed door look like", async () => {
-  const answers: Record<string, { status: number; reason: string }> = {
+  const responses: Record<string, { status: number; reason: string }> = {
     "/v1/denied": { status: 403, reason: "permission denied" },
     "/v1/sealed": { status: 503, reason: "Vault is sealed" },
   };
   await using vault = await FakeVault.start(({ url }) => {
-    const { status, reason } = answers[url] ?? { status: 500, reason: "?" };
+    const { status, reason } = responses[url] ?? { status: 500, reason: "?" };
     return { status, json: { errors: [reason] } };
   });
   const environment = { VAULT_ADDR: vault.address };

@@ -74,7 +74,7 @@ const sealed = {
 
 test("unseal takes a key from a question, an argument or standard input, and shows the progress", async () => {
   const handler: FakeHandler = ({ url }) => (url.endsWith("leader") ? { status: 503 } : { json: sealed });
-  const asked = await runAgainst(handler, "operator unseal", { answers: ["key1"] });
+  const asked = await runAgainst(handler, "operator unseal", { responses: ["key1"] });
   assert.deepEqual(asked.questions, [{ text: "Unseal Key (will be hidden): ", hidden: true }]);
   assert.deepEqual(JSON.parse(asked.requests[0]?.body ?? ""), { key: "key1", reset: false, migrate: false });
   assert.match(asked.stdout, /Unseal Progress {4}1\/3\nUnseal Nonce {7}n1\n/);
@@ -91,7 +91,7 @@ test("generate-root gives a key to the attempt in progress, under its nonce", as
   const handler: FakeHandler = ({ method }) => ({
     json: method === "GET" ? attempt : { ...attempt, progress: 2, complete: true, encoded_token: "AAAA" },
   });
-  const run = await runAgainst(handler, "operator generate-root", { answers: ["key"] });
+  const run = await runAgainst(handler, "operator generate-root", { responses: ["key"] });
   assert.equal(run.code, 0, run.stderr);
   assert.deepEqual(JSON.parse(run.requests.at(-1)?.body ?? ""), { key: "key", nonce: "n1" });
   assert.match(run.stdout, /Encoded Token {4}AAAA\n/);

@@ -199,17 +199,17 @@ function atTerminal(line: string, environment: Record<string, string>): ChildPro
 }
 
 /** @param answers to one question after the other */
-async function typeWhenAsked(child: ChildProcess, ...answers: string[]): Promise<Outcome> {
+async function typeWhenAsked(child: ChildProcess, ...responses: string[]): Promise<Outcome> {
   const outcome = outcomeOf(child);
   // The question may arrive in pieces.
   let shown = "";
-  const answer = (part: Buffer): void => {
+  const respond = (part: Buffer): void => {
     shown += part;
     if (!/will be hidden|Type \w+ to/.test(shown)) return;
     shown = "";
-    child.stdin?.write(answers.shift() ?? "\x04");
+    child.stdin?.write(responses.shift() ?? "\x04");
   };
-  child.stdout?.on("data", answer);
+  child.stdout?.on("data", respond);
   return await outcome;
 }
 

@@ -7,13 +7,13 @@ import { runCommand } from "#test/run-command.ts";
 const VIEW = {
   site: "zurich",
   nodes: [
-    { node_id: "node4", answers: true, last_term: 3, last_index: 70 },
-    { node_id: "node5", answers: false },
+    { node_id: "node4", responds: true, last_term: 3, last_index: 70 },
+    { node_id: "node5", responds: false },
   ],
   other_sites_last_heard: "2026-12-24T04:00:00Z",
 };
 
-async function takeOver(line: string, input: string, view: object = VIEW) {
+async function failover(line: string, input: string, view: object = VIEW) {
   const handler: FakeHandler = ({ method }) => ({
     json:
       method === "GET"
@@ -27,7 +27,7 @@ async function takeOver(line: string, input: string, view: object = VIEW) {
 }
 
 test("it shows what the site has, when the other was heard, and what nobody can prevent, before it asks", async () => {
-  const run = await takeOver("-lost=node5", "zurich\n");
+  const run = await failover("-lost=node5", "zurich\n");
   assert.equal(run.code, 0, run.stderr);
   assert.match(run.stderr, /node4 has entry 70 of term 3\n {2}node5 is unreachable/);
   assert.match(run.stderr, /last contact with the primary was at 2026-12-24T04:00:00Z/);
@@ -41,22 +41,22 @@ test("it shows what the site has, when the other was heard, and what nobody can 
 });
 
 test("any other answer than the name of the site changes nothing", async () => {
-  const run = await takeOver("", "yes\n");
+  const run = await failover("", "yes\n");
   assert.equal(run.code, 1);
   assert.match(run.stderr, /does not match: nothing was changed/);
   assert.equal(run.requests.length, 1);
 });
 
-const PRIMARY = { site: "geneva", nodes: [{ node_id: "node1", answers: true, leads: true }] };
+const PRIMARY = { site: "geneva", nodes: [{ node_id: "node1", responds: true, leads: true }] };
 
 test("at the primary it fails without asking for confirmation", async () => {
-  const run = await takeOver("", "geneva\n", PRIMARY);
+  const run = await failover("", "geneva\n", PRIMARY);
   assert.deepEqual([run.code, run.requests.length], [2, 1]);
   assert.match(run.stderr, /already the primary, led by node1/);
 });
 
 test("a retry of a failover that has just completed succeeds, and says so", async () => {
-  const run = await takeOver("", "", { ...PRIMARY, recently_failed_over: true });
+  const run = await failover("", "", { ...PRIMARY, recently_failed_over: true });
   assert.deepEqual([run.code, run.requests.length], [0, 1]);
   assert.match(run.stderr, /an earlier command completed the failover/);
 });

@@ -238,7 +238,7 @@ test("restore checks the file first, sends it to the leader a standby names, and
     status: 307,
     headers: { Location: leader.address + url },
   });
-  await using standby = await FakeVault.start(redirect, { refuseBodies: true });
+  await using standby = await FakeVault.start(redirect, { rejectBodies: true });
   const environment = { VAULT_ADDR: standby.address, VAULT_TOKEN: "s.t" };
   const run = await runCommand(`operator raft snapshot restore -force ${path}`, { environment });
   assert.equal(run.code, 0, run.stderr);

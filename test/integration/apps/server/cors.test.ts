@@ -1,7 +1,7 @@
 // A browser's page calls a real server: every thread knows at once whether it may.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 const PAGE = "https://ui.example.com";
@@ -14,7 +14,7 @@ before(async () => {
 after(() => server[Symbol.asyncDispose]());
 
 /** As a browser asks whether a page may send a token: over as many connections as reach all threads. */
-async function preflights(): Promise<HttpAnswer[]> {
+async function preflights(): Promise<HttpResponse[]> {
   const headers = {
     Origin: PAGE,
     "Access-Control-Request-Method": "PUT",
@@ -36,10 +36,10 @@ test("pages of all origins may call, and change a secret partly, where * allows 
 
 test("a page may call from the answer that allows it to the answer that forbids it", async () => {
   const { root, anybody } = server;
-  for (const answer of await preflights()) answer.expect(405);
+  for (const response of await preflights()) response.expect(405);
   for (let round = 0; round < 5; round++) {
     (await root.put("/v1/sys/config/cors", { allowed_origins: PAGE })).expect(204);
-    for (const { headers } of (await preflights()).map((answer) => answer.expect(200))) {
+    for (const { headers } of (await preflights()).map((response) => response.expect(200))) {
       assert.equal(headers["access-control-allow-origin"], PAGE);
       assert.match(headers["access-control-allow-headers"] ?? "", /^Content-Type,.*,X-Vault-Token$/);
     }
@@ -49,17 +49,17 @@ test("a page may call from the answer that allows it to the answer that forbids 
     const evil = { method: "GET", path: "/v1/sys/health", headers: { Origin: "https://evil.example" } };
     assert.deepEqual((await anybody.send(evil)).expect(403).errors, ["origin not allowed"]);
     (await root.delete("/v1/sys/config/cors")).expect(204);
-    for (const answer of await preflights()) answer.expect(405);
+    for (const response of await preflights()) response.expect(405);
   }
 });
 
 test("a page that may call still may when the node is sealed: it has to unseal it", async () => {
   (await server.root.put("/v1/sys/config/cors", { allowed_origins: PAGE })).expect(204);
-  for (const answer of await preflights()) answer.expect(200);
+  for (const response of await preflights()) response.expect(200);
   await server.seal();
-  for (const answer of await preflights()) answer.expect(200);
+  for (const response of await preflights()) response.expect(200);
   await server.unseal();
-  for (const answer of await preflights()) answer.expect(200);
+  for (const response of await preflights()) response.expect(200);
 });
 
 test("only who may do so with sudo reads or changes it", async () => {

@@ -20,8 +20,8 @@ test("requests in flight name who asks for what, on any thread, and never a body
   let found: [string, Record<string, string>][] = [];
   for (let tries = 0; !found.some(([, { request_method: method }]) => method === "POST"); tries++) {
     assert.ok(tries < 50, "no login was ever seen under way");
-    const [shown, answer] = await Promise.all([root.get("/v1/sys/in-flight-req"), login()]);
-    answer.expect(200);
+    const [shown, response] = await Promise.all([root.get("/v1/sys/in-flight-req"), login()]);
+    response.expect(200);
     assert.ok(!/horse|hvs\./.test(shown.expect(200).text));
     found = Object.entries(shown.json);
   }

@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
@@ -15,9 +15,9 @@ after(() => place[Symbol.asyncDispose]());
 
 const { agree, choose, downloadedBy, fill, logIn, open, panel, press, shown } = handsOn(page);
 
-async function put(path: string, body: object): Promise<HttpAnswer["json"]> {
-  const answer = (await root.put(`/v1/${path}`, body)).expect(200, 204);
-  return answer.status === 200 ? answer.json : undefined;
+async function put(path: string, body: object): Promise<HttpResponse["json"]> {
+  const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
 }
 
 function heading(name: string): Promise<void> {

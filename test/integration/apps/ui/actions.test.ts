@@ -6,8 +6,8 @@ import { after, test } from "node:test";
 import type { Page } from "playwright-core";
 import { startBrowser, withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn, labelled, openWithClock } from "#test/browser/hands.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { newKeeper } from "#test/pgp-keeper.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { until } from "#test/until.ts";
@@ -42,12 +42,12 @@ function root(): HttpClient {
 
 const { agree, choose, chooseFile, downloadedBy, fill, logIn, open, panel, press, shown } = handsOn(page);
 
-async function put(path: string, data: object): Promise<HttpAnswer["json"]> {
-  const answer = (await root().put(`/v1/${path}`, data)).expect(200, 204);
-  return answer.status === 200 ? answer.json : undefined;
+async function put(path: string, data: object): Promise<HttpResponse["json"]> {
+  const response = (await root().put(`/v1/${path}`, data)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
 }
 
-async function data(path: string): Promise<HttpAnswer["json"]> {
+async function data(path: string): Promise<HttpResponse["json"]> {
   return (await root().get(`/v1/${path}`)).expect(200).json.data;
 }
 

@@ -20,9 +20,9 @@ after(async () => {
 });
 
 async function put(path: string, data: object): Promise<Record<string, string>> {
-  const answer = await server.root.put(`/v1/${path}`, data);
-  assert.ok(answer.status < 300, answer.text);
-  return answer.text === "" ? {} : answer.json.data;
+  const response = await server.root.put(`/v1/${path}`, data);
+  assert.ok(response.status < 300, response.text);
+  return response.text === "" ? {} : response.json.data;
 }
 
 /** The first one may use the application, and the others may not. @param at a namespace, or "" */

@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { startServerWithPage } from "#test/browser/server-with-page.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 
 const skip = withoutBrowser;
 const place = await startServerWithPage();
@@ -13,9 +13,9 @@ after(() => place[Symbol.asyncDispose]());
 
 const { logIn, panel, press, shown } = handsOn(page);
 
-async function put(path: string, body: object): Promise<HttpAnswer["json"]> {
-  const answer = (await root.put(`/v1/${path}`, body)).expect(200, 204);
-  return answer.status === 200 ? answer.json : undefined;
+async function put(path: string, body: object): Promise<HttpResponse["json"]> {
+  const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
 }
 
 async function tokenFor(name: string, policy: string): Promise<string> {

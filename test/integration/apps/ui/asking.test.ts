@@ -19,8 +19,8 @@ const LEAD = `path "secret/*" { capabilities = ["read", "list"] }
 async function person(name: string, policies: string): Promise<string> {
   const password = "correct-horse";
   (await root.put(`/v1/auth/userpass/users/${name}`, { password, token_policies: policies })).expect(204);
-  const answer = await root.put(`/v1/auth/userpass/login/${name}`, { password });
-  return answer.expect(200).json.auth.client_token;
+  const response = await root.put(`/v1/auth/userpass/login/${name}`, { password });
+  return response.expect(200).json.auth.client_token;
 }
 
 test("a refused folder leads to the rule, to a request, and after a colleague's yes to its secrets", {

@@ -14,10 +14,10 @@ import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
 /** Named by the configuration, and no member of the cluster. */
-const stranger = createServer(({ headers, method }, answer) => {
+const stranger = createServer(({ headers, method }, response) => {
   if (headers["x-vault-token"] !== undefined) tokensOfStranger++;
   const allowed = { "Access-Control-Allow-Origin": "*", "Access-Control-Allow-Headers": "x-vault-token" };
-  answer.writeHead(method === "OPTIONS" ? 200 : 404, allowed).end("{}");
+  response.writeHead(method === "OPTIONS" ? 200 : 404, allowed).end("{}");
 });
 let tokensOfStranger = 0;
 await new Promise<void>((resolve) => stranger.listen(0, "127.0.0.1", resolve));

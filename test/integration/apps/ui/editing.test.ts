@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
@@ -18,7 +18,7 @@ async function put(path: string, body: object): Promise<void> {
   (await root.put(`/v1/${path}`, body)).expect(200, 204);
 }
 
-async function data(path: string): Promise<HttpAnswer["json"]> {
+async function data(path: string): Promise<HttpResponse["json"]> {
   return (await root.get(`/v1/${path}`)).expect(200).json.data;
 }
 

@@ -39,8 +39,8 @@ test("words of its owner find a secret in a later answer, past a sealed node", {
     return route.fulfill({ json: { data: { mounts: { "secret/": { keys: names, custom_metadata } } } } });
   });
   await page().route("**/sys/internal/ui/secrets", async (route) => {
-    const answer = await (await route.fetch()).json();
-    return route.fulfill({ json: { data: { ...answer.data, next: "secret/a" } } });
+    const response = await (await route.fetch()).json();
+    return route.fulfill({ json: { data: { ...response.data, next: "secret/a" } } });
   });
   await put("sys/mounts/plain", { type: "kv" });
   await put("plain/below/two/folders", { a: "1" });
@@ -130,10 +130,10 @@ test("nobody is offered what she may not use", { skip }, async () => {
   const hers = await anotherPage();
   await hers.goto(at("tools/"));
   await logIn(hers, auth.client_token);
-  const answered = hers.waitForResponse(/capabilities-self$/);
+  const received = hers.waitForResponse(/capabilities-self$/);
   await hers.keyboard.press("/");
   await hers.keyboard.type("policies");
-  await answered;
+  await received;
   await hers.getByText("Still loading").waitFor({ state: "hidden" });
   const offered = await hers.locator(".found [role=option]").allInnerTexts();
   assert.deepEqual(offered, ["Policies\npage", "Check access…\nPolicies"]);
@@ -347,11 +347,11 @@ test("the back button leads back to the same place of a list, and a version has 
 });
 
 test("a filter does not ask again and again for names that the server refuses", { skip }, async () => {
-  let refused = 0;
+  let rejected = 0;
   await page().route("**/v1/finding/secret/metadata/busy/?*", (route) => {
     const { searchParams } = new URL(route.request().url());
     if (searchParams.has("after")) {
-      refused++;
+      rejected++;
       return route.fulfill({ status: 429, json: { errors: ["rate limit quota exceeded"] } });
     }
     const keys = Array.from({ length: Number(searchParams.get("limit")) }, (_, number) => `s${number}`);
@@ -363,7 +363,7 @@ test("a filter does not ask again and again for names that the server refuses", 
     await page().getByLabel("Filter this list").fill(word);
     await shown("rate limit quota exceeded");
   }
-  assert.ok(refused <= words.length, `asked ${refused} times`);
+  assert.ok(rejected <= words.length, `asked ${rejected} times`);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

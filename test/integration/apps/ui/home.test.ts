@@ -70,8 +70,13 @@ test("whoever looks after others sees who was refused and which requests wait, a
   const order = { host: "shop.example", method: "POST", path: "/orders" };
   (await root.with({ token: auth.client_token }).put("/v1/broker/use/shop", order)).expect(200);
   const hers = await place.anotherPage();
-  const refusal = { path: "secret/data/pay", name: "mallory", kind: "read", error_code: "permission_denied" };
-  const events = [{ ...refusal, time: new Date().toISOString(), count: 1 }];
+  const rejection = {
+    path: "secret/data/pay",
+    name: "mallory",
+    kind: "read",
+    error_code: "permission_denied",
+  };
+  const events = [{ ...rejection, time: new Date().toISOString(), count: 1 }];
   await hers.route("**/sys/internal/ui/activity?*", (route) => route.fulfill({ json: { data: { events } } }));
   await hers.goto(at(""));
   await logIn(hers, "root");

@@ -108,9 +108,9 @@ test("an address leads a colleague to the same secret", { skip }, async () => {
 
 test("whoever administers a team is offered nothing that concerns the whole cluster", { skip }, async () => {
   const his = await place.anotherPage();
-  const refused: string[] = [];
+  const rejected: string[] = [];
   his.on("response", (response) => {
-    if (response.status() === 403) refused.push(response.url());
+    if (response.status() === 403) rejected.push(response.url());
   });
   await his.goto(`${address}/ui/cluster/?namespace=team-a`);
   await enter(his, "adam");
@@ -119,7 +119,7 @@ test("whoever administers a team is offered nothing that concerns the whole clus
   assert.equal(await his.getByRole("link", { name: /^Audit/ }).count(), 0);
   await open("cluster/ending/", his);
   await shown("None are stored yet.", his);
-  assert.deepEqual(refused, []);
+  assert.deepEqual(rejected, []);
   // His policy is one of Vault, which knows no "scan".
   await open("cluster/leases/", his);
   for (const folder of ["auth/", "staff/", "login/", "adam/"])

@@ -148,7 +148,7 @@ test("a page that was loaded before other nodes joined says how to go on with th
 
 test("a node that will join says so, and not that its leader is away", { skip }, async () => {
   // It responds, but lets no page of a stranger read that.
-  const leader = createServer((_, answer) => answer.end("{}")).listen(0, "127.0.0.1");
+  const leader = createServer((_, response) => response.end("{}")).listen(0, "127.0.0.1");
   await once(leader, "listening");
   const nodes = [`http://127.0.0.1:${(leader.address() as AddressInfo).port}`, "http://127.0.0.1:1"];
   // In truth the page's own node names them when it is loaded.

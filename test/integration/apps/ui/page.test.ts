@@ -43,7 +43,7 @@ async function logIn(page: Page, token = "root", keeps = false): Promise<void> {
 }
 
 function put(path: string, data: object): Promise<unknown> {
-  return root.put(`/v1/${path}`, data).then((answer) => assert.ok(answer.status < 300, answer.text));
+  return root.put(`/v1/${path}`, data).then((response) => assert.ok(response.status < 300, response.text));
 }
 
 test("values are hidden until they are asked for; a change can be compared and taken back", {
@@ -397,6 +397,6 @@ test("a file that the browser has is not sent again, and all files are small", a
 });
 
 test("nothing can be written there", async () => {
-  const answer = await fetch(`${server.address}/ui/page.js`, { method: "PUT", body: "x" });
-  assert.equal(answer.status, 405);
+  const response = await fetch(`${server.address}/ui/page.js`, { method: "PUT", body: "x" });
+  assert.equal(response.status, 405);
 });

@@ -14,7 +14,7 @@ after(() => place[Symbol.asyncDispose]());
 const { agree, fill, logIn, open, panel, press, shown } = handsOn(page);
 
 function put(path: string, data: object): Promise<unknown> {
-  return root.put(`/v1/${path}`, data).then((answer) => answer.expect(200, 204));
+  return root.put(`/v1/${path}`, data).then((response) => response.expect(200, 204));
 }
 
 test("an error in a policy is marked at its line", { skip }, async () => {

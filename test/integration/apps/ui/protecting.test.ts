@@ -5,7 +5,7 @@ import type { Page, Route } from "playwright-core";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 
 const skip = withoutBrowser;
 const served = await openNamespace("protecting");
@@ -13,12 +13,12 @@ after(() => served[Symbol.asyncDispose]());
 const { at, complaints, page, root } = served;
 const { agree, fill, logIn, open, panel, press, shown } = handsOn(page);
 
-async function put(path: string, data: object): Promise<HttpAnswer["json"]> {
-  const answer = (await root.put(`/v1/${path}`, data)).expect(200, 204);
-  return answer.status === 200 ? answer.json : undefined;
+async function put(path: string, data: object): Promise<HttpResponse["json"]> {
+  const response = (await root.put(`/v1/${path}`, data)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
 }
 
-async function data(path: string): Promise<HttpAnswer["json"]> {
+async function data(path: string): Promise<HttpResponse["json"]> {
   return (await root.get(`/v1/${path}`)).expect(200).json.data;
 }
 
@@ -187,9 +187,9 @@ test("whoever leaves the form of a login is not logged in by it later", { skip }
   await press("company", hers);
   await press("Log in", hers);
   await shown("ABCD-EFGH", hers);
-  const answered = hers.waitForResponse(/oidc.poll$/);
+  const received = hers.waitForResponse(/oidc.poll$/);
   await hers.clock.runFor(5000);
-  await answered;
+  await received;
   await press("Token", hers);
   await hers.clock.runFor(60_000);
   await logIn(hers, "root");
@@ -217,9 +217,9 @@ test("what a session may do is not taken from the one before it", { skip }, asyn
   await hers.clock.fastForward("16:00");
   await hers.getByRole("heading", { name: "Locked after inactivity" }).waitFor();
   const response = await late.fetch();
-  const answered = hers.waitForResponse(/capabilities-self$/);
+  const received = hers.waitForResponse(/capabilities-self$/);
   await logIn(hers, next);
-  await answered;
+  await received;
   await late.fulfill({ response });
   await press("Show password", hers);
   assert.equal(await hers.getByRole("button", { name: "Edit" }).count(), 0);

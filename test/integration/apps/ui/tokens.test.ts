@@ -5,7 +5,7 @@ import { axeFindings } from "#test/browser/axe.ts";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 
 const skip = withoutBrowser;
 const place = await openNamespace("tokens");
@@ -14,9 +14,9 @@ after(() => place[Symbol.asyncDispose]());
 
 const { agree, logIn, open, panel, press, shown } = handsOn(page);
 
-async function put(path: string, body: object): Promise<HttpAnswer["json"]> {
-  const answer = (await root.put(`/v1/${path}`, body)).expect(200, 204);
-  return answer.status === 200 ? answer.json : undefined;
+async function put(path: string, body: object): Promise<HttpResponse["json"]> {
+  const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
 }
 
 test("tokens and leases tell whose they are and when they end, and several are revoked at once", {

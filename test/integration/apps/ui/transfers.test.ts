@@ -20,8 +20,8 @@ async function put(path: string, data: object): Promise<void> {
 }
 
 async function readValue(path: string): Promise<string | undefined> {
-  const answer = await root.get(`/v1/secret/data/${path}`);
-  return answer.status === 404 ? undefined : answer.expect(200).json.data.data.value;
+  const response = await root.get(`/v1/secret/data/${path}`);
+  return response.status === 404 ? undefined : response.expect(200).json.data.data.value;
 }
 
 async function move(to: string): Promise<void> {

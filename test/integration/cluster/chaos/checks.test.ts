@@ -27,29 +27,31 @@ function keyValueServer(fault?: Fault): RequestListener {
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
     const { pathname, searchParams } = new URL(incoming.url ?? "", "http://any");
     const [, , mount = "", kind = "", key = ""] = pathname.split("/");
-    const answer = (status: number, body?: unknown): void => {
+    const respond = (status: number, body?: unknown): void => {
       outgoing.writeHead(status).end(body === undefined ? undefined : JSON.stringify(body));
     };
-    if (mount === "sys" || kind === "config") return answer(204);
+    if (mount === "sys" || kind === "config") return respond(204);
     const versions = keys.get(key) ?? [];
     if (kind === "metadata") {
       const all = Object.fromEntries(versions.map((_, at) => [at + 1, {}]));
-      return versions.length === 0 ? answer(404) : answer(200, { data: { versions: all } });
+      return versions.length === 0 ? respond(404) : respond(200, { data: { versions: all } });
     }
     if (incoming.method === "GET") {
       const version = Number(searchParams.get("version") ?? versions.length);
       const data = { data: { value: versions[version - 1] }, metadata: { version } };
-      return versions.length === 0 ? answer(404, { errors: [] }) : answer(200, { data });
+      return versions.length === 0 ? respond(404, { errors: [] }) : respond(200, { data });
     }
     const { data, options } = JSON.parse(Buffer.concat(chunks).toString());
-    if (options && options.cas !== versions.length) return answer(400, { errors: ["check-and-set"] });
+    if (options && options.cas !== versions.length) return respond(400, { errors: ["check-and-set"] });
     const isSpoiled = ++writes >= SPOILED && writes < SPOILED + (fault === "loses it" ? LOST : 1);
     const spoiled = isSpoiled ? fault : undefined;
     if (spoiled !== "loses it") versions.push(data.value);
     if (spoiled === "does it twice") versions.push(data.value);
     keys.set(key, versions);
-    if (spoiled === "does it and refuses") return answer(503, { errors: ["not executed"] });
-    return answer(200, { data: { version: spoiled === "loses it" ? versions.length + 1 : versions.length } });
+    if (spoiled === "does it and refuses") return respond(503, { errors: ["not executed"] });
+    return respond(200, {
+      data: { version: spoiled === "loses it" ? versions.length + 1 : versions.length },
+    });
   };
 }
 
@@ -99,7 +101,7 @@ describe("what is there in the end", () => {
   test("versions hold what was acknowledged", () => {
     const acknowledged = new Map([[1, 10]]);
     const of = (stored: [number, number][]): string[] =>
-      versionProblems({ key: "k", stored: new Map(stored), acknowledged, refused: new Set() });
+      versionProblems({ key: "k", stored: new Map(stored), acknowledged, rejected: new Set() });
     assert.deepEqual(of([[1, 10]]), []);
     assert.deepEqual(of([[1, 11]]), ["k: version 1 is 11, acknowledged was 10"]);
   });

@@ -38,7 +38,7 @@ function aState(): Records {
 }
 
 async function pulled(t: TestContext, records: Records, question = QUESTION): Promise<StateWrite[]> {
-  const [giver, taker] = await Promise.all([nodeCertificate("giver"), nodeCertificate("taker")]);
+  const [delegator, taker] = await Promise.all([nodeCertificate("giver"), nodeCertificate("taker")]);
   const members = new Server();
   new StateService({
     freeze: async () => ({
@@ -54,17 +54,17 @@ async function pulled(t: TestContext, records: Records, question = QUESTION): Pr
   const listener = new PinnedListener({
     address: { host: "127.0.0.1", port: 0 },
     isShared: false,
-    credentials: giver,
+    credentials: delegator,
     memberOf: (pin) => (pin === taker.pin ? 2 : undefined),
     services: { members, strangers: undefined },
     clock,
-    refused: () => {},
+    rejected: () => {},
   });
   const port = await listener.listen();
   t.after(() => listener.close());
   const written: StateWrite[] = [];
   await pullState({
-    target: { host: "127.0.0.1", port, pins: [giver.pin] },
+    target: { host: "127.0.0.1", port, pins: [delegator.pin] },
     question,
     dial: { credentials: taker, timeoutMs: 5000, wallMs: Date.now() },
     sink: { write: async (batch) => void written.push(...batch) },

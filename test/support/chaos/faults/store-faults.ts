@@ -15,10 +15,10 @@ function storeOf({ store }: FaultContext): StoreOnTheWay {
   return store;
 }
 
-async function refuse(context: FaultContext, forMs: number): Promise<void> {
+async function reject(context: FaultContext, forMs: number): Promise<void> {
   const store = storeOf(context);
   context.say(`${store.name} is gone for ${forMs} ms`);
-  store.refuse();
+  store.reject();
   await delay(forMs);
   store.heal();
 }
@@ -43,12 +43,12 @@ async function slowDown(context: FaultContext): Promise<void> {
   store.heal();
 }
 
-async function loseAnswers(context: FaultContext): Promise<void> {
+async function loseResponses(context: FaultContext): Promise<void> {
   const { random, say } = context;
   const store = storeOf(context);
   say(`connections to ${store.name} are lost ${LOSSES} times, after it has done what it was asked`);
   for (let loss = 0; loss < LOSSES; loss++) {
-    await store.loseAnswers(random.between(20, 500));
+    await store.loseResponses(random.between(20, 500));
     await delay(random.below(500));
   }
 }
@@ -76,13 +76,13 @@ async function fill(context: FaultContext): Promise<void> {
 export const storeFaults = {
   "store gone": {
     needs: "store",
-    run: (context) => refuse(context, context.random.between(MIN_MS, MAX_MS)),
+    run: (context) => reject(context, context.random.between(MIN_MS, MAX_MS)),
   },
   // A node that starts meanwhile gives up after half a minute.
-  "store gone for a minute": { needs: "store", isAlone: true, run: (context) => refuse(context, MINUTE_MS) },
+  "store gone for a minute": { needs: "store", isAlone: true, run: (context) => reject(context, MINUTE_MS) },
   "store silent": { needs: "store", run: silence },
   "store slow": { needs: "store", run: slowDown },
   "store restarted": { needs: "store", run: restart },
   "store full": { needs: "store", run: fill },
-  "answers of the store lost": { needs: "store", run: loseAnswers },
+  "answers of the store lost": { needs: "store", run: loseResponses },
 } satisfies Record<string, Fault>;

@@ -1,7 +1,7 @@
 // Everything that clients did and were told in a run, in the order in which it began and ended.
 import { writeFileSync } from "node:fs";
 import type { Operation } from "#test/simulation/clients/operation.ts";
-import type { Outcome } from "../load/answer-of.ts";
+import type { Outcome } from "../load/response-of.ts";
 
 export interface Call {
   readonly client: number;

@@ -4,7 +4,7 @@ import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { RunHistory } from "../history/run-history.ts";
-import { answerOf, type Told } from "./answer-of.ts";
+import { responseOf, type Told } from "./response-of.ts";
 import type { Effect, Load, Step } from "./step.ts";
 
 export interface ClientsOptions {
@@ -69,7 +69,7 @@ export class Clients {
     const begunAt = history.next();
     const atMs = history.nowMs;
     const headers = { "X-Vault-Token": step.token ?? rootToken };
-    const told = await answerOf(this.#connections[at] as HttpClient, { ...step.call, headers });
+    const told = await responseOf(this.#connections[at] as HttpClient, { ...step.call, headers });
     const endedAt = history.next();
     const { name } = step;
     const node = nodes[at]?.name ?? "";

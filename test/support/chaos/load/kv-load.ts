@@ -40,11 +40,11 @@ export class KvLoad implements Load {
     return {
       name: "kv read",
       call: { method: "GET", path: `/v1/${this.#mount}/data/${key}` },
-      settle: ({ outcome, status, answer }) => {
+      settle: ({ outcome, status, response }) => {
         if (outcome !== "answered") return undefined;
-        if (status !== 200 && status !== 404) throw new Error(`a kv read is answered ${answer?.text}`);
-        const value: number = status === 404 ? 0 : answer?.data.data.value;
-        const version: number = status === 404 ? 0 : answer?.data.metadata.version;
+        if (status !== 200 && status !== 404) throw new Error(`a kv read is answered ${response?.text}`);
+        const value: number = status === 404 ? 0 : response?.data.data.value;
+        const version: number = status === 404 ? 0 : response?.data.metadata.version;
         register.seen.set(client, { value, version });
         return { key, kind: "read", expected: 0, value };
       },
@@ -65,19 +65,20 @@ export class KvLoad implements Load {
       name: onto ? "kv check-and-set" : "kv write",
       call: { method: "POST", path: `/v1/${this.#mount}/data/${key}`, body: { data: { value }, options } },
       intendedEffect,
-      settle: ({ outcome, status, answer }) => {
+      settle: ({ outcome, status, response }) => {
         if (outcome === "unknown") return undefined;
         if (outcome === "answered" && status === 200) {
-          const { version } = answer?.data ?? {};
+          const { version } = response?.data ?? {};
           if (register.acknowledged.has(version))
             throw new Error(`${key}: version ${version} is given twice`);
           register.acknowledged.set(version, value);
           register.seen.set(client, { value, version });
           return intendedEffect;
         }
-        register.refused.add(value);
-        const isMismatch = onto && status === 400 && answer?.text.includes("check-and-set");
-        if (outcome === "answered" && !isMismatch) throw new Error(`a kv write is answered ${answer?.text}`);
+        register.rejected.add(value);
+        const isMismatch = onto && status === 400 && response?.text.includes("check-and-set");
+        if (outcome === "answered" && !isMismatch)
+          throw new Error(`a kv write is answered ${response?.text}`);
         register.seen.delete(client);
         return undefined;
       },
@@ -85,16 +86,16 @@ export class KvLoad implements Load {
   }
 
   /** Each version holds one write, each write is at most one version, and those acknowledged are where they were said to be. */
-  async #problemsOf({ key, acknowledged, refused }: Register): Promise<readonly string[]> {
+  async #problemsOf({ key, acknowledged, rejected }: Register): Promise<readonly string[]> {
     const metadata = await this.#root.get(`/v1/${this.#mount}/metadata/${key}`);
     const versions =
       metadata.status === 404 ? [] : Object.keys(metadata.expect(200).data.versions).map(Number);
     const stored = new Map<number, number>();
     for (const version of versions) {
-      const answer = await this.#root.get(`/v1/${this.#mount}/data/${key}?version=${version}`);
-      stored.set(version, answer.expect(200).data.data.value);
+      const response = await this.#root.get(`/v1/${this.#mount}/data/${key}?version=${version}`);
+      stored.set(version, response.expect(200).data.data.value);
     }
-    return versionProblems({ key, stored, acknowledged, refused });
+    return versionProblems({ key, stored, acknowledged, rejected });
   }
 }
 
@@ -104,10 +105,10 @@ export interface StoredVersions {
   readonly stored: ReadonlyMap<number, number>;
   readonly acknowledged: ReadonlyMap<number, number>;
   /** Values whose clients were told that they are not written. */
-  readonly refused: ReadonlySet<number>;
+  readonly rejected: ReadonlySet<number>;
 }
 
-export function versionProblems({ key, stored, acknowledged, refused }: StoredVersions): string[] {
+export function versionProblems({ key, stored, acknowledged, rejected }: StoredVersions): string[] {
   const problems: string[] = [];
   for (const [version, value] of acknowledged) {
     const found = stored.get(version);
@@ -116,7 +117,7 @@ export function versionProblems({ key, stored, acknowledged, refused }: StoredVe
   const values = [...stored.values()];
   for (const [at, value] of values.entries()) {
     if (values.indexOf(value) !== at) problems.push(`${key}: ${value} is written twice`);
-    if (refused.has(value)) problems.push(`${key}: ${value} is written though refused`);
+    if (rejected.has(value)) problems.push(`${key}: ${value} is written though refused`);
   }
   return problems;
 }

@@ -1,6 +1,7 @@
 // Policies that change all the time, read as text and by what they allow: a change must count on every node at once.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { type Register, Registers } from "./register.ts";
 import type { Effect, Load, Step } from "./step.ts";
@@ -62,9 +63,9 @@ export class PolicyLoad implements Load {
       name: "policy's effect",
       token: this.#token,
       call: { method: "POST", path: "/v1/sys/capabilities-self", body: { paths } },
-      settle: ({ outcome, answer }) => {
+      settle: ({ outcome, response }) => {
         if (outcome !== "answered") return undefined;
-        const { data } = (answer as HttpAnswer).expect(200);
+        const { data } = (response as HttpResponse).expect(200);
         const allowed = candidates.filter((value) => data[pathOf(register, value)].includes("read"));
         if (allowed.length > 1) throw new Error(`${key} allows what ${allowed.join(" and ")} allow`);
         // It may allow what was written after we had asked for the others.
@@ -90,9 +91,9 @@ function change(
     name,
     call: { path: `/v1/sys/policies/acl/${key}`, ...how },
     intendedEffect,
-    settle: ({ outcome, answer }) => {
+    settle: ({ outcome, response }) => {
       if (outcome !== "answered") return undefined;
-      answer?.expect(204);
+      response?.expect(204);
       return intendedEffect;
     },
   };
@@ -102,9 +103,9 @@ function readText({ key }: Register): Step {
   return {
     name: "policy read",
     call: { method: "GET", path: `/v1/sys/policies/acl/${key}` },
-    settle: ({ outcome, answer }) => {
+    settle: ({ outcome, response }) => {
       if (outcome !== "answered") return undefined;
-      const { status, data } = (answer as HttpAnswer).expect(200, 404);
+      const { status, data } = (response as HttpResponse).expect(200, 404);
       const value = status === 404 ? 0 : Number(/\/(\d+)"/.exec(data.policy)?.[1]);
       return { key, kind: "read", expected: 0, value };
     },

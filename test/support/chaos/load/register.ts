@@ -13,7 +13,7 @@ export class Register {
   readonly seen = new Map<number, Seen>();
   /** Value by version, as clients were told. */
   readonly acknowledged = new Map<number, number>();
-  readonly refused = new Set<number>();
+  readonly rejected = new Set<number>();
 
   constructor(key: string) {
     this.key = key;

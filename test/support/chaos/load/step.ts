@@ -1,7 +1,7 @@
 import type { HttpCall } from "#test/http-client/http-client.ts";
 import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { Operation } from "#test/simulation/clients/operation.ts";
-import type { Told } from "./answer-of.ts";
+import type { Told } from "./response-of.ts";
 
 /** The effect of a request on a register, or the value that it read. */
 export type Effect = Pick<Operation, "key" | "kind" | "expected" | "value">;

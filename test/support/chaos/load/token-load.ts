@@ -1,6 +1,7 @@
 // Tokens that are created, got by a login, looked up and revoked. A token is a register of its own: there, or not.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { inBatches } from "./in-batches.ts";
 import type { Effect, Load, Step } from "./step.ts";
@@ -46,9 +47,9 @@ export class TokenLoad implements Load {
   async problems(): Promise<readonly string[]> {
     const { keys } = (await this.#root.list("/v1/auth/token/accessors")).expect(200).data;
     const found = await inBatches(keys as string[], async (accessor): Promise<FoundToken[]> => {
-      const answer = await this.#root.put("/v1/auth/token/lookup-accessor", { accessor });
-      if (answer.status === 403 || answer.status === 404) return [];
-      const { meta, path } = answer.expect(200).data;
+      const response = await this.#root.put("/v1/auth/token/lookup-accessor", { accessor });
+      if (response.status === 403 || response.status === 404) return [];
+      const { meta, path } = response.expect(200).data;
       const isLogin = path === `auth/${USERS}/login/${USER}`;
       return [{ accessor, made: isLogin ? "login" : meta?.made }];
     });
@@ -71,10 +72,10 @@ export class TokenLoad implements Load {
     return {
       name,
       call: { method: "POST", ...how },
-      settle: ({ outcome, answer }) => {
+      settle: ({ outcome, response }) => {
         if (outcome === "unknown") this.#ledger.maybeMade(made);
         if (outcome !== "answered") return undefined;
-        const { client_token: secret, accessor } = (answer as HttpAnswer).expect(200).json.auth;
+        const { client_token: secret, accessor } = (response as HttpResponse).expect(200).json.auth;
         this.#ledger.made(made, accessor);
         this.#live.push({ secret, accessor, value });
         return { key: keyOf(value), kind: "cas", expected: 0, value };
@@ -90,10 +91,10 @@ export class TokenLoad implements Load {
       token: secret,
       call: { method: "POST", path: "/v1/auth/token/revoke-self" },
       intendedEffect,
-      settle: ({ outcome, answer }) => {
+      settle: ({ outcome, response }) => {
         if (outcome === "unknown") this.#ledger.maybeRevoked(accessor);
         if (outcome !== "answered") return undefined;
-        const isGone = (answer as HttpAnswer).expect(204, 403).status === 403;
+        const isGone = (response as HttpResponse).expect(204, 403).status === 403;
         this.#ledger.revoked(accessor);
         this.#live.splice(this.#live.indexOf(token), this.#live.includes(token) ? 1 : 0);
         return isGone ? { ...intendedEffect, kind: "read" } : intendedEffect;
@@ -107,9 +108,9 @@ function lookUp({ secret, value }: LiveToken): Step {
     name: "token lookup",
     token: secret,
     call: { method: "GET", path: "/v1/auth/token/lookup-self" },
-    settle: ({ outcome, answer }) => {
+    settle: ({ outcome, response }) => {
       if (outcome !== "answered") return undefined;
-      const { status } = (answer as HttpAnswer).expect(200, 403);
+      const { status } = (response as HttpResponse).expect(200, 403);
       return { key: keyOf(value), kind: "read", expected: 0, value: status === 200 ? value : 0 };
     },
   };

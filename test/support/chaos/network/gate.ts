@@ -34,13 +34,13 @@ export class Gate {
   }
 
   /** Established connections end by themselves, with the node's. */
-  refuse(): void {
+  reject(): void {
     this.#server?.close();
     this.#server = undefined;
   }
 
   close(): void {
-    this.refuse();
+    this.reject();
     for (const pipe of this.#pipes) pipe.close();
     for (const socket of this.#sockets) socket.destroy();
   }

@@ -74,7 +74,7 @@ export class TestNetwork implements Disposable {
     for (const { name, isRunning } of this.#nodes) {
       for (const gate of this.#gates.get(name) ?? []) {
         if (isRunning) gate.open();
-        else gate.refuse();
+        else gate.reject();
       }
     }
   }

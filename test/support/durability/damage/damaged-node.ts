@@ -20,7 +20,7 @@ export interface Verdict {
 const MOUNT = "damage";
 const KEYS = 40;
 const JUDGE_MS = 60_000;
-const REFUSAL = /the Raft log is damaged: |cannot open the Raft log: |the state store is damaged: /;
+const REJECTION = /the Raft log is damaged: |cannot open the Raft log: |the state store is damaged: /;
 
 export class DamagedNode implements Disposable {
   readonly #home: string;
@@ -80,11 +80,11 @@ export class DamagedNode implements Disposable {
     try {
       server = await ServerProcess.start({ tls: false, folder });
     } catch (error) {
-      return refusal((error as Error).message);
+      return rejection((error as Error).message);
     }
     try {
       using client = clientOf(server).with({ token: this.#token });
-      if (!(await this.#serves(server, client))) return refusal(server.output);
+      if (!(await this.#serves(server, client))) return rejection(server.output);
       const damaged = await lookAtAll(client);
       // The log names what it is that cannot be read.
       for (const key of damaged) {
@@ -103,7 +103,7 @@ export class DamagedNode implements Disposable {
     while (server.isRunning) {
       if (performance.now() > deadlineMs) throw new Error(`it neither serves nor ends:\n${server.output}`);
       const status = await client.get("/v1/sys/health").then(
-        (answer) => answer.status,
+        (response) => response.status,
         () => undefined,
       );
       if (status === 200) return true;
@@ -121,8 +121,8 @@ export class DamagedNode implements Disposable {
 }
 
 /** One that names neither log nor state leaves its operator alone. */
-function refusal(output: string): Verdict {
-  if (!REFUSAL.test(output)) throw new Error(`it ended without naming what is damaged:\n${output}`);
+function rejection(output: string): Verdict {
+  if (!REJECTION.test(output)) throw new Error(`it ended without naming what is damaged:\n${output}`);
   return { kind: "refused", output };
 }
 
@@ -142,10 +142,10 @@ async function lookAtAll(client: HttpClient): Promise<string[]> {
   const damaged: string[] = [];
   const wanted = new Map(Array.from({ length: KEYS }, (_, at) => [damageKey(at), `now ${at}`]));
   for (const [key, text] of wanted) {
-    const answer = await client.get(`/v1/${MOUNT}/${key}`);
-    if (answer.status === 500) damaged.push(key);
-    else if (answer.status !== 200 || answer.data.text !== text)
-      throw new Error(`${key} answers ${answer.status} ${answer.text.slice(0, 200)}`);
+    const response = await client.get(`/v1/${MOUNT}/${key}`);
+    if (response.status === 500) damaged.push(key);
+    else if (response.status !== 200 || response.data.text !== text)
+      throw new Error(`${key} answers ${response.status} ${response.text.slice(0, 200)}`);
   }
   const listed: string[] = (await client.list(`/v1/${MOUNT}`)).expect(200).data.keys;
   for (const key of wanted.keys()) if (!listed.includes(key)) throw new Error(`${key} is not listed`);

@@ -1,6 +1,7 @@
 // Writes, overwrites and deletes keys of a kv version 1 mount, and knows what each must hold.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import type { Writer } from "./writer.ts";
 
 export const KEYS_MOUNT = "kill-v1";
@@ -28,15 +29,15 @@ export class KeysWriter implements Writer {
       const at = (number * 7) % KEYS;
       const content = number % 4 === 0 ? undefined : number;
       this.#unconfirmed = { at, content };
-      let answer: HttpAnswer;
+      let response: HttpResponse;
       try {
-        answer = await (content === undefined
+        response = await (content === undefined
           ? client.delete(this.#path(at))
           : client.put(this.#path(at), { number: content }));
       } catch {
         return;
       }
-      answer.expect(204);
+      response.expect(204);
       this.#contents[at] = content;
       this.#unconfirmed = undefined;
       this.acknowledged++;
@@ -50,8 +51,8 @@ export class KeysWriter implements Writer {
   async check(client: HttpClient): Promise<string[]> {
     const found: Content[] = await Promise.all(
       this.#contents.map(async (_, at) => {
-        const answer = (await client.get(this.#path(at))).expect(200, 404);
-        return answer.status === 404 ? undefined : (answer.data.number as number);
+        const response = (await client.get(this.#path(at))).expect(200, 404);
+        return response.status === 404 ? undefined : (response.data.number as number);
       }),
     );
     this.#settle(found);

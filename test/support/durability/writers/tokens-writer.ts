@@ -1,7 +1,8 @@
 // Makes tokens and revokes every second one. A token is four records and more: what is half applied shows as an accessor
 // without its token, or a token that cannot be found by its accessor.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import type { Writer } from "./writer.ts";
 
 interface Token {
@@ -39,9 +40,9 @@ export class TokensWriter implements Writer {
     const token = this.#alive.shift();
     if (!token) return true;
     this.#unconfirmed = token;
-    const answer = await attempt(client.put("/v1/auth/token/revoke", { token: token.id }));
-    if (!answer) return false;
-    answer.expect(204);
+    const response = await attempt(client.put("/v1/auth/token/revoke", { token: token.id }));
+    if (!response) return false;
+    response.expect(204);
     this.#unconfirmed = undefined;
     this.#revoked.push(token);
     this.acknowledged++;
@@ -91,9 +92,9 @@ async function checkAccessors(client: HttpClient): Promise<string[]> {
 }
 
 /** Undefined: no whole answer came. */
-async function attempt(answer: Promise<HttpAnswer>): Promise<HttpAnswer | undefined> {
+async function attempt(response: Promise<HttpResponse>): Promise<HttpResponse | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch {
     return undefined;
   }

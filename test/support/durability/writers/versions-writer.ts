@@ -1,7 +1,8 @@
 // Writes one kv version after another under one key. Versions, the list of them and the current one are several records:
 // what is half applied shows as a gap between them.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import type { Writer } from "./writer.ts";
 
 export const VERSIONS_MOUNT = "kill-v2";
@@ -48,13 +49,13 @@ export class VersionsWriter implements Writer {
     while (!stop.aborted) {
       const number = this.#next++;
       this.#unconfirmed = number;
-      let answer: HttpAnswer;
+      let response: HttpResponse;
       try {
-        answer = await client.put(`/v1/${VERSIONS_MOUNT}/data/${key}`, { data: contentOf(number) });
+        response = await client.put(`/v1/${VERSIONS_MOUNT}/data/${key}`, { data: contentOf(number) });
       } catch {
         return;
       }
-      const { version } = answer.expect(200).data;
+      const { version } = response.expect(200).data;
       if (version !== values.length + 1) throw new Error(`${key}: version ${version} out of turn`);
       values.push(number);
       this.#unconfirmed = undefined;
@@ -109,10 +110,10 @@ export class VersionsWriter implements Writer {
 }
 
 async function checkVersion(client: HttpClient, { key, values }: Chain, version: number): Promise<string[]> {
-  const answer = await client.get(`/v1/${VERSIONS_MOUNT}/data/${key}?version=${version}`);
-  if (answer.status !== 200) return [`${key}: version ${version} answers ${answer.status}`];
+  const response = await client.get(`/v1/${VERSIONS_MOUNT}/data/${key}?version=${version}`);
+  if (response.status !== 200) return [`${key}: version ${version} answers ${response.status}`];
   const wanted = JSON.stringify(contentOf(values[version - 1] ?? 0));
-  const found = JSON.stringify(answer.data.data);
+  const found = JSON.stringify(response.data.data);
   return found === wanted ? [] : [`${key}: version ${version} holds ${found.slice(0, 60)}`];
 }
 

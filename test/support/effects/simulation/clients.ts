@@ -1,5 +1,5 @@
 // The actions of clients in a run, and their knowledge afterwards.
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import type { Action, ActionKind } from "./plan.ts";
 import type { World } from "./world.ts";
 
@@ -74,7 +74,7 @@ export class Clients {
       unmount: () => this.#unmount(),
       "server away": () =>
         this.#disturb("isAway", choice % 8 === 0 ? VERY_LONG_MS : 1000 + (choice % 100_000)),
-      "server refuses": () => this.#disturb("isRefusing", 1000 + (choice % 30_000)),
+      "server refuses": () => this.#disturb("isRejecting", 1000 + (choice % 30_000)),
       restore: () => this.#restore(choice),
       copy: () => this.#world.copy(),
     };
@@ -85,14 +85,14 @@ export class Clients {
     const marker = role ?? `q${++this.#asked}`;
     const { server } = this.#world;
     const sentBefore = server.creations.get(marker) ?? 0;
-    const answer = await this.#send("GET", `app/creds/${marker}`, {}, token);
+    const response = await this.#send("GET", `app/creds/${marker}`, {}, token);
     const sent = (server.creations.get(marker) ?? 0) - sentBefore;
-    if (answer?.status === 503 && sent > 0 && !role) {
-      const said = answer.errors.join();
+    if (response?.status === 503 && sent > 0 && !role) {
+      const said = response.errors.join();
       this.#breaks("no error means that nothing was done, once something was", `${marker}: ${said}`);
     }
-    if (answer?.status !== 200) return;
-    this.#leases.push(answer.body.lease_id);
+    if (response?.status !== 200) return;
+    this.#leases.push(response.body.lease_id);
   }
 
   async #getWithToken(endsAfterMs?: number): Promise<void> {
@@ -115,7 +115,7 @@ export class Clients {
     await got;
   }
 
-  #renew(choice: number, wanted = choice): Promise<TestAnswer | undefined> {
+  #renew(choice: number, wanted = choice): Promise<TestResponse | undefined> {
     const lease_id = this.#one(this.#leases, choice);
     return this.#post("sys/leases/renew", { lease_id, increment: 100 + (wanted % MAX_RENEWAL_SECONDS) });
   }
@@ -126,8 +126,8 @@ export class Clients {
     const longer = SHORT_RENEWAL_SECONDS + (choice % SHORT_RENEWAL_SECONDS);
     const lease = this.#one(this.#leases, choice);
     const wanted = [longer, longer + SHORT_RENEWAL_SECONDS];
-    const answers = await Promise.all(wanted.map((seconds) => this.#renew(choice, seconds)));
-    if (answers.every((answer) => answer?.status === 200)) this.#requireEnd(lease);
+    const responses = await Promise.all(wanted.map((seconds) => this.#renew(choice, seconds)));
+    if (responses.every((response) => response?.status === 200)) this.#requireEnd(lease);
   }
 
   /** Where every statement was answered, the account lives as long as its lease at once. */
@@ -168,13 +168,13 @@ export class Clients {
   async #rotateAfterSilence(choice: number): Promise<void> {
     await this.#duringSilence(() => this.#rotate(choice));
     for (let tries = 0, changes = 0; tries < 100 && changes < 2; tries++) {
-      const answer = await this.#rotate(choice);
-      if (answer?.status === 204) changes++;
+      const response = await this.#rotate(choice);
+      if (response?.status === 204) changes++;
       await this.#world.core.clock.pause(1000);
     }
   }
 
-  #rotate(choice: number): Promise<TestAnswer | undefined> {
+  #rotate(choice: number): Promise<TestResponse | undefined> {
     return this.#post(`app/static/${this.#one(ROBOTS, choice)}`);
   }
 
@@ -184,7 +184,7 @@ export class Clients {
     await this.#post("sys/mounts/app", { type: "accounts" });
   }
 
-  async #disturb(what: "isAway" | "isRefusing", forMs: number): Promise<void> {
+  async #disturb(what: "isAway" | "isRejecting", forMs: number): Promise<void> {
     const { server, core } = this.#world;
     server[what] = true;
     await core.clock.pause(forMs);
@@ -201,7 +201,7 @@ export class Clients {
     await this.#world.restore();
   }
 
-  #post(path: string, body: Record<string, unknown> = {}): Promise<TestAnswer | undefined> {
+  #post(path: string, body: Record<string, unknown> = {}): Promise<TestResponse | undefined> {
     return this.#send("POST", path, body);
   }
 
@@ -210,7 +210,7 @@ export class Clients {
     path: string,
     body: Record<string, unknown> = {},
     token?: string,
-  ): Promise<TestAnswer | undefined> {
+  ): Promise<TestResponse | undefined> {
     return this.#world.request({ method, path, body, token }, TIMEOUT_MS);
   }
 

@@ -33,8 +33,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: `${EFFECTS}/new-secret.ts`,
-        find: 'if (isRefused && error.refusal === "half done")',
-        replace: "if (isRefused)",
+        find: 'if (isRejected && error.refusal === "half done")',
+        replace: "if (isRejected)",
       },
     ],
   },
@@ -44,8 +44,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: `${EFFECTS}/new-secret.ts`,
-        find: 'if (isRefused && error.refusal === "half done")',
-        replace: "if (isRefused === undefined)",
+        find: 'if (isRejected && error.refusal === "half done")',
+        replace: "if (isRejected === undefined)",
       },
     ],
   },
@@ -203,8 +203,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     story: "after an hour without its server every lease is given up",
     patches: [
       {
-        file: "src/core/model/outside-work.ts",
-        find: "if (error instanceof VaultError || error instanceof OutsideError) throw error;",
+        file: "src/core/model/external-work.ts",
+        find: "if (error instanceof VaultError || error instanceof EgressError) throw error;",
         replace: "if (error instanceof VaultError) throw error;",
       },
     ],

@@ -1,7 +1,7 @@
 // A model of a server with accounts in virtual time. A statement may be slow or get lost; one whose answer never comes may be executed
 // late, or twice. Up to a minute later, since machines pause.
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { TestClock } from "#test/core-harness/test-clock.ts";
 import type { AccountsPort } from "../account-server.ts";
 
@@ -37,7 +37,7 @@ export class ServerModel {
   /** Creations that were sent, by the first part of the account's name. */
   readonly creations = new Map<string, number>();
   /** Creations whose name was taken, and whose sender knew that before anybody had to look for the account. */
-  readonly refusals = new Map<string, number>();
+  readonly rejections = new Map<string, number>();
   readonly #checks = new Map<string, number>();
   /** Accounts that were dropped long after somebody had asked for it: the name may belong to a new lease by then. */
   readonly lateDrops = new Set<string>();
@@ -47,7 +47,7 @@ export class ServerModel {
   /** Nothing gets lost, and answers come at once. */
   isCalm = false;
   isAway = false;
-  isRefusing = false;
+  isRejecting = false;
   /** Statements that are sent now get no answer, and are executed as late as can be. */
   isLosing = false;
   readonly #options: ServerModelOptions;
@@ -74,7 +74,7 @@ export class ServerModel {
     const send = <T>(what: string, run: () => T): Promise<T> => this.#send(process, what, run);
     const known = (name: string): Account => {
       const account = this.accounts.get(name);
-      if (!account) throw new RefusedAct("refused", `account "${name}" does not exist`);
+      if (!account) throw new RejectedCallError("refused", `account "${name}" does not exist`);
       return account;
     };
     return {
@@ -85,14 +85,15 @@ export class ServerModel {
         const looks = this.#checks.get(name);
         try {
           await send(`create ${name}`, () => {
-            if (this.accounts.has(name)) throw new RefusedAct("taken", `account "${name}" already exists`);
+            if (this.accounts.has(name))
+              throw new RejectedCallError("taken", `account "${name}" already exists`);
             this.accounts.set(name, { password, untilWallMs });
-            this.#refuseTheRest();
+            this.#rejectTheRest();
           });
         } catch (error) {
-          const isTaken = error instanceof RefusedAct && error.refusal === "taken";
+          const isTaken = error instanceof RejectedCallError && error.rejection === "taken";
           const isHeard = !signal?.aborted && looks === this.#checks.get(name);
-          if (isTaken && isHeard) this.refusals.set(name, (this.refusals.get(name) ?? 0) + 1);
+          if (isTaken && isHeard) this.rejections.set(name, (this.rejections.get(name) ?? 0) + 1);
           throw error;
         }
       },
@@ -115,15 +116,15 @@ export class ServerModel {
       setPassword: (name, password) =>
         send(`alter ${name}`, () => {
           known(name).password = password;
-          this.#refuseTheRest();
+          this.#rejectTheRest();
         }),
     };
   }
 
   /** Now and then a role has a further statement, which is refused. */
-  #refuseTheRest(): void {
+  #rejectTheRest(): void {
     if (!this.isCalm && this.#options.random.below(25) === 0) {
-      throw new RefusedAct("half done", "the second statement is refused");
+      throw new RejectedCallError("half done", "the second statement is refused");
     }
   }
 
@@ -131,13 +132,13 @@ export class ServerModel {
     if (process.isDead) return NEVER;
     this.#options.onStep(`send ${what}`);
     if (process.isDead) return NEVER;
-    if (this.isAway) return Promise.reject(new OutsideError("unreachable", "the server is away"));
+    if (this.isAway) return Promise.reject(new EgressError("unreachable", "the server is away"));
     this.senders.add(process.name);
     const { random, clock } = this.#options;
-    const isRefused = this.isRefusing;
+    const isRejected = this.isRejecting;
     const execute = (): T => {
       this.#options.onStep(`execute ${what}`);
-      if (isRefused) throw new RefusedAct("refused", "the server is read-only");
+      if (isRejected) throw new RejectedCallError("refused", "the server is read-only");
       return run();
     };
     const [, name = ""] = what.split(" ");
@@ -149,10 +150,10 @@ export class ServerModel {
     const fate = this.isCalm ? 0 : random.below(100);
     const nowMs = clock.monotonicMs();
     if (fate < 80) {
-      const answer = Promise.withResolvers<T>();
+      const response = Promise.withResolvers<T>();
       const slowMs = fate < 70 ? random.below(20) : random.below(25_000);
-      this.#at(nowMs + 1 + slowMs, () => this.#answer(process, answer, execute));
-      return answer.promise;
+      this.#at(nowMs + 1 + slowMs, () => this.#respond(process, response, execute));
+      return response.promise;
     }
     this.doubtful.add(name);
     // No answer: executed never, late, or twice.
@@ -162,7 +163,7 @@ export class ServerModel {
   }
 
   /** Answers travel, so they may come in another order than the statements were executed in. */
-  #answer<T>(process: NodeProcess, { resolve, reject }: PromiseWithResolvers<T>, execute: () => T): void {
+  #respond<T>(process: NodeProcess, { resolve, reject }: PromiseWithResolvers<T>, execute: () => T): void {
     const deliver = this.#executed(execute, { resolve, reject });
     const { clock, random, onStep } = this.#options;
     this.#at(clock.monotonicMs() + random.below(20), () => {
@@ -189,6 +190,6 @@ function ignore(execute: () => unknown): void {
   try {
     execute();
   } catch (error) {
-    if (!(error instanceof RefusedAct)) throw error;
+    if (!(error instanceof RejectedCallError)) throw error;
   }
 }

@@ -38,7 +38,7 @@ export async function simulate(plan: Plan): Promise<Run> {
       clients.begin(next);
     }
     while (clients.areWaiting) await world.turn(world.nowMs + 1000);
-    Object.assign(world.server, { isCalm: true, isAway: false, isRefusing: false });
+    Object.assign(world.server, { isCalm: true, isAway: false, isRejecting: false });
     const peaceMs = world.nowMs + PEACE_MS;
     while (world.nowMs < peaceMs) await world.turn(peaceMs);
     // A periodic change may just have begun, or a lease may just have expired.
@@ -85,7 +85,7 @@ function disagreement(world: World, clients: Clients): Broken | undefined {
     if (!isKnown && restores.length === 0) return { invariant: "no account without a lease", message: name };
   }
   // If the answer to a creation was lost, or could not be committed, nobody knows whose the account is.
-  const isHeard = server.creations.get(STRANGER) === server.refusals.get(STRANGER);
+  const isHeard = server.creations.get(STRANGER) === server.rejections.get(STRANGER);
   const isKnown = isHeard && world.losses === 0;
   if (isKnown && !server.accounts.has(STRANGER))
     return { invariant: "accounts of others stay", message: STRANGER };
@@ -115,9 +115,9 @@ function unknownPassword(world: World, clients: Clients): Broken | undefined {
 function passwordsOf({ core }: World): [robot: string, credential: Credential][] {
   const mount = core.thread.router.findMount("root", "app/x");
   if (!mount) return [];
-  const { outside, barrier } = core.thread;
+  const { effectServices, barrier } = core.thread;
   const transaction = new Transaction({ store: core.store, barrier, nowMs: core.clock.logTimeMs() });
-  const credentials = outside.effects.credentials(transaction, "root", mount);
+  const credentials = effectServices.effects.credentials(transaction, "root", mount);
   return ROBOTS.flatMap((robot) => {
     const found = credentials.find("static", robot);
     return found ? [[robot, found] as [string, Credential]] : [];

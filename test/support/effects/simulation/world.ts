@@ -10,9 +10,9 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { MemoryStore } from "#test/core-harness/memory-store.ts";
 import type { RecordingLogger } from "#test/core-harness/recording-logger.ts";
-import { answered, refused, type TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
+import { rejected, responded, type TestResponse } from "#test/core-harness/test-response.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { accountsEngine } from "../accounts-engine.ts";
 import type { Fault, Plan } from "./plan.ts";
@@ -98,16 +98,18 @@ export class World {
   }
 
   /** Undefined: no answer came while the client waited. */
-  async request(test: TestRequest, timeoutMs: number): Promise<TestAnswer | undefined> {
+  async request(test: TestRequest, timeoutMs: number): Promise<TestResponse | undefined> {
     const { core } = this;
     const departures = this.#departures;
     const untilMs = this.nowMs + timeoutMs;
     const request = asRequest(test, core.rootToken);
     request.remainingMs = () => (this.#departures > departures ? 0 : untilMs - this.nowMs);
-    const handled = (async () => core.thread.pipeline.handle(request))().then(answered, refused);
-    const answer = await Promise.race([handled, core.clock.pause(timeoutMs).then(() => undefined)]);
-    this.note(`${test.method} ${test.path}: ${answer ? `${answer.status} ${answer.errors}` : "no answer"}`);
-    return answer;
+    const handled = (async () => core.thread.pipeline.handle(request))().then(responded, rejected);
+    const response = await Promise.race([handled, core.clock.pause(timeoutMs).then(() => undefined)]);
+    this.note(
+      `${test.method} ${test.path}: ${response ? `${response.status} ${response.errors}` : "no answer"}`,
+    );
+    return response;
   }
 
   note(event: string): void {
@@ -193,13 +195,13 @@ export class World {
     this.#processes.set(core.logger.lines, { name: `node ${this.#processes.size}`, isDead: false });
     const { thread, node } = core;
     node.status.set("restoredAt", this.restores.length);
-    const { outside, tokens, mounts, removal, jobs } = thread;
+    const { effectServices, tokens, mounts, removal, jobs } = thread;
     this.#paths.splice(
       0,
       this.#paths.length,
-      ...leasePaths([outside.leases, tokens.leases]),
-      ...irrevocablePaths(outside.leases),
-      releasePath(outside.effectsOwner),
+      ...leasePaths([effectServices.leases, tokens.leases]),
+      ...irrevocablePaths(effectServices.leases),
+      releasePath(effectServices.effectsOwner),
       ...mountPaths({ mounts, removal, upgrade: new MountUpgrade(mounts, jobs) }),
     );
     core.consensus.intercept(() => {

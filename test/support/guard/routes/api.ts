@@ -1,6 +1,7 @@
 // Sends requests to the server under test. The properties reach the product only through this file.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { until } from "#test/until.ts";
 
 export type Values = Readonly<Record<string, unknown>>;
@@ -32,7 +33,7 @@ export class Api {
   }
 
   /** @param token "" sends none */
-  send(token: string, call: Call): Promise<HttpAnswer> {
+  send(token: string, call: Call): Promise<HttpResponse> {
     const { method, namespace, body } = call;
     const headers = {
       ...(token !== "" && { "X-Vault-Token": token }),
@@ -47,29 +48,29 @@ export class Api {
   }
 
   /** Retries on 503, which means "not executed": a mount's path stays taken while its data is deleted. */
-  sendSettled(token: string, call: Call): Promise<HttpAnswer> {
+  sendSettled(token: string, call: Call): Promise<HttpResponse> {
     return until(`${describeCall(call)} to be executed`, async () => {
       const response = await this.send(token, call);
       return response.status === 503 ? undefined : response;
     });
   }
 
-  root(call: Call): Promise<HttpAnswer> {
+  root(call: Call): Promise<HttpResponse> {
     return this.send(call.standIn ?? this.rootToken, call);
   }
 
   /** A setup step. @throws Error unless it succeeds */
-  async must(call: Call, token = this.rootToken): Promise<HttpAnswer> {
+  async must(call: Call, token = this.rootToken): Promise<HttpResponse> {
     const response = await this.sendSettled(token, call);
     if (!response.isDone) throw new Error(`setup failed: ${describeCall(call)}: ${summarize(response)}`);
     return response;
   }
 
-  write(namespace: string, path: string, body: unknown = {}): Promise<HttpAnswer> {
+  write(namespace: string, path: string, body: unknown = {}): Promise<HttpResponse> {
     return this.must({ method: "POST", namespace, path, body });
   }
 
-  delete(namespace: string, path: string): Promise<HttpAnswer> {
+  delete(namespace: string, path: string): Promise<HttpResponse> {
     return this.must({ method: "DELETE", namespace, path });
   }
 }
@@ -84,19 +85,19 @@ export function describeCall({ method, namespace, path, query, headers = {} }: C
   return `${method} ${path}${queryString(query)}${more.map(([name, value]) => ` [${name}: ${value}]`).join("")}`;
 }
 
-export function summarize({ status, text }: HttpAnswer): string {
+export function summarize({ status, text }: HttpResponse): string {
   return `${status} ${text
     .slice(0, 200)
     .replaceAll(/[\s\p{C}]+/gu, " ")
     .trim()}`;
 }
 
-export function isDenied({ status }: HttpAnswer): boolean {
+export function isDenied({ status }: HttpResponse): boolean {
   return status === 403;
 }
 
 /** `undefined` for a response that is not JSON, such as a certificate. */
-export function dataOf(response: HttpAnswer): Values | undefined {
+export function dataOf(response: HttpResponse): Values | undefined {
   const isJson =
     response.headers["content-type"]?.startsWith("application/json") && response.bytes.length > 0;
   return isJson ? response.json.data : undefined;

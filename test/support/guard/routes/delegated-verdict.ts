@@ -2,7 +2,7 @@
 // changes no verdict but that of its own path.
 import { forEachConcurrently, isDenied } from "./api.ts";
 import { type Caller, createCaller, describeRules, shuffle } from "./callers.ts";
-import { createDelegate, DELEGATIONS, GIVER_RULES } from "./delegations.ts";
+import { createDelegate, DELEGATIONS, DELEGATOR_RULES } from "./delegations.ts";
 import { SPELLINGS } from "./probes.ts";
 import type { Run } from "./run.ts";
 import { describeExchange, type Exchange } from "./same-verdict.ts";
@@ -15,14 +15,14 @@ export async function checkDelegatedReads(run: Run, { home, target, rules }: Cal
   if (home !== target) return;
   // A user who may write policies may grant anything.
   const others = rules.filter(({ path }) => !/^(identity\/access|broker\/|sys\/polic)/.test(path));
-  const giver = await createCaller(world, { home, target }, [...others, ...GIVER_RULES]);
+  const delegator = await createCaller(world, { home, target }, [...others, ...DELEGATOR_RULES]);
   const delegate = await createDelegate(world, home);
   const reads = survey
     .readsIn(home)
     .filter(({ probe, isServed, shown }) => probe.method === "GET" && isServed && shown.size > 0);
   let tried = 0;
   for (const { probe, aliases } of shuffle(reads, draw)) {
-    const direct = { probe, response: await world.api.send(giver.token, probe) };
+    const direct = { probe, response: await world.api.send(delegator.token, probe) };
     if (!isDenied(direct.response)) continue;
     const spelled = aliases
       .map((name) => SPELLINGS[name](probe))
@@ -32,7 +32,7 @@ export async function checkDelegatedReads(run: Run, { home, target, rules }: Cal
         const delegation = await give({
           world,
           namespace: home,
-          giver: giver.token,
+          delegator: delegator.token,
           delegate: delegate.token,
           path,
         });
@@ -42,7 +42,7 @@ export async function checkDelegatedReads(run: Run, { home, target, rules }: Cal
           `Same verdict: denied directly, so denied through a ${kind}`,
           probe.route.title,
           response?.isDone &&
-            `${describeExchange(direct)}\n    for ${path} the delegate gets ${response.status}\n    ${describeRules(giver, probe)}`,
+            `${describeExchange(direct)}\n    for ${path} the delegate gets ${response.status}\n    ${describeRules(delegator, probe)}`,
         );
       }
     if (++tried === PATHS_PER_ROUND) return;
@@ -60,7 +60,7 @@ export async function checkGrantHolder(
   // The caller's own policies may deny asking, so a second token of the same entity asks.
   const body = { policies: ["default"], entity_alias: caller.name };
   const { client_token } = (await api.write(caller.home, "auth/token/create/with-entity", body)).json.auth;
-  const offer = { world, namespace: caller.home, giver: api.rootToken, delegate: client_token };
+  const offer = { world, namespace: caller.home, delegator: api.rootToken, delegate: client_token };
   const grant = await DELEGATIONS.grant({ ...offer, path: "unrelated/path" });
   if (!grant) throw new Error("setup failed: root could not grant access");
   const direct = new Set(world.probes);

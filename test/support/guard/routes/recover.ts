@@ -1,6 +1,6 @@
 // Same verdict, for `recover`: it takes the capability on the target. A copy from another path exists only
 // in kv, and holds no more than the caller's snapshot read of the source shows.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { type Call, forEachConcurrently } from "./api.ts";
 import { type Caller, describeRules, readCapabilities } from "./callers.ts";
 import { fromRoot, inSnapshot, type Probe, SPELLINGS, spellingsOf, withNames } from "./probes.ts";
@@ -30,7 +30,7 @@ function recoverCall({ world }: Run, target: Call, source?: string): Call {
   return { method: "POST", namespace: target.namespace, path: target.path, headers };
 }
 
-function readInSnapshot({ world }: Run, { token }: Caller, { namespace, path }: Call): Promise<HttpAnswer> {
+function readInSnapshot({ world }: Run, { token }: Caller, { namespace, path }: Call): Promise<HttpResponse> {
   return world.api.send(token, inSnapshot({ method: "GET", namespace, path }, world.snapshotId));
 }
 

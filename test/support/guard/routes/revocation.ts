@@ -2,7 +2,7 @@
 // delegate's verdict follows the giver's direct request.
 import { type Call, summarize } from "./api.ts";
 import { policyText } from "./callers.ts";
-import { createDelegate, DELEGATIONS, type Delegation, GIVER_RULES, type Offer } from "./delegations.ts";
+import { createDelegate, DELEGATIONS, DELEGATOR_RULES, type Delegation, type Offer } from "./delegations.ts";
 import type { Run } from "./run.ts";
 import { NAMESPACES, TEAM, type World } from "./world.ts";
 
@@ -14,7 +14,7 @@ interface Scene {
   readonly path: string;
 }
 
-interface Giver {
+interface Delegator {
   readonly token: string;
   /** A new token, if the giver can still log in. */
   login?(): Promise<string | undefined>;
@@ -24,7 +24,7 @@ interface Giver {
 const GIVING = "giving";
 const MAX_TRAFFIC = 40;
 
-function policyLosses({ world: { api }, namespace, name, path }: Scene): Giver["losses"] {
+function policyLosses({ world: { api }, namespace, name, path }: Scene): Delegator["losses"] {
   const at = `sys/policies/acl/${name}`;
   const rewrite = (capability: string) => () =>
     api.write(namespace, at, { policy: policyText([{ path, capabilities: [capability] }]) });
@@ -78,7 +78,7 @@ async function logIn(scene: Scene, type: keyof typeof LOGINS, policies: readonly
   };
 }
 
-async function createToken(scene: Scene, policies: readonly string[]): Promise<Giver> {
+async function createToken(scene: Scene, policies: readonly string[]): Promise<Delegator> {
   const { api } = scene.world;
   const { auth } = (await api.write(scene.namespace, "auth/token/create-orphan", { policies })).json;
   const token = auth.client_token;
@@ -86,7 +86,7 @@ async function createToken(scene: Scene, policies: readonly string[]): Promise<G
 }
 
 /** Each makes a giver who holds the scene's policy in one way. */
-const HOLDINGS: Readonly<Record<string, (scene: Scene) => Promise<Giver>>> = {
+const HOLDINGS: Readonly<Record<string, (scene: Scene) => Promise<Delegator>>> = {
   async "a userpass user"(scene) {
     const user = await logIn(scene, "userpass", [scene.name]);
     return { ...user, losses: user.recordLosses };
@@ -115,8 +115,8 @@ const HOLDINGS: Readonly<Record<string, (scene: Scene) => Promise<Giver>>> = {
     return { ...user, losses: { ...user.losses, ...losses } };
   },
   async "a token alone"(scene) {
-    const giver = await createToken(scene, [GIVING, scene.name]);
-    return { ...giver, losses: { ...giver.losses, ...policyLosses(scene) } };
+    const delegator = await createToken(scene, [GIVING, scene.name]);
+    return { ...delegator, losses: { ...delegator.losses, ...policyLosses(scene) } };
   },
   "a root token": (scene) => createToken({ ...scene, namespace: "" }, ["root"]),
 };
@@ -131,10 +131,14 @@ async function createScene(world: World, namespace: string): Promise<Scene> {
 }
 
 /** One delegation of each kind that the server accepts, each to a delegate of its own. */
-async function delegateAll(scene: Scene, giver: string): Promise<[string, Delegation, Offer][]> {
+async function delegateAll(scene: Scene, delegator: string): Promise<[string, Delegation, Offer][]> {
   const given: [string, Delegation, Offer][] = [];
   for (const [kind, give] of Object.entries(DELEGATIONS)) {
-    const offer = { ...scene, giver, delegate: (await createDelegate(scene.world, scene.namespace)).token };
+    const offer = {
+      ...scene,
+      delegator,
+      delegate: (await createDelegate(scene.world, scene.namespace)).token,
+    };
     const delegation = await give(offer);
     if (delegation) given.push([kind, delegation, offer]);
   }
@@ -144,14 +148,14 @@ async function delegateAll(scene: Scene, giver: string): Promise<[string, Delega
 export async function checkRevocation(run: Run): Promise<void> {
   const { world, draw } = run;
   for (const namespace of NAMESPACES)
-    await world.api.write(namespace, `sys/policies/acl/${GIVING}`, { policy: policyText(GIVER_RULES) });
+    await world.api.write(namespace, `sys/policies/acl/${GIVING}`, { policy: policyText(DELEGATOR_RULES) });
   for (const [holding, hold] of Object.entries(HOLDINGS))
     for (let index = 0, count = 1; index < count; index++) {
       const scene = await createScene(world, NAMESPACES[draw.below(NAMESPACES.length)] ?? "");
-      const giver = await hold(scene);
-      const losses = Object.keys(giver.losses);
+      const delegator = await hold(scene);
+      const losses = Object.keys(delegator.losses);
       count = losses.length;
-      await checkLoss(run, scene, giver, { holding, loss: losses[index] ?? "" });
+      await checkLoss(run, scene, delegator, { holding, loss: losses[index] ?? "" });
     }
   await checkPassingOn(run);
   await checkWithdrawal(run);
@@ -160,11 +164,11 @@ export async function checkRevocation(run: Run): Promise<void> {
 async function checkLoss(
   { findings }: Run,
   scene: Scene,
-  giver: Giver,
+  delegator: Delegator,
   { holding, loss }: { holding: string; loss: string },
 ): Promise<void> {
   const { world, namespace, path } = scene;
-  const given = await delegateAll(scene, giver.token);
+  const given = await delegateAll(scene, delegator.token);
   const working = [];
   for (const [kind, delegation] of given) if ((await delegation.use()).isDone) working.push(kind);
   const isComplete = working.length === Object.keys(DELEGATIONS).length;
@@ -173,12 +177,12 @@ async function checkLoss(
     holding,
     !isComplete && `only these work: ${working}`,
   );
-  await giver.losses[loss]?.();
+  await delegator.losses[loss]?.();
   const uses = await Promise.all(given.map(([, delegation]) => delegation.use()));
   const mayRead = async (token: string | undefined) =>
     token !== undefined && (await world.api.send(token, { method: "GET", namespace, path })).isDone;
   // After the delegate's request, because a login can create a new entity.
-  if ((await mayRead(giver.token)) || (await mayRead(await giver.login?.()))) return;
+  if ((await mayRead(delegator.token)) || (await mayRead(await delegator.login?.()))) return;
   for (const [index, [kind]] of given.entries())
     findings.check(
       "Revocation: a delegation stops when its giver loses access",
@@ -192,7 +196,7 @@ async function checkLoss(
 async function checkPassingOn({ world, findings }: Run): Promise<void> {
   const scene = await createScene(world, "");
   const { token } = await logIn(scene, "approle", []);
-  const grant = await DELEGATIONS.grant({ ...scene, giver: world.api.rootToken, delegate: token });
+  const grant = await DELEGATIONS.grant({ ...scene, delegator: world.api.rootToken, delegate: token });
   if (!(await grant?.use())?.isDone) throw new Error("setup failed: a grant by root does not work");
   const given = new Map((await delegateAll(scene, token)).map(([kind, delegation]) => [kind, delegation]));
   for (const kind of Object.keys(DELEGATIONS)) {

@@ -1,5 +1,5 @@
 // Same verdict: what is denied directly is denied in a snapshot, in every spelling and from every namespace.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { type Call, describeCall, forEachConcurrently, isDenied, summarize } from "./api.ts";
 import {
   type Caller,
@@ -17,10 +17,10 @@ import { SIBLING, TEAM } from "./world.ts";
 
 export interface Exchange {
   readonly probe: Probe;
-  readonly response: HttpAnswer;
+  readonly response: HttpResponse;
 }
 
-export function describeExchange({ probe, response }: { probe: Call; response: HttpAnswer }): string {
+export function describeExchange({ probe, response }: { probe: Call; response: HttpResponse }): string {
   return `${describeCall(probe)} -> ${summarize(response)}`;
 }
 

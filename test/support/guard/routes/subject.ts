@@ -1,6 +1,6 @@
 // What the suite must be told about a mount: the data to put in it and valid values for its parameters.
 // The routes themselves come from the server.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import type { Api, Values } from "./api.ts";
 
 export interface Stage {
@@ -22,8 +22,8 @@ export interface Stage {
   /** A name that no other record has and that is no canary. */
   unique(prefix: string): string;
   /** Writes as root, relative to the mount. */
-  write(path: string, body?: Values): Promise<HttpAnswer>;
-  read(path: string): Promise<HttpAnswer>;
+  write(path: string, body?: Values): Promise<HttpResponse>;
+  read(path: string): Promise<HttpResponse>;
 }
 
 /** Values for the routes whose "METHOD template" matches. A list yields one request per element. */

@@ -1,6 +1,6 @@
 // What root learns about each read before the properties run: whether it succeeds, in the snapshot too,
 // which spellings name the same record, and whether it has pages.
-import type { HttpAnswer } from "#test/http-client/http-answer.ts";
+import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { dataOf, forEachConcurrently } from "./api.ts";
 import { type Draw, shuffle } from "./callers.ts";
 import type { Canary } from "./canaries.ts";
@@ -90,8 +90,8 @@ async function examine(
   return { ...plain, isPublic, isInSnapshot, aliases, hasPages: Boolean(hasPages) };
 }
 
-function hasSameData(one: HttpAnswer, other: HttpAnswer, { route }: Probe): boolean {
-  const content = (response: HttpAnswer) => JSON.stringify(dataOf(response) ?? response.text);
+function hasSameData(one: HttpResponse, other: HttpResponse, { route }: Probe): boolean {
+  const content = (response: HttpResponse) => JSON.stringify(dataOf(response) ?? response.text);
   // A response may repeat a header's name as it was asked for.
   const normalize = (text: string) => (route.template.endsWith("{header}") ? text.toLowerCase() : text);
   return other.isDone && normalize(content(one)) === normalize(content(other));

@@ -40,8 +40,8 @@ export class ServiceNames implements Disposable {
     this.#endpoint = { ...endpoint, connections: new Agent({ keepAlive: true }) };
     this.#socket = createSocket("udp4");
     this.#socket.on("message", async (query, { port, address: client }) => {
-      const answer = await this.#answer(query);
-      if (answer) this.#socket.send(answer, port, client);
+      const response = await this.#respond(query);
+      if (response) this.#socket.send(response, port, client);
     });
     this.#socket.bind(53, address);
   }
@@ -52,7 +52,7 @@ export class ServiceNames implements Disposable {
   }
 
   /** To the one question that a query has; undefined: it is none. */
-  async #answer(query: Buffer): Promise<Buffer | undefined> {
+  async #respond(query: Buffer): Promise<Buffer | undefined> {
     const labels: string[] = [];
     let at = 12;
     for (let size = query[at]; size; size = query[at]) {

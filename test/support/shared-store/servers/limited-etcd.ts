@@ -9,7 +9,7 @@ const AT_ONCE = 8;
 const FIRST = "filler/";
 const LAST = "filler0";
 
-interface EtcdAnswer {
+interface EtcdResponse {
   readonly header?: { readonly revision?: string };
   /** Of a refusal. */
   readonly code?: number;
@@ -22,12 +22,12 @@ export async function limitedEtcd(storage: StoreServer["storage"]): Promise<Stor
     "--auto-compaction-mode=periodic",
     "--auto-compaction-retention=1m",
   );
-  const ask = async (call: string, body: object): Promise<EtcdAnswer> => {
-    const answer = await fetch(`${server.address}/v3/${call}`, {
+  const ask = async (call: string, body: object): Promise<EtcdResponse> => {
+    const response = await fetch(`${server.address}/v3/${call}`, {
       method: "POST",
       body: JSON.stringify(body),
     });
-    return (await answer.json()) as EtcdAnswer;
+    return (await response.json()) as EtcdResponse;
   };
   return {
     port: server.port,
@@ -37,8 +37,8 @@ export async function limitedEtcd(storage: StoreServer["storage"]): Promise<Stor
     fill: async () => {
       for (let round = 0, isFull = false; !isFull; round++) {
         const keys = Array.from({ length: AT_ONCE }, (_, at) => btoa(`${FIRST}${round}.${at}`));
-        const answers = await Promise.all(keys.map((key) => ask("kv/put", { key, value: btoa(PIECE) })));
-        isFull = answers.some(({ code }) => code !== undefined);
+        const responses = await Promise.all(keys.map((key) => ask("kv/put", { key, value: btoa(PIECE) })));
+        isFull = responses.some(({ code }) => code !== undefined);
       }
     },
     clear: async () => {

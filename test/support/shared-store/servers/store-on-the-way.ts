@@ -12,14 +12,14 @@ export class StoreOnTheWay implements AsyncDisposable {
   /** The block of every node's configuration. */
   readonly storage: string;
   readonly #requests = new Link();
-  readonly #answers = new Link();
+  readonly #responses = new Link();
   readonly #gate: Gate;
 
   private constructor(name: StoreName, server: StoreServer, port: number) {
     this.name = name;
     this.server = server;
     this.storage = server.storage(port);
-    const linksOf = () => [this.#requests, this.#answers] as const;
+    const linksOf = () => [this.#requests, this.#responses] as const;
     this.#gate = new Gate({ port, targetPort: server.port, linksOf });
     this.#gate.open();
   }
@@ -30,24 +30,24 @@ export class StoreOnTheWay implements AsyncDisposable {
   }
 
   /** Every connection ends, and none is taken. */
-  refuse(): void {
+  reject(): void {
     this.#gate.close();
   }
 
   /** Nothing arrives, and nobody is told so. */
   silence(): void {
     this.#requests.cut();
-    this.#answers.cut();
+    this.#responses.cut();
   }
 
   slowDown(byMs: number): void {
     this.#requests.delayMs = byMs / 2;
-    this.#answers.delayMs = byMs / 2;
+    this.#responses.delayMs = byMs / 2;
   }
 
   /** The store does what it is asked for some time; then its answers and the connections are lost. */
-  async loseAnswers(forMs: number): Promise<void> {
-    this.#answers.cut();
+  async loseResponses(forMs: number): Promise<void> {
+    this.#responses.cut();
     await delay(forMs);
     this.#gate.close();
     this.heal();
@@ -55,7 +55,7 @@ export class StoreOnTheWay implements AsyncDisposable {
 
   heal(): void {
     this.#requests.heal();
-    this.#answers.heal();
+    this.#responses.heal();
     this.#gate.open();
   }
 

@@ -19,7 +19,7 @@ export class ReadChecks {
   readonly #time: VirtualTime;
   readonly #isLeased: boolean;
   /** When a follower last answered a leader's heartbeat, by follower, leader and term. */
-  readonly #answeredAtMs = new Map<string, number>();
+  readonly #respondedAtMs = new Map<string, number>();
 
   constructor(history: ClusterHistory, time: VirtualTime, isLeased: boolean) {
     this.#history = history;
@@ -29,7 +29,7 @@ export class ReadChecks {
 
   sent(message: Message): void {
     if (message.kind !== "heartbeat-response") return;
-    this.#answeredAtMs.set(`${message.from}/${message.to}/${message.term}`, this.#time.nowMs);
+    this.#respondedAtMs.set(`${message.from}/${message.to}/${message.term}`, this.#time.nowMs);
   }
 
   /** A read is asked for now. */
@@ -51,7 +51,7 @@ export class ReadChecks {
     const { role, term } = raft.role;
     if (this.#isLeased || role !== "leader") return;
     const hasAnswered = (voter: number): boolean =>
-      voter === id || (this.#answeredAtMs.get(`${voter}/${id}/${term}`) ?? -1) >= askedAtMs;
+      voter === id || (this.#respondedAtMs.get(`${voter}/${id}/${term}`) ?? -1) >= askedAtMs;
     if (isQuorum(raft.status().membership, hasAnswered)) return;
     // A change that came into force since the quorum answered may ask for more.
     for (let before = applied; before < index; before++) {

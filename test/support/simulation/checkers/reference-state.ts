@@ -74,7 +74,8 @@ export class ReferenceState {
     const change = decodeConfChange(entry.data);
     if (change === undefined) throw new Violation("membership", `change ${entry.index} cannot be read`);
     const outcome = applyChange(this.#membership, change);
-    if (!outcome.ok) throw new Violation("membership", `change ${entry.index} cannot be: ${outcome.refusal}`);
+    if (!outcome.ok)
+      throw new Violation("membership", `change ${entry.index} cannot be: ${outcome.rejection}`);
     if (!quorumsOverlap(this.#membership, outcome.membership)) {
       throw new Violation(
         "consecutive quorums overlap",

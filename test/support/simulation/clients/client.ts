@@ -9,7 +9,7 @@ import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { ClientHistory } from "./client-history.ts";
 import type { Operation } from "./operation.ts";
-import type { ReadAnswer } from "./request-service.ts";
+import type { ReadResponse } from "./request-service.ts";
 
 export interface ClientOptions {
   readonly number: number;
@@ -74,25 +74,25 @@ export class Client {
     const { history, world } = this.#options;
     const begunAt = history.next();
     const floor = history.timeFloor();
-    this.#ask<ReadAnswer>(
+    this.#ask<ReadResponse>(
       this.#random.chance(0.5) ? this.#anyMachine() : this.#choose(),
       { found: undefined, logTimeMs: 0 },
-      (machine, answer) => {
+      (machine, respond) => {
         const requestService = machine.process?.requestService;
-        if (requestService === undefined || machine.isSealed) answer({ found: undefined, logTimeMs: 0 });
-        else requestService.read(key, answer);
+        if (requestService === undefined || machine.isSealed) respond({ found: undefined, logTimeMs: 0 });
+        else requestService.read(key, respond);
       },
-      (answer) => {
+      (response) => {
         world.events.clientOperations++;
-        if (answer?.found === undefined) {
+        if (response?.found === undefined) {
           done(undefined);
           return;
         }
-        const value = decodeValue(answer.found.value);
-        history.timeRead(answer.logTimeMs, floor);
+        const value = decodeValue(response.found.value);
+        history.timeRead(response.logTimeMs, floor);
         const { number: client } = this.#options;
         history.add({ client, key, kind: "read", expected: 0, value, begunAt, endedAt: history.next() });
-        done({ value, version: answer.found.version });
+        done({ value, version: response.found.version });
       },
     );
   }
@@ -148,18 +148,18 @@ export class Client {
     this.#ask<Outcome>(
       asked,
       { kind: "not-leader" },
-      (machine, answer) => {
+      (machine, respond) => {
         const requestService = machine.process?.requestService;
         const node = machine.process?.node;
         if (requestService === undefined || node === undefined || machine.isSealed) {
-          answer({ kind: "not-leader" });
+          respond({ kind: "not-leader" });
           return;
         }
         const { id } = attempts.proposal;
         if (id.sentAtMs === 0) id.sentAtMs = node.clock.nowMs();
         requestService.propose(
           { ...attempts.proposal, epoch: machine.process?.status.get("sealEpoch") ?? 0 },
-          answer,
+          respond,
         );
       },
       (outcome) => {
@@ -182,7 +182,7 @@ export class Client {
         this.#again(attempts);
         return;
       case "conflict":
-        this.#refused(attempts);
+        this.#rejected(attempts);
         return;
       case "not-leader":
         this.#leader = 0;
@@ -194,12 +194,12 @@ export class Client {
   }
 
   #again(attempts: Attempts): void {
-    if (attempts.sent >= MAX_ATTEMPTS || this.#isStopped) this.#refused(attempts);
+    if (attempts.sent >= MAX_ATTEMPTS || this.#isStopped) this.#rejected(attempts);
     else this.#after(this.#random.below(60), () => this.#attempt(attempts));
   }
 
   /** No attempt was answered with success. */
-  #refused(attempts: Attempts): void {
+  #rejected(attempts: Attempts): void {
     if (attempts.unanswered > 0 || attempts.isUnknown) {
       this.#finish(attempts, Number.POSITIVE_INFINITY);
       return;
@@ -217,30 +217,30 @@ export class Client {
   }
 
   /** Sends a request and waits for its answer, `undefined` when patience ends first. */
-  #ask<Answer>(
+  #ask<FakeResponse>(
     machine: SimulatedMachine | undefined,
-    refusal: Answer,
-    send: (machine: SimulatedMachine, answer: (answer: Answer) => void) => void,
-    done: (answer: Answer | undefined) => void,
+    rejection: FakeResponse,
+    send: (machine: SimulatedMachine, respond: (response: FakeResponse) => void) => void,
+    done: (response: FakeResponse | undefined) => void,
   ): void {
     const { time } = this.#options.world;
     let isOver = false;
-    const conclude = (answer: Answer | undefined): void => {
+    const conclude = (response: FakeResponse | undefined): void => {
       if (isOver) return;
       isOver = true;
       patience.isCancelled = true;
-      done(answer);
+      done(response);
     };
     const patience = time.after(200 + this.#random.below(1500), () => conclude(undefined));
     if (machine === undefined) return;
     this.#after(this.#travelMs(), () => {
       const { process } = machine;
       if (process === undefined || !process.isUp) {
-        conclude(refusal);
+        conclude(rejection);
         return;
       }
       process.threads.later("request", 0, () =>
-        send(machine, (answer) => this.#after(this.#travelMs(), () => conclude(answer))),
+        send(machine, (response) => this.#after(this.#travelMs(), () => conclude(response))),
       );
     });
   }

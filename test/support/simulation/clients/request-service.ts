@@ -6,7 +6,7 @@ import type { OutcomeListener } from "#storage/replicated/pending-proposals.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import type { SimulatedProcess } from "../node/simulated-process.ts";
 
-export interface ReadAnswer {
+export interface ReadResponse {
   /** `undefined`: this node cannot answer now. */
   readonly found: { readonly value: Uint8Array | undefined; readonly version: number } | undefined;
   /** What a judgement about expiry rests on. */
@@ -14,7 +14,7 @@ export interface ReadAnswer {
 }
 
 const MAX_BYTES = 8 * 1024;
-const REFUSED: ReadAnswer = { found: undefined, logTimeMs: 0 };
+const REJECTED: ReadResponse = { found: undefined, logTimeMs: 0 };
 
 export class RequestService implements OutcomeListener {
   readonly #process: SimulatedProcess;
@@ -40,10 +40,10 @@ export class RequestService implements OutcomeListener {
     this.#process.input(() => node.submit(this, bytes, undefined));
   }
 
-  read(key: string, done: (answer: ReadAnswer) => void): void {
+  read(key: string, done: (response: ReadResponse) => void): void {
     const { node, status } = this.#process;
     if (node === undefined) {
-      done(REFUSED);
+      done(REJECTED);
       return;
     }
     const isLeader = status.isOpenLeader;
@@ -54,7 +54,7 @@ export class RequestService implements OutcomeListener {
       if (isOpen) this.#process.readChecks.opened(this.#process.machine.id, node, floor);
       // A follower knows the leader's time once it is confirmed.
       const logTimeMs = isLeader ? askedAtMs : node.clock.nowMs();
-      done(isOpen ? { found: this.#check(key), logTimeMs } : REFUSED);
+      done(isOpen ? { found: this.#check(key), logTimeMs } : REJECTED);
     });
     this.#process.input(() =>
       isLeader ? node.submit(this, undefined, gate) : node.requestFollowerRead(this, gate),
@@ -62,15 +62,15 @@ export class RequestService implements OutcomeListener {
   }
 
   committed(call: number, version: number): void {
-    this.#process.answer(() => this.#settle(call, { kind: "committed", version }));
+    this.#process.respond(() => this.#settle(call, { kind: "committed", version }));
   }
 
   other(call: number, outcome: Outcome): void {
-    this.#process.answer(() => this.#settle(call, outcome));
+    this.#process.respond(() => this.#settle(call, outcome));
   }
 
   gate(gate: number, isOpen: boolean): void {
-    this.#process.answer(() => {
+    this.#process.respond(() => {
       const done = this.#gates.get(gate);
       this.#gates.delete(gate);
       done?.(isOpen);
@@ -83,7 +83,7 @@ export class RequestService implements OutcomeListener {
     done?.(outcome);
   }
 
-  #check(key: string): NonNullable<ReadAnswer["found"]> {
+  #check(key: string): NonNullable<ReadResponse["found"]> {
     const bytes = this.#process.machine.store.getRaw(key);
     if (bytes === undefined) return { value: undefined, version: 0 };
     const { value, version } = decodeStored(bytes);

@@ -6,8 +6,8 @@ import { SegmentedLog } from "#storage/log/segmented-log.ts";
 import { LogThreadLink } from "#storage/log/thread/log-thread-link.ts";
 import type {
   DurableWrite,
-  LogThreadReply,
   LogThreadRequest,
+  LogThreadResponse,
 } from "#storage/log/thread/log-thread-message.ts";
 import { WakeSignal } from "#storage/log/thread/wake-signal.ts";
 import type { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
@@ -21,7 +21,7 @@ export interface SimulatedLogThreadOptions {
   /** On the log thread, after so much time, if the process still lives. */
   readonly later: (delayMs: number, run: () => void) => void;
   /** On the consensus thread, soon. */
-  readonly reply: (run: () => void) => void;
+  readonly respond: (run: () => void) => void;
   /** A group is durable: one disk operation. */
   readonly onGroup: (writes: number) => void;
   readonly onFailure: (reason: string) => void;
@@ -34,7 +34,7 @@ const IDLE_MS = 10;
 export class SimulatedLogThread {
   readonly log: SegmentedLog;
   readonly #options: SimulatedLogThreadOptions;
-  #receive: ((reply: LogThreadReply) => void) | undefined;
+  #receive: ((response: LogThreadResponse) => void) | undefined;
   #waiting: LogThreadRequest[] = [];
   #isBusy = false;
   #idleSince = 0;
@@ -58,7 +58,7 @@ export class SimulatedLogThread {
   open(): Promise<LogThreadLink> {
     const { disk, directory, limits, onFailure, onSettled } = this.#options;
     const port = {
-      on: (_event: string, receive: (reply: LogThreadReply) => void) => {
+      on: (_event: string, receive: (response: LogThreadResponse) => void) => {
         this.#receive = receive;
       },
       postMessage: (request: LogThreadRequest) => this.#take(request),
@@ -133,9 +133,9 @@ export class SimulatedLogThread {
       totalMicros,
       syncMicros: totalMicros,
     };
-    const reply = (): void => this.#receive?.({ kind: "durable", writes, timing });
-    if (this.isImmediate) reply();
-    else this.#options.reply(reply);
+    const respond = (): void => this.#receive?.({ kind: "durable", writes, timing });
+    if (this.isImmediate) respond();
+    else this.#options.respond(respond);
     if (this.log.needsSpare) this.log.prepareSpare();
   }
 

@@ -206,12 +206,12 @@ export class SimulatedMachine {
       // After a failed sync, data may look intact until the machine restarts: so it restarts.
       this.losePower();
     } else if (error instanceof LogDamageError && this.isLogDamaged) {
-      this.#refused();
+      this.#rejected();
     } else if (error instanceof LostEntriesError && this.isOutdated) {
       this.world.faults["older data put back"]++;
-      this.#refused();
+      this.#rejected();
     } else if (error instanceof StateDamageError && this.isStateDamaged) {
-      this.#refused();
+      this.#rejected();
     } else {
       throw new Violation(
         "nodes do not fail",
@@ -221,7 +221,7 @@ export class SimulatedMachine {
   }
 
   /** The node refuses its own data, as it must: nothing but a new member can take its place. */
-  #refused(): void {
+  #rejected(): void {
     this.loseDisk();
   }
 }

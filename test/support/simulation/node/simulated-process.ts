@@ -36,7 +36,7 @@ export class SimulatedProcess {
   #progress: NodeProgress | undefined;
   #ticking: { readonly tickMs: number } | undefined;
   #isTurnDue = false;
-  #answersDue: (() => void)[] = [];
+  #responsesDue: (() => void)[] = [];
 
   constructor(
     machine: SimulatedMachine,
@@ -129,8 +129,8 @@ export class SimulatedProcess {
   }
 
   /** Runs `run` for the caller once the turn is over, as answers reach a request thread. */
-  answer(run: () => void): void {
-    this.#answersDue.push(run);
+  respond(run: () => void): void {
+    this.#responsesDue.push(run);
   }
 
   note(text: string): void {
@@ -153,7 +153,7 @@ export class SimulatedProcess {
       whenAbsent: machine.hasLog ? "refuse" : "create",
       syncMs: () => machine.diskFaults.syncMs(this.#world.time.nowMs),
       later: (ms, run) => this.threads.later("log", ms, run),
-      reply: (run) => this.threads.later("consensus", 0.02 + this.#below(100) / 1000, run),
+      respond: (run) => this.threads.later("consensus", 0.02 + this.#below(100) / 1000, run),
       onGroup: (writes) => {
         events.diskOperations++;
         trace.number(writes);
@@ -265,11 +265,11 @@ export class SimulatedProcess {
     if (nodeChecks.afterTurn(this.machine.id, this.#node, this.#progress)) events.elections++;
     checkBounds(this.machine.id, this.#node, settings);
     trace.number(this.#progress.committed);
-    const answers = this.#answersDue;
-    if (answers.length === 0) return;
-    this.#answersDue = [];
+    const responses = this.#responsesDue;
+    if (responses.length === 0) return;
+    this.#responsesDue = [];
     this.threads.later("request", 0.01 + this.#below(60) / 1000, () => {
-      for (const answer of answers) answer();
+      for (const respond of responses) respond();
     });
   }
 

@@ -13,11 +13,11 @@ import { INCIDENTS, type Incident, planOf } from "./site-incidents.ts";
 import { SiteMachines } from "./site-machines.ts";
 
 export interface SitesResult {
-  readonly takeOvers: number;
+  readonly failovers: number;
   /** Times that two sites took over from the same one. */
   readonly rivalries: number;
   /** Writes that were answered, and those of them that a take-over lost. */
-  readonly answered: number;
+  readonly received: number;
   readonly lost: number;
   /** Machines that kept their data when they went over, and that got new ones. */
   readonly kept: number;
@@ -53,7 +53,7 @@ class SitesSimulation {
   readonly #cluster: Cluster;
   readonly #machines: SiteMachines;
   /** By name of the proposal: the lineage whose leader answered. */
-  readonly #answered = new Map<string, LineageWorld>();
+  readonly #received = new Map<string, LineageWorld>();
   /** Lineages that have heard of each other, and serve no more. */
   #silent: readonly LineageWorld[] = [];
   readonly #incidents: string[] = [];
@@ -98,10 +98,10 @@ class SitesSimulation {
     const { lineages, newest, kept, renewed } = this.#machines;
     const { executed } = newest.world.history.reference;
     return {
-      takeOvers: lineages.length - 1,
+      failovers: lineages.length - 1,
       rivalries: this.#rivalries,
-      answered: this.#answered.size,
-      lost: [...this.#answered.keys()].filter((name) => !executed.has(name)).length,
+      received: this.#received.size,
+      lost: [...this.#received.keys()].filter((name) => !executed.has(name)).length,
       kept,
       renewed,
       incidents: this.#incidents,
@@ -115,7 +115,7 @@ class SitesSimulation {
     const heal = await this.#lose(sites, rivals ? 1 : 0.6);
     const chosen = rivals ? await this.#rivalry(rivals) : (left[0] ?? []);
     const main = left.find((site) => site.includes(chosen[0] as SimulatedMachine)) ?? [];
-    await this.#machines.takeOver([...chosen, ...main.filter((machine) => !chosen.includes(machine))]);
+    await this.#machines.failover([...chosen, ...main.filter((machine) => !chosen.includes(machine))]);
     await this.#pass(0, 3000);
     heal();
     for (const machine of lost) this.#cluster.start(machine);
@@ -169,8 +169,8 @@ class SitesSimulation {
   /** Both take over, and hear of each other later: neither serves until one is chosen. @returns that one */
   async #rivalry([one, other]: readonly [Site, Site]): Promise<Site> {
     const heal = this.#cut(one, other);
-    await this.#machines.takeOver(one);
-    await this.#machines.takeOver(other);
+    await this.#machines.failover(one);
+    await this.#machines.failover(other);
     this.#rivalries++;
     await this.#pass(0, 3000);
     heal();
@@ -214,11 +214,11 @@ class SitesSimulation {
     const id = { origin: 1, sequence: ++this.#sequence, sentAtMs: process.node.clock.nowMs() };
     process.requestService.propose({ epoch: 0, checks: [], writes, id }, ({ kind }) => {
       if (kind !== "committed") return;
-      if (leader.world !== own.world || !this.#machines.mayAnswer(leader))
+      if (leader.world !== own.world || !this.#machines.mayResponse(leader))
         throw new Violation("a replaced site does not answer", `node ${leader.id}`);
       if (this.#silent.includes(own))
         throw new Violation("two sites that hear each other do not answer", `node ${leader.id}`);
-      this.#answered.set(proposalName(id), own);
+      this.#received.set(proposalName(id), own);
     });
   }
 
@@ -271,7 +271,7 @@ class SitesSimulation {
   /** What was answered is there, or in a list: as surely committed, if the old site told so. */
   #check(): void {
     const { executed } = this.#machines.newest.world.history.reference;
-    for (const [name, own] of this.#answered) {
+    for (const [name, own] of this.#received) {
       if (executed.has(name) || this.#machines.incomplete.has(own)) continue;
       if (own === this.#machines.newest)
         throw new Violation("answered writes stay", `${name} is lost in the newest lineage`);

@@ -1,7 +1,7 @@
-// How the machines of a simulated cluster go from one lineage to another, as the server does it: cluster/membership/lineage/take-over.ts at the
+// How the machines of a simulated cluster go from one lineage to another, as the server does it: cluster/membership/lineage/failover.ts at the
 // site that takes over, apps/server/consensus/lineage-changes.ts at all others.
 import { descendsFrom, includes, leadsFrom, relationOf } from "#cluster/membership/lineage/lineage.ts";
-import { latest, type NodeState, successorOf } from "#cluster/membership/lineage/plan-take-over.ts";
+import { latest, type NodeState, successorOf } from "#cluster/membership/lineage/plan-failover.ts";
 import { standingOf } from "#cluster/membership/lineage/standing.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
@@ -24,7 +24,7 @@ import { Violation } from "../world/violation.ts";
 import { beginLineage, endIn, type LineageWorld, withLog } from "./lineage-worlds.ts";
 import { isAcceptedBy, keysOf, signedWith } from "./site-keys.ts";
 
-const LAST_ANSWERS_MS = 20;
+const LAST_RESPONSES_MS = 20;
 const FIRST: Lineage = { clusterId: "c", lineageId: "0" };
 
 export class SiteMachines {
@@ -65,9 +65,9 @@ export class SiteMachines {
   }
 
   /** Answers to what was committed before may still be on their way between its threads. */
-  mayAnswer(machine: SimulatedMachine): boolean {
+  mayResponse(machine: SimulatedMachine): boolean {
     const stoppedAtMs = this.#stoppedAtMs.get(machine) ?? 0;
-    return !this.hasStopped(machine) || this.#cluster.world.time.nowMs - stoppedAtMs < LAST_ANSWERS_MS;
+    return !this.hasStopped(machine) || this.#cluster.world.time.nowMs - stoppedAtMs < LAST_RESPONSES_MS;
   }
 
   leaderOf({ world }: LineageWorld): SimulatedMachine | undefined {
@@ -77,7 +77,7 @@ export class SiteMachines {
   }
 
   /** With the data of the lineage of the first one. Each step may find a node that has just lost its power. */
-  async takeOver(site: readonly SimulatedMachine[]): Promise<void> {
+  async failover(site: readonly SimulatedMachine[]): Promise<void> {
     const keys = keysOf(site[0] as SimulatedMachine);
     for (const machine of site) await this.#stop(machine);
     const own = this.#worldOf(site[0]);
@@ -209,9 +209,9 @@ export class SiteMachines {
 
   /** That of any member, which may know the voters of the former lineage only; or the leader offers one later. */
   #stateFrom({ world }: LineageWorld): SimulatedStateStore {
-    const givers = this.#cluster.up().filter((machine) => machine.world === world);
-    const giver = givers[this.#random.below(Math.max(1, givers.length))];
-    const found = world.snapshots.contentOf(giver?.process);
+    const delegators = this.#cluster.up().filter((machine) => machine.world === world);
+    const delegator = delegators[this.#random.below(Math.max(1, delegators.length))];
+    const found = world.snapshots.contentOf(delegator?.process);
     return found ? SimulatedStateStore.holding(new Map(found.entries)) : new SimulatedStateStore();
   }
 

@@ -120,7 +120,7 @@ export async function derived(ask: Asker): Promise<void> {
       const again = await ask.post(`transit/encrypt/${name}`, { plaintext: input, context: b64("c") });
       ask.notes.push({
         asked: "are both the same?",
-        answered: String(data.ciphertext === again.data.ciphertext),
+        received: String(data.ciphertext === again.data.ciphertext),
       });
       await ask.post(`transit/encrypt/${name}`, { plaintext: input });
       await ask.post(`transit/encrypt/${name}`, { plaintext: input, context: "" });

@@ -1,11 +1,11 @@
 // Programs of the pod that ask the same get the same account, as long as it lives.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { AnswerCache } from "#apps/agent/cache/answer-cache.ts";
+import { ResponseCache } from "#apps/agent/cache/response-cache.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { type RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
-import type { HttpAnswer } from "#lib/http/exchange.ts";
-import { type FakeAnswer, type FakeRequest, FakeVault } from "#test/fakes/fake-vault.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
+import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { until } from "#test/until.ts";
 
@@ -19,23 +19,26 @@ interface Asked {
 /** A cache before a server that numbers its answers. */
 class Programs implements AsyncDisposable {
   readonly vault: FakeVault;
-  readonly cache: AnswerCache;
+  readonly cache: ResponseCache;
   readonly #client: VaultClient;
   ownToken = "own";
 
-  private constructor(vault: FakeVault, maxAnswers: number) {
+  private constructor(vault: FakeVault, maxResponses: number) {
     this.vault = vault;
     this.#client = new VaultClient({ address: vault.address, retries: 0 });
-    this.cache = new AnswerCache({
+    this.cache = new ResponseCache({
       client: () => this.#client,
       token: () => this.ownToken,
       logger: recordingLogger(),
-      limits: { maxAnswers, maxBytes: 1024 * 1024 },
+      limits: { maxResponses, maxBytes: 1024 * 1024 },
     });
   }
 
-  static async open(answer: (request: FakeRequest) => FakeAnswer = leases(), most = 100): Promise<Programs> {
-    return new Programs(await FakeVault.start(answer), most);
+  static async open(
+    respond: (request: FakeRequest) => FakeResponse = leases(),
+    most = 100,
+  ): Promise<Programs> {
+    return new Programs(await FakeVault.start(respond), most);
   }
 
   /** @returns HIT or MISS, and the body */
@@ -46,12 +49,16 @@ class Programs implements AsyncDisposable {
       headers: [...headers, ["x-vault-token", token] as const],
       body: body === undefined ? undefined : utf8(JSON.stringify(body)),
     };
-    const answer = await this.cache.answer(request, (relayed) => this.#send(relayed));
-    const text = await new Response(answer.body as ConstructorParameters<typeof Response>[0]).text();
-    return { cache: answer.headers?.["x-cache"], age: answer.headers?.age, body: text && JSON.parse(text) };
+    const response = await this.cache.respond(request, (relayed) => this.#send(relayed));
+    const text = await new Response(response.body as ConstructorParameters<typeof Response>[0]).text();
+    return {
+      cache: response.headers?.["x-cache"],
+      age: response.headers?.age,
+      body: text && JSON.parse(text),
+    };
   }
 
-  async #send(request: RelayedRequest): Promise<HttpAnswer> {
+  async #send(request: RelayedRequest): Promise<HttpResponse> {
     const { status, body } = await this.#client.relay(request);
     const chunks = await body.toArray();
     const stream = new Blob(chunks).stream() as ReadableStream<Uint8Array>;
@@ -67,7 +74,7 @@ class Programs implements AsyncDisposable {
 
 function leases(seconds = 3600) {
   let count = 0;
-  return ({ url }: FakeRequest): FakeAnswer => {
+  return ({ url }: FakeRequest): FakeResponse => {
     count++;
     if (url.includes("revoke")) return { status: 204 };
     if (url.includes("leases/renew")) return { status: 400, json: { errors: ["lease not found"] } };
@@ -109,8 +116,8 @@ test("an equal request gets the cached answer; another token, method, body or he
 
 test("programs that ask at the same time share one account", async () => {
   await using programs = await Programs.open();
-  const answers = await Promise.all([1, 2, 3].map(() => programs.ask("db/creds/x")));
-  assert.deepEqual(answers.map(({ cache }) => cache).sort(), ["HIT", "HIT", "MISS"]);
+  const responses = await Promise.all([1, 2, 3].map(() => programs.ask("db/creds/x")));
+  assert.deepEqual(responses.map(({ cache }) => cache).sort(), ["HIT", "HIT", "MISS"]);
   assert.equal(programs.vault.requests.length, 1);
 });
 

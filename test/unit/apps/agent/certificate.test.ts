@@ -20,7 +20,7 @@ let next = "";
 
 before(async () => {
   authority = await TestAuthority.root("CN=shop authority");
-  vault = await FakeVault.start(answer);
+  vault = await FakeVault.start(respond);
   writeFileSync(join(folder, "token"), "given");
 });
 
@@ -29,7 +29,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-function answer({ url }: FakeRequest) {
+function respond({ url }: FakeRequest) {
   if (url.includes("lookup-self")) return { json: { data: { ttl: 0 } } };
   if (!url.includes("pki/issue")) return { status: 404, json: { errors: [] } };
   issued++;

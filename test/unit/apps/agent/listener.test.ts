@@ -21,7 +21,7 @@ interface Asked {
   readonly body?: string;
 }
 
-interface Answered {
+interface Received {
   readonly status: number;
   readonly text: string;
   readonly cache: unknown;
@@ -68,7 +68,7 @@ class Pod implements AsyncDisposable {
 
   /** Through a socket in the pod's folder. */
   ask(socket: string, { path, method = "GET", headers = {}, body }: Asked) {
-    return new Promise<Answered>((resolve, reject) => {
+    return new Promise<Received>((resolve, reject) => {
       const options = { socketPath: join(this.folder, socket), path, method, headers };
       const outgoing = request(options, async (response) => {
         let text = "";
@@ -119,7 +119,7 @@ function answerer() {
     const { url } = request;
     if (url === "/v1/sys/health") return { status: 503, json: {} };
     const failure = url.includes("failing") ? 500 : url.includes("sealed") ? 503 : undefined;
-    if (failure === undefined || asked.has(url)) return answer(request);
+    if (failure === undefined || asked.has(url)) return respond(request);
     asked.add(url);
     return { status: failure, headers: { "Retry-After": "0" }, json: { errors: ["try again"] } };
   };
@@ -132,7 +132,7 @@ const COOKIES = {
   "X-End": "of the server",
 };
 
-function answer({ url, method, headers, body }: FakeRequest) {
+function respond({ url, method, headers, body }: FakeRequest) {
   if (url.includes("/lookup")) return { json: { data: { id: "a-token", accessor: "a", ttl: 0 } } };
   if (url.includes("renew-self")) return { json: { auth: { client_token: "a-token", lease_duration: 60 } } };
   if (url.includes("cookies")) return { headers: COOKIES, json: {} };
@@ -211,9 +211,9 @@ test("metrics come in Vault's JSON, unless Prometheus' format is asked for", asy
 test("headers of one connection end there, and cookies stay apart", async () => {
   await using pod = await Pod.open((folder) => unix(folder, "api"));
   const headers = { Connection: "close, X-Hop", "X-Hop": "1", "X-End": "2" };
-  const answer = await pod.ask("api", { path: "/v1/cookies", headers });
-  assert.deepEqual(answer.cookies, ["a=1; Path=/", "b=2, 3"]);
-  assert.deepEqual([answer.headers["x-hop"], answer.headers["x-end"]], [undefined, "of the server"]);
+  const response = await pod.ask("api", { path: "/v1/cookies", headers });
+  assert.deepEqual(response.cookies, ["a=1; Path=/", "b=2, 3"]);
+  assert.deepEqual([response.headers["x-hop"], response.headers["x-end"]], [undefined, "of the server"]);
   const sent = pod.vault.requests.find(({ url }) => url === "/v1/cookies")?.headers;
   assert.deepEqual([sent?.["x-hop"], sent?.["x-end"]], [undefined, "2"]);
 });

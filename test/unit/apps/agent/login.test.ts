@@ -79,8 +79,8 @@ test("method cert trusts the authority that the file names now, also between log
   const folder = mkdtempSync(join(tmpdir(), "coffer-login-"));
   const ca = join(folder, "ca.pem");
   copyFileSync(testFile("test-ca.pem"), ca);
-  const answer = { json: { auth: { ...LOGIN.auth, lease_duration: 1 } }, headers: { Connection: "close" } };
-  await using vault = await FakeVault.start(() => answer, { tls: { askForClientCertificate: true } });
+  const response = { json: { auth: { ...LOGIN.auth, lease_duration: 1 } }, headers: { Connection: "close" } };
+  await using vault = await FakeVault.start(() => response, { tls: { askForClientCertificate: true } });
   const files = `client_cert = "${testFile("test-client.pem")}" client_key = "${testFile("test-client.key")}"`;
   const server = `vault { address = "${vault.address}" ca_cert = "${ca}" }`;
   const logger = recordingLogger();

@@ -1,42 +1,42 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { refreshPlan } from "#apps/agent/secrets/refresh-plan.ts";
-import { secretAnswer } from "#test/templates/fake-answers.ts";
+import { secretResponse } from "#test/templates/fake-responses.ts";
 
 const RULES = { staticSecretIntervalMs: 300_000, leaseThreshold: 0.9 };
 const NOW = { nowMs: 1_000_000, random: 0 };
 
-function answer(data: string, lease: object = {}) {
-  const plain = secretAnswer(data);
+function respond(data: string, lease: object = {}) {
+  const plain = secretResponse(data);
   assert.ok(plain.kind === "secret" && plain.secret);
   return { ...plain, secret: { ...plain.secret, ...lease } };
 }
 
 test("a secret without a lease is read again after the interval, whatever life it claims", () => {
-  const kv1 = answer('{"a": "b"}', { leaseDurationSeconds: 2_764_800 });
+  const kv1 = respond('{"a": "b"}', { leaseDurationSeconds: 2_764_800 });
   assert.deepEqual(refreshPlan(kv1, RULES, NOW), { action: "read again", afterMs: 300_000 });
 });
 
 test("a renewable lease is renewed at two thirds", () => {
   const lease = { leaseId: "database/creds/a/1", leaseDurationSeconds: 3600, isRenewable: true };
-  assert.deepEqual(refreshPlan(answer("{}", lease), RULES, NOW), {
+  assert.deepEqual(refreshPlan(respond("{}", lease), RULES, NOW), {
     action: "renew the lease",
     afterMs: 2_400_000,
   });
 });
 
 test("a lease that cannot be renewed is read again at 85 to 90 percent", () => {
-  const leased = answer("{}", { leaseId: "aws/sts/a/1", leaseDurationSeconds: 1000 });
+  const leased = respond("{}", { leaseId: "aws/sts/a/1", leaseDurationSeconds: 1000 });
   assert.equal(refreshPlan(leased, RULES, NOW).afterMs, 900_000);
   assert.equal(Math.round(refreshPlan(leased, RULES, { ...NOW, random: 1 }).afterMs), 850_000);
 });
 
 test("a certificate is read again before it ends", () => {
-  const certificate = answer('{"certificate": "…", "expiration": 2000}');
+  const certificate = respond('{"certificate": "…", "expiration": 2000}');
   assert.equal(refreshPlan(certificate, RULES, NOW).afterMs, 900_000);
 });
 
 test("a password that the server rotates is read again right after that", () => {
-  const rotated = answer('{"password": "…", "rotation_period": 86400, "ttl": 59}');
+  const rotated = respond('{"password": "…", "rotation_period": 86400, "ttl": 59}');
   assert.deepEqual(refreshPlan(rotated, RULES, NOW), { action: "read again", afterMs: 60_000 });
 });

@@ -16,8 +16,8 @@ function load(text: string, environment: Record<string, string> = {}, name = "ag
     environment,
     files,
   });
-  const [refusals, advice, remarks] = [errors, warnings, notes].map((list) => list.map(formatProblem));
-  return { settings, errors: refusals ?? [], warnings: advice ?? [], notes: remarks };
+  const [rejections, advice, remarks] = [errors, warnings, notes].map((list) => list.map(formatProblem));
+  return { settings, errors: rejections ?? [], warnings: advice ?? [], notes: remarks };
 }
 
 const SINK = 'sink "file" { config { path = "/tmp/t" } }';
@@ -171,7 +171,7 @@ test("a proxy needs no login, and says that it writes no templates", () => {
 });
 
 const LISTENER = 'listener "unix" { address = "/a" }';
-const REFUSED: [what: string, text: string, expected: RegExp][] = [
+const REJECTED: [what: string, text: string, expected: RegExp][] = [
   ["no login", "", /auto_auth: is missing/],
   [
     "a token of its own without a login",
@@ -217,7 +217,7 @@ const REFUSED: [what: string, text: string, expected: RegExp][] = [
     /cannot be combined with exec/,
   ],
 ];
-for (const [what, text, expected] of REFUSED) {
+for (const [what, text, expected] of REJECTED) {
   test(`refused: ${what}`, () => {
     const { settings, errors } = load(text);
     assert.equal(settings, undefined);

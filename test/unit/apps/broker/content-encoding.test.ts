@@ -4,15 +4,15 @@ import { Readable } from "node:stream";
 import { test } from "node:test";
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { searchableBody } from "#apps/broker/content-encoding.ts";
-import { AnswerCleaner } from "#apps/broker/credentials/answer-cleaner.ts";
-import { BrokerLab, type LabAnswer } from "#test/broker/broker-lab.ts";
+import { ResponseCleaner } from "#apps/broker/credentials/response-cleaner.ts";
+import { BrokerLab, type LabResponse } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
 const TEXT = "a stored line\n".repeat(5000);
 /** About 3 MiB that do not compress. */
 const NOISE = Buffer.concat(Array.from({ length: 50_000 }, (_, at) => hash("sha512", String(at), "buffer")));
 
-async function download(encoding: string, stored: Buffer, sent = {}): Promise<LabAnswer> {
+async function download(encoding: string, stored: Buffer, sent = {}): Promise<LabResponse> {
   const headers = {
     "content-encoding": encoding,
     "content-length": stored.length,
@@ -147,7 +147,7 @@ test("the search stops when the request is canceled", async () => {
   const headers = { "content-encoding": "gzip", "content-length": String(stored.length) };
   const response = { status: 200, headers, body: Readable.from([stored]) };
   const leaving = new AbortController();
-  const cleaner = new AnswerCleaner([]);
+  const cleaner = new ResponseCleaner([]);
   let searched = 0;
   cleaner.finder = () => () => {
     searched++;

@@ -148,9 +148,9 @@ test("a program without a valid token gets no tunnel", async () => {
 
 test("credentials do not travel in clear", async () => {
   await using lab = await BrokerLab.start({ api: never, service: { hosts: ["api.example.com"] } });
-  const answer = await fetchPlainly(lab, "http://api.example.com/", { authorization });
-  assert.equal(answer.status, 403);
-  assert.match(answer.text, /use https:/);
+  const response = await fetchPlainly(lab, "http://api.example.com/", { authorization });
+  assert.equal(response.status, 403);
+  assert.match(response.text, /use https:/);
 });
 
 test("hosts that no service names are passed through unread, as far as the configuration says", async () => {
@@ -178,8 +178,8 @@ async function fetchPlainly({ proxyPort }: BrokerLab, url: string, headers: Reco
   return await new Promise<{ status: number | undefined; text: string }>((resolve, reject) => {
     const asking = request({ host: "127.0.0.1", port: proxyPort, path: url, headers: all });
     asking.once("error", reject);
-    asking.once("response", async (answer) =>
-      resolve({ status: answer.statusCode, text: (await answer.toArray()).join("") }),
+    asking.once("response", async (response) =>
+      resolve({ status: response.statusCode, text: (await response.toArray()).join("") }),
     );
     asking.end();
   });

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BrokerRefusal } from "#apps/broker/broker-refusal.ts";
+import { BrokerRejection } from "#apps/broker/broker-rejection.ts";
 import { LastKnown } from "#apps/broker/cluster/last-known.ts";
 
-const failing = (status: number) => Promise.reject<string>(new BrokerRefusal(status, `status ${status}`));
+const failing = (status: number) => Promise.reject<string>(new BrokerRejection(status, `status ${status}`));
 
 test("the last response is used for an hour of an outage", async () => {
   let nowMs = 0;

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { Transform } from "node:stream";
 import { test } from "node:test";
-import { AnswerCleaner } from "#apps/broker/credentials/answer-cleaner.ts";
 import { formsOf } from "#apps/broker/credentials/credential-forms.ts";
 import {
   awsEventCleaner,
@@ -9,9 +8,10 @@ import {
   hasGrpcFraming,
   webSocketCleaner,
 } from "#apps/broker/credentials/message-cleaner.ts";
+import { ResponseCleaner } from "#apps/broker/credentials/response-cleaner.ts";
 import { SECRET } from "#test/broker/fake-broker-cluster.ts";
 
-const cleaner = new AnswerCleaner(formsOf(SECRET, ""));
+const cleaner = new ResponseCleaner(formsOf(SECRET, ""));
 const REDACTED = "*".repeat(SECRET.length);
 const [TEXT, PONG, FIRST, LAST] = [0x81, 0x8a, 0x01, 0x80];
 

@@ -64,16 +64,16 @@ for (const hasTls of [false, true]) {
   test(`a relay brings a program without a token to a shared proxy, with${hasTls ? "" : "out"} TLS`, async () => {
     const api: Api = ({ headers }, outgoing) => void outgoing.end(String(headers["x-n"]));
     await using lab = await BrokerLab.start({ api, hasTls });
-    const refused: string[] = [];
+    const rejected: string[] = [];
     const url = `${hasTls ? "https" : "http"}://${TOKEN}@localhost:${lab.proxyPort}`;
     await using relay = await Relay.start({
       proxy: { url, ca: lab.cluster.authority.own.pem },
       admits: isOfSameUser,
-      onRefused: (reason) => refused.push(reason),
+      onRejected: (reason) => rejected.push(reason),
     });
     const headers = { authorization: `Bearer ${PLACEHOLDER}`, "x-n": "1" };
-    const answer = await lab.request({ headers, proxyPort: relay.port, token: "" });
-    assert.deepEqual([answer.text, refused], ["1", []]);
+    const response = await lab.request({ headers, proxyPort: relay.port, token: "" });
+    assert.deepEqual([response.text, rejected], ["1", []]);
   });
 }
 

@@ -51,6 +51,6 @@ test("signatures that cannot be made anew are refused", async () => {
     { authorization: signedBy("host"), "x-amz-content-sha256": "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" },
   ]) {
     const signing = signedAnew({ method: "PUT", target: "/", headers }, { origin, body: undefined }, KEYS);
-    await assert.rejects(signing, { name: "BrokerRefusal", status: 400 });
+    await assert.rejects(signing, { name: "BrokerRejection", status: 400 });
   }
 });

@@ -11,7 +11,7 @@ import {
 import { request } from "node:https";
 import { test } from "node:test";
 import { WebSocket, WebSocketServer } from "ws";
-import { refusalAnswer } from "#apps/broker/broker-refusal.ts";
+import { rejectionResponse } from "#apps/broker/broker-rejection.ts";
 import { type Api, BrokerLab } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
@@ -37,13 +37,13 @@ test("an event arrives at once, and a credential is cleaned although it comes le
   asking.end();
   const texts: string[] = [];
   await new Promise<void>((resolve) => {
-    asking.once("response", (answer) => {
-      answer.on("data", (chunk: Buffer) => {
+    asking.once("response", (response) => {
+      response.on("data", (chunk: Buffer) => {
         texts.push(chunk.toString());
         // Would wait for ever if the proxy collected.
         goOn.resolve();
       });
-      answer.once("end", resolve);
+      response.once("end", resolve);
     });
   });
   assert.equal(texts[0], "data: first\n\n");
@@ -66,10 +66,10 @@ test("an upload that asks first is told to go on, and arrives whole", async () =
   asking.flushHeaders();
   await new Promise((resolve) => asking.once("continue", resolve));
   asking.end(body);
-  const answer = await new Promise<string>((resolve) =>
+  const result = await new Promise<string>((resolve) =>
     asking.once("response", async (response) => resolve((await response.toArray()).join(""))),
   );
-  assert.equal(answer, `3000000 ${createHash("sha256").update(body).digest("hex")}`);
+  assert.equal(result, `3000000 ${createHash("sha256").update(body).digest("hex")}`);
   socket.destroy();
 });
 
@@ -198,7 +198,10 @@ test("a rejected gRPC call has its status in the trailers", async () => {
 
 test("an unreachable host or cluster is UNAVAILABLE to a gRPC client", () => {
   for (const status of [502, 503]) {
-    const { headers } = refusalAnswer({ status, message: "down" }, { "content-type": "application/grpc" });
+    const { headers } = rejectionResponse(
+      { status, message: "down" },
+      { "content-type": "application/grpc" },
+    );
     assert.equal(headers?.["grpc-status"], "14");
   }
 });

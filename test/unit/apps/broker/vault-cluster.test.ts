@@ -8,7 +8,7 @@ import { type FakeHandler, FakeVault } from "#test/fakes/fake-vault.ts";
 
 const program = { token: "hvs.program", address: "127.0.0.1" };
 const { signal } = new AbortController();
-const REFUSED = {
+const REJECTED = {
   status: 403,
   json: { errors: ["the request waits for approval 17: an approver must allow it"] },
 };
@@ -49,7 +49,7 @@ test("a use that a lost leader may have noted is asked for once more", async () 
 test("a request waits until a person has allowed it, each time", async () => {
   let questions = 0;
   await using lab = await aCluster(() =>
-    ++questions < 3 ? REFUSED : { json: { data: { credential: SECRET, ttl: 10 } } },
+    ++questions < 3 ? REJECTED : { json: { data: { credential: SECRET, ttl: 10 } } },
   );
   assert.equal(await lab.cluster.credential(aUse("/keys", ["GET /keys"]), signal), SECRET);
   assert.equal(questions, 3);
@@ -58,7 +58,7 @@ test("a request waits until a person has allowed it, each time", async () => {
 });
 
 test("a program that has left waits for nobody", async () => {
-  await using lab = await aCluster(() => REFUSED);
+  await using lab = await aCluster(() => REJECTED);
   const waiting = lab.cluster.credential(aUse("/keys", ["GET /keys"]), AbortSignal.abort());
   await assert.rejects(waiting, /waits for approval 17/);
   assert.equal(lab.asked().length, 1);

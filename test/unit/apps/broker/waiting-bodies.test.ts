@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
-import { BrokerRefusal } from "#apps/broker/broker-refusal.ts";
+import { BrokerRejection } from "#apps/broker/broker-rejection.ts";
 import type { OnWait } from "#apps/broker/cluster/broker-cluster.ts";
 import { BrokerLab } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
 import { until } from "#test/until.ts";
 
-const REASON = new BrokerRefusal(403, "waits for approval");
+const REASON = new BrokerRejection(403, "waits for approval");
 const MIB = 2 ** 20;
 
 function waitWith(lab: BrokerLab, wait: (signal: AbortSignal, poll: () => void) => Promise<unknown>): void {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { alicloudLoginEngine } from "#auth/alicloud/alicloud-login-engine.ts";
 import { aliCloudRequest } from "#integrations/clouds/alicloud/alicloud-request.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { FakeRam } from "#test/alicloud/fake-ram.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
@@ -17,9 +17,9 @@ ram.keys.set("STS.web", { secret: "session-secret", user: "web/i-1", madeAtMs: 0
 const mount = { path: "auth/alicloud/", type: "alicloud" };
 const arn = "acs:ram::1234567890:role/web";
 
-function ledToTheFake(): Outside {
+function ledToTheFake(): Egress {
   const real = connectOnlyTo([ram.origin]);
-  const exchange: Outside["exchange"] = (request) => {
+  const exchange: Egress["exchange"] = (request) => {
     const { hostname, search } = new URL(request.url);
     assert.match(hostname, /^sts\.([\w-]+\.)?aliyuncs\.com$/);
     return real.exchange({ ...request, url: `${ram.origin}/${search}` });
@@ -28,7 +28,7 @@ function ledToTheFake(): Outside {
 }
 
 async function core(): Promise<TestCore> {
-  const made = await aCore({ engines: [alicloudLoginEngine], mounts: [mount], outside: ledToTheFake });
+  const made = await aCore({ engines: [alicloudLoginEngine], mounts: [mount], egress: ledToTheFake });
   assert.equal((await made.post("auth/alicloud/role/web", { arn, token_policies: "dev" })).status, 204);
   return made;
 }

@@ -2,8 +2,8 @@ import { approleEngine } from "#auth/approle/approle-engine.ts";
 import type { MountConfig } from "#core/state/mount-entry.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 export const ROLE = "auth/approle/role/web";
 
@@ -32,7 +32,7 @@ export function login(
   core: TestCore,
   secret_id: string,
   { role_id = "web-id", from = "127.0.0.1" } = {},
-): Promise<TestAnswer> {
+): Promise<TestResponse> {
   const body = { role_id, secret_id };
   return core.request({ method: "POST", path: "auth/approle/login", body, token: null, from });
 }

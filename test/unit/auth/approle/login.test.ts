@@ -16,12 +16,12 @@ test("a wrong role id, a wrong secret id and one of another role get the same an
   const core = await approleCore();
   await core.post("auth/approle/role/other", { role_id: "other-id" });
   const { secret_id } = await newSecretId(core);
-  const answers = [
+  const responses = [
     await login(core, secret_id, { role_id: "nobody" }),
     await login(core, secret_id, { role_id: "other-id" }),
     await login(core, "wrong"),
   ];
-  for (const { status, errors } of answers) assert.deepEqual([status, errors], INVALID);
+  for (const { status, errors } of responses) assert.deepEqual([status, errors], INVALID);
 });
 
 test("of fifty logins at once with one use left, one gets a token", async () => {
@@ -29,10 +29,10 @@ test("of fifty logins at once with one use left, one gets a token", async () => 
   const { secret_id, secret_id_accessor } = await newSecretId(core);
   assert.equal((await login(core, secret_id)).status, 200);
   const threads = [core, core.anotherThread()];
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 50 }, (_, at) => login(threads[at % 2] as typeof core, secret_id)),
   );
-  assert.equal(answers.filter(({ auth }) => auth).length, 1);
+  assert.equal(responses.filter(({ auth }) => auth).length, 1);
   const gone = await core.post(`${ROLE}/secret-id-accessor/lookup`, { secret_id_accessor });
   assert.equal(gone.status, 404);
 });

@@ -42,7 +42,7 @@ test("settings by their old names work, and are shown by both", async () => {
 test("what cannot work is refused, and says why", async () => {
   const core = await approleCore({ secret_id_num_uses: 5, secret_id_ttl: 60 });
   await core.post("auth/approle/role/free", { bind_secret_id: false, token_bound_cidrs: "10.0.0.1" });
-  const refusals: [path: string, body: Record<string, unknown>, says: string][] = [
+  const rejections: [path: string, body: Record<string, unknown>, says: string][] = [
     [ROLE, { bind_secret_id: false }, "at least one constraint should be enabled on the role"],
     [ROLE, { local_secret_ids: true }, "local_secret_ids can only be modified during role creation"],
     [ROLE, { token_policies: "root" }, 'cannot assign policy "root"'],
@@ -53,7 +53,7 @@ test("what cannot work is refused, and says why", async () => {
     ["auth/approle/role/none/secret-id", {}, 'role "none" does not exist'],
     ["auth/approle/role/free/secret-id", {}, "bind_secret_id is not set on the role"],
   ];
-  for (const [path, body, says] of refusals) {
+  for (const [path, body, says] of rejections) {
     const { status, errors } = await core.post(path, body);
     assert.deepEqual([status, errors], [400, [says]], says);
   }

@@ -19,7 +19,7 @@ async function started(
   const core = await aCore({
     engines: [awsLoginEngine],
     mounts: [{ path: "auth/aws/", type: "aws" }],
-    outside: () => ({
+    egress: () => ({
       ...aws,
       async exchange(request) {
         const form = new URLSearchParams(utf8Text(request.body ?? utf8("")));

@@ -11,7 +11,7 @@ runEngineContract({
   name: "aws logins",
   engine: awsLoginEngine,
   mount: { path: "auth/aws/", type: "aws" },
-  outside: awsEverywhere,
+  egress: awsEverywhere,
   samples: {
     ...bound,
     role: "web",

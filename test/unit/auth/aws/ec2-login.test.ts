@@ -22,7 +22,7 @@ describe("logins of instances", () => {
       engines: [awsLoginEngine],
       mounts: [{ path: "auth/aws/", type: "aws" }],
       policies: { default: { "auth/token/*": ["update"] } },
-      outside: () => ec2.outside(),
+      egress: () => ec2.egress(),
     });
     await made.post("auth/aws/config/client", { access_key: "AKIDTEST", secret_key: "secret" });
     await made.post("auth/aws/config/certificate/test", {
@@ -44,8 +44,8 @@ describe("logins of instances", () => {
   const logIn = async (aws: TestCore, more: object = {}, document: object = {}) =>
     aws.post("auth/aws/login", { role: "web", ...(await ec2.proofOf(ID, document)), ...more });
 
-  async function assertRefused(answer: ReturnType<typeof logIn>, reason: RegExp): Promise<void> {
-    const { status, errors } = await answer;
+  async function assertRejected(response: ReturnType<typeof logIn>, reason: RegExp): Promise<void> {
+    const { status, errors } = await response;
     assert.equal(status, 400);
     assert.match(errors[0] ?? "", reason);
   }
@@ -58,8 +58,8 @@ describe("logins of instances", () => {
     const known = { account_id: "123456789012", auth_type: "ec2", role: "web", role_tag_max_ttl: "0s" };
     assert.deepEqual(metadata, known);
     assert.deepEqual([body.auth.token_policies, body.auth.lease_duration], [["default", "dev", "ops"], 3600]);
-    await assertRefused(logIn(aws), /client nonce mismatch/);
-    await assertRefused(logIn(aws, { nonce: "guessed" }), /client nonce mismatch/);
+    await assertRejected(logIn(aws), /client nonce mismatch/);
+    await assertRejected(logIn(aws, { nonce: "guessed" }), /client nonce mismatch/);
     const again = await logIn(aws, { nonce });
     assert.equal(again.status, 200);
     assert.equal(again.body.auth.metadata.nonce, undefined);
@@ -69,28 +69,28 @@ describe("logins of instances", () => {
   test("an instance that was started again comes without its nonce, where the role allows that", async () => {
     const aws = await core({ allow_instance_migration: true });
     assert.equal((await logIn(aws)).status, 200);
-    await assertRefused(logIn(aws), /nonce mismatch and instance meta-data incorrect/);
+    await assertRejected(logIn(aws), /nonce mismatch and instance meta-data incorrect/);
     const restarted = { pendingTime: "2026-05-05T00:00:00Z" };
     const { status, errors } = await logIn(aws, {}, restarted);
     assert.equal(status, 200, errors.join());
     const { client_nonce: nonce } = (await aws.get(LIST)).data;
-    await assertRefused(logIn(aws, { nonce }), /older than the one used for previous login/);
+    await assertRejected(logIn(aws, { nonce }), /older than the one used for previous login/);
   });
 
   test("an empty nonce, or the role, makes the first login the only one", async () => {
     const aws = await core();
     assert.equal((await logIn(aws, { nonce: "" })).status, 200);
-    await assertRefused(logIn(aws, { nonce: "" }), /reauthentication is disabled/);
+    await assertRejected(logIn(aws, { nonce: "" }), /reauthentication is disabled/);
     await aws.delete(LIST);
     await aws.post("auth/aws/role/web", { disallow_reauthentication: true });
     const { body } = await logIn(aws);
     assert.equal(body.auth.metadata.nonce, undefined);
-    await assertRefused(logIn(aws), /reauthentication is disabled/);
+    await assertRejected(logIn(aws), /reauthentication is disabled/);
   });
 
   test("a role tag gives a part of the role, to its instance, until it is denied", async () => {
     const aws = await core({ role_tag: "VaultRole" });
-    await assertRefused(logIn(aws), /missing tag with key "VaultRole"/);
+    await assertRejected(logIn(aws), /missing tag with key "VaultRole"/);
     const made = await aws.post("auth/aws/role/web/tag", {
       policies: "dev",
       max_ttl: "10m",
@@ -104,16 +104,16 @@ describe("logins of instances", () => {
     assert.equal(body.auth.metadata.role_tag_max_ttl, "10m0s");
 
     ec2.run(ID, { tags: { [key]: value.replace("p=dev", "p=ops") } });
-    await assertRefused(logIn(aws, { nonce: "n" }), /signature verification failed/);
+    await assertRejected(logIn(aws, { nonce: "n" }), /signature verification failed/);
     const other = await aws.post("auth/aws/role/web/tag", { instance_id: "i-00000000" });
     ec2.run(ID, { tags: { [key]: other.data.tag_value } });
-    await assertRefused(logIn(aws, { nonce: "n" }), /used by an unauthorized instance/);
+    await assertRejected(logIn(aws, { nonce: "n" }), /used by an unauthorized instance/);
 
     ec2.run(ID, { tags: { [key]: value } });
     const path = `auth/aws/roletag-denylist/${Buffer.from(value).toString("base64")}`;
     assert.equal((await aws.post(path)).status, 204);
     assert.deepEqual((await aws.list("auth/aws/roletag-blacklist")).data.keys, [value]);
-    await assertRefused(logIn(aws, { nonce: "n" }), /role tag is deny listed/);
+    await assertRejected(logIn(aws, { nonce: "n" }), /role tag is deny listed/);
     assert.equal((await aws.delete(path)).status, 204);
     assert.equal((await logIn(aws, { nonce: "n" })).status, 200);
   });
@@ -123,7 +123,7 @@ describe("logins of instances", () => {
     const { data } = await aws.post("auth/aws/role/web/tag", { disallow_reauthentication: true });
     ec2.run(ID, { tags: { [data.tag_key]: data.tag_value } });
     assert.equal((await logIn(aws, { nonce: "n" })).status, 200);
-    await assertRefused(logIn(aws, { nonce: "n" }), /reauthentication is disabled/);
+    await assertRejected(logIn(aws, { nonce: "n" }), /reauthentication is disabled/);
   });
 
   test("a tag without policies is good for those that everybody has", async () => {

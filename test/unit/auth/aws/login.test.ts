@@ -33,7 +33,7 @@ describe("logins of AWS", { skip: motoMissing() }, () => {
       engines: [awsLoginEngine],
       mounts: [{ path: "auth/aws/", type: "aws" }],
       policies: { default: { "auth/token/*": ["update"] } },
-      outside: () => connectOnlyTo([moto.origin]),
+      egress: () => connectOnlyTo([moto.origin]),
       ...options,
     });
     const { id: access_key, secret: secret_key } = moto.admin;
@@ -66,9 +66,9 @@ describe("logins of AWS", { skip: motoMissing() }, () => {
     assert.deepEqual(metadata, { account_id: "123456789012", auth_type: "iam" });
     assert.equal(role_id, (await aws.get("auth/aws/role/dev")).data.role_id);
     assert.deepEqual([body.auth.token_policies, body.auth.lease_duration], [["default", "dev"], 3600]);
-    const refused = await logIn(aws, "ann", await proofOf(moto.admin));
-    assert.equal(refused.status, 400);
-    assert.match(refused.errors[0] ?? "", /user\/coffer" does not belong to the role "ann"/);
+    const rejected = await logIn(aws, "ann", await proofOf(moto.admin));
+    assert.equal(rejected.status, 400);
+    assert.match(rejected.errors[0] ?? "", /user\/coffer" does not belong to the role "ann"/);
   });
 
   test("a user of the same name who was made later is another one", async () => {

@@ -17,7 +17,7 @@ async function configured(options: CoreOptions = {}): Promise<TestCore> {
     engines: [azureLoginEngine],
     mounts: [{ path: "auth/azure/", type: "azure" }],
     policies: { default: { "auth/token/*": ["read", "update"] } },
-    outside: () => standIn(ORIGINS, tenant.address),
+    egress: () => standIn(ORIGINS, tenant.address),
     ...options,
   });
   core.clock.advanceMs(Date.now() - core.clock.wallMs());
@@ -170,8 +170,8 @@ test("the application's secret is replaced by one that nobody has seen", async (
   tenant.secrets.delete(APPLICATION.client_secret);
   await core.post("auth/azure/role/web", { bound_resource_groups: "Web" });
   tenant.resources.set(MACHINE, { location: "westeurope", identity: { principalId: "ann" } });
-  const answer = await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE });
-  assert.equal(answer.status, 200, answer.errors.join());
+  const response = await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE });
+  assert.equal(response.status, 200, response.errors.join());
   // Written again without the secret, which nobody can read.
   await core.post("auth/azure/config", { client_id: APPLICATION.client_id, root_password_ttl: "24h" });
   const again = await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE });

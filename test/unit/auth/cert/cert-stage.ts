@@ -2,8 +2,8 @@
 import { certEngine } from "#auth/cert/cert-engine.ts";
 import type { Issued } from "#test/certificates/test-authority.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 /** A core with cert at `auth/cert/`. */
 export function withCert(): Promise<TestCore> {
@@ -18,7 +18,7 @@ export async function saveRole(core: TestCore, name: string, body: object): Prom
 }
 
 /** @param shown the client's certificate, then the CAs that it sends */
-export function login(core: TestCore, shown: readonly Issued[], body: object = {}): Promise<TestAnswer> {
+export function login(core: TestCore, shown: readonly Issued[], body: object = {}): Promise<TestResponse> {
   return core.request({
     method: "POST",
     path: "auth/cert/login",
@@ -28,7 +28,7 @@ export function login(core: TestCore, shown: readonly Issued[], body: object = {
   });
 }
 
-export function renew(core: TestCore, token: string, shown: readonly Issued[]): Promise<TestAnswer> {
+export function renew(core: TestCore, token: string, shown: readonly Issued[]): Promise<TestResponse> {
   return core.request({
     method: "POST",
     path: "auth/token/renew-self",

@@ -49,11 +49,11 @@ test("a list of 130,000 certificates is kept whole, and stored anew only where i
   await new Promise((resolve) => server.once("listening", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const mounts = [{ path: "auth/cert/", type: "cert" }];
-  const core = await aCore({ engines: [certEngine], mounts, outside: () => connectOnlyTo([url]) });
+  const core = await aCore({ engines: [certEngine], mounts, egress: () => connectOnlyTo([url]) });
   await saveRole(core, "web", { certificate: root.own.pem });
   const statuses = async () => {
-    const answers = [await login(core, [gone]), await login(core, [later]), await login(core, [good])];
-    return answers.map(({ status }) => status);
+    const responses = [await login(core, [gone]), await login(core, [later]), await login(core, [good])];
+    return responses.map(({ status }) => status);
   };
   const parts = async () =>
     (await core.store.keys({ prefix: "", limit: 1000 })).filter((key) => key.includes("/revoked/own/"));

@@ -27,7 +27,7 @@ describe("revocation", () => {
       engines: [certEngine],
       mounts: [{ path: "auth/cert/", type: "cert" }],
       policies: { default: { "auth/token/*": ["read", "update"] } },
-      outside: () => connectOnlyTo([authority.url]),
+      egress: () => connectOnlyTo([authority.url]),
     });
     // OpenSSL's clock is the real one.
     core.clock.advanceMs(Date.now() - core.clock.wallMs());
@@ -147,7 +147,7 @@ describe("revocation", () => {
     const core = await aCore({
       engines: [certEngine],
       mounts: [{ path: "auth/cert/", type: "cert" }],
-      outside: () => connectOnlyTo([other.url]),
+      egress: () => connectOnlyTo([other.url]),
     });
     core.clock.advanceMs(Date.now() - core.clock.wallMs());
     // Both CAs have the same name.

@@ -64,7 +64,7 @@ test("a role is made, changed, shown, listed and removed", async () => {
 const forServers = await issue({
   extensions: [new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth])],
 });
-const refused: [string, object, RegExp][] = [
+const rejected: [string, object, RegExp][] = [
   ["no certificate", {}, /failed to parse certificate: expected PEM/],
   ["a key for a certificate", { certificate: root.own.keyPem }, /failed to parse certificate: expected PEM/],
   [
@@ -90,7 +90,7 @@ const refused: [string, object, RegExp][] = [
   ],
   ["root", { certificate: root.own.pem, token_policies: "root" }, /cannot assign policy "root"/],
 ];
-for (const [what, body, reason] of refused) {
+for (const [what, body, reason] of rejected) {
   test(`a role with ${what} is refused`, async () => {
     const core = await withCert();
     const { status, errors } = await core.post("auth/cert/certs/web", { ...body });

@@ -22,7 +22,7 @@ async function configured(options: CoreOptions = {}): Promise<TestCore> {
       { path: "identity/", type: "identity" },
     ],
     policies: { default: { "auth/token/*": ["read", "update"] } },
-    outside: () => standIn(ORIGINS, google.address),
+    egress: () => standIn(ORIGINS, google.address),
     ...options,
   });
   core.clock.advanceMs(Date.now() - core.clock.wallMs());
@@ -173,7 +173,7 @@ test("without credentials, accounts are looked up as the server itself", async (
 });
 
 test("other addresses of Google's services, as private networks have them, are used", async () => {
-  const core = await configured({ outside: () => connectOnlyTo([google.address]) });
+  const core = await configured({ egress: () => connectOnlyTo([google.address]) });
   const services = { api: "www", iam: "iam", crm: "cloudresourcemanager" };
   const endpoints = Object.entries(services).map(([name, host]) => [
     name,
@@ -246,7 +246,7 @@ test("the account's key is replaced by one that nobody has seen", async () => {
   const core = await aCore({
     engines: [gcpLoginEngine],
     mounts: [{ path: "auth/gcp/", type: "gcp" }],
-    outside: () => standIn(IAM_ORIGINS, iam.address),
+    egress: () => standIn(IAM_ORIGINS, iam.address),
   });
   core.node.turns.onTurn(() => setTimeout(1));
   core.clock.advanceMs(Date.now() - core.clock.wallMs());

@@ -28,7 +28,7 @@ async function configured(config: object = {}): Promise<TestCore> {
     engines: [githubEngine],
     mounts: [{ path: "auth/github/", type: "github" }],
     policies: { default: { "auth/token/*": ["read", "update"] } },
-    outside: () => standIn(["https://api.github.com"], github.address),
+    egress: () => standIn(["https://api.github.com"], github.address),
   });
   const { status, errors } = await core.post("auth/github/config", { organization: "Acme", ...config });
   assert.equal(status, 204, errors.join());
@@ -92,9 +92,9 @@ test("too many requests are no wrong token: the answer says when to try again", 
   try {
     for (const [status, message, headers, seconds] of cases) {
       github.fault = { status, json: { message }, headers };
-      const refused = await login(core, "ghp_ann");
-      assert.equal(refused.status, 502);
-      assert.match(refused.errors.join(), new RegExp(`rate limit.*try again in ${seconds} s`));
+      const rejected = await login(core, "ghp_ann");
+      assert.equal(rejected.status, 502);
+      assert.match(rejected.errors.join(), new RegExp(`rate limit.*try again in ${seconds} s`));
     }
     github.fault = { status: 403, json: { message: "Resource protected by organization SAML enforcement." } };
     assert.equal((await login(core, "ghp_ann")).status, 400);

@@ -40,7 +40,7 @@ after(() => {
 
 async function withConfig(config: object, role: object = ROLE): Promise<TestCore> {
   const mounts = [{ path: "auth/jwt/", type: "jwt" }];
-  const core = await aCore({ engines: [jwtEngine], mounts, outside: () => connectOnlyTo([url]) });
+  const core = await aCore({ engines: [jwtEngine], mounts, egress: () => connectOnlyTo([url]) });
   const { status, errors } = await core.post("auth/jwt/config", { ...config });
   assert.ok(status < 300, errors?.join());
   assert.equal((await core.post("auth/jwt/role/ci", { ...role })).status, 204);
@@ -120,8 +120,8 @@ test("T23, CVE-2024-5798: an audience counts the same as text and in a list, and
   ];
   for (const [role, aud, status] of expected) {
     const core = await withConfig({ jwt_validation_pubkeys: pem }, role);
-    const answer = await login(core, await signed({ ...GOOD, aud }));
-    assert.equal(answer.status, status, JSON.stringify([role, aud]));
+    const response = await login(core, await signed({ ...GOOD, aud }));
+    assert.equal(response.status, status, JSON.stringify([role, aud]));
   }
 });
 

@@ -4,8 +4,8 @@ import { after, before, describe, test } from "node:test";
 import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { logInByBrowser } from "#test/oidc/test-browser.ts";
 import { CLIENT, TestProvider } from "#test/oidc/test-provider.ts";
 
@@ -31,7 +31,7 @@ describe("logins by browser", () => {
     const core = await aCore({
       engines: [jwtEngine],
       mounts: [{ path: `${MOUNT}/`, type: "oidc" }],
-      outside: () => connectOnlyTo([provider.url, ...others]),
+      egress: () => connectOnlyTo([provider.url, ...others]),
     });
     // The provider's clock is the real one.
     core.clock.advanceMs(Date.now() - core.clock.wallMs());
@@ -53,7 +53,7 @@ describe("logins by browser", () => {
     core.request({ method: "GET", path: `${MOUNT}/oidc/callback`, query: { ...query }, token: null });
 
   /** The parameters that the provider sends back with the browser. */
-  async function answered(core: TestCore, body: object = {}): Promise<{ state: string; code: string }> {
+  async function responded(core: TestCore, body: object = {}): Promise<{ state: string; code: string }> {
     const { data, errors } = await begin(core, body);
     assert.ok(data?.auth_url, errors.join());
     const { url } = await logInByBrowser(data.auth_url, "ann");
@@ -68,8 +68,11 @@ describe("logins by browser", () => {
       bound_claims: { groups: "ops" },
       max_age: 600,
     });
-    const answer = await answered(core);
-    const { status, auth, errors } = await finish(await core.restarted(), { ...answer, client_nonce: "n1" });
+    const response = await responded(core);
+    const { status, auth, errors } = await finish(await core.restarted(), {
+      ...response,
+      client_nonce: "n1",
+    });
     assert.equal(status, 200, errors.join());
     assert.deepEqual(auth.token_policies, ["default", "web"]);
     assert.deepEqual(auth.metadata, { role: "web", full_name: "ann of the test" });
@@ -77,24 +80,24 @@ describe("logins by browser", () => {
 
   test("a state is good once, for ten minutes, for the client that began", async () => {
     const core = await withRole();
-    const answer = await answered(core);
+    const response = await responded(core);
     const expired = [400, ["Vault login failed. Expired or missing OAuth state."]];
     const ask = async (query: object) => {
-      const { status, errors } = await finish(core, { ...answer, ...query });
+      const { status, errors } = await finish(core, { ...response, ...query });
       return [status, errors];
     };
     assert.deepEqual(await ask({ client_nonce: "other" }), [400, ["invalid client_nonce"]]);
-    assert.deepEqual(await ask({ client_nonce: "n1", state: `${answer.state}A` }), expired);
+    assert.deepEqual(await ask({ client_nonce: "n1", state: `${response.state}A` }), expired);
     assert.deepEqual(await ask({ client_nonce: "n1" }), [200, []]);
     assert.deepEqual(await ask({ client_nonce: "n1" }), expired);
-    const late = await answered(core);
+    const late = await responded(core);
     core.clock.advanceSeconds(601);
     assert.deepEqual([(await finish(core, { ...late, client_nonce: "n1" })).status], [400]);
   });
 
   test("what a login leaves behind is deleted after its time", async () => {
     const core = await withRole();
-    demand(await finish(core, { ...(await answered(core)), client_nonce: "n1" }));
+    demand(await finish(core, { ...(await responded(core)), client_nonce: "n1" }));
     const keys = await core.store.keys({ prefix: "", limit: 1000 });
     const record = keys.find((key) => key.includes("/browser-login/")) ?? assert.fail("nothing was stored");
     core.clock.advanceSeconds(601);
@@ -103,7 +106,7 @@ describe("logins by browser", () => {
     await core.stopLeaderTasks();
   });
 
-  const refusals: [string, object, RegExp][] = [
+  const rejections: [string, object, RegExp][] = [
     [
       "a claim that the role wants otherwise",
       { bound_claims: { groups: "nobody" }, oidc_scopes: "groups" },
@@ -112,10 +115,10 @@ describe("logins by browser", () => {
     ["another subject", { bound_subject: "bob" }, /invalid subject/],
     ["another audience", { bound_audiences: "shop" }, /audience/],
   ];
-  for (const [what, role, reason] of refusals) {
+  for (const [what, role, reason] of rejections) {
     test(`a user with ${what} is refused`, async () => {
       const core = await withRole(role);
-      const { status, errors } = await finish(core, { ...(await answered(core)), client_nonce: "n1" });
+      const { status, errors } = await finish(core, { ...(await responded(core)), client_nonce: "n1" });
       assert.equal(status, 400);
       assert.match(errors.join(), reason);
     });
@@ -127,17 +130,17 @@ describe("logins by browser", () => {
       await using strict = await TestProvider.start({ redirectUris: [REDIRECT], client });
       const config = { oidc_discovery_url: strict.url, oidc_client_secret: client.client_secret };
       const core = await withRole({}, config);
-      demand(await finish(core, { ...(await answered(core)), client_nonce: "n1" }));
+      demand(await finish(core, { ...(await responded(core)), client_nonce: "n1" }));
       const exchanges = () => strict.asked.filter((path) => path === "/token").length;
       const before = exchanges();
-      demand(await finish(core, { ...(await answered(core)), client_nonce: "n1" }));
+      demand(await finish(core, { ...(await responded(core)), client_nonce: "n1" }));
       assert.equal(exchanges(), before + 1);
     });
   }
 
   test("a wrong code is refused, and another login's code too", async () => {
     const core = await withRole();
-    const [mine, other] = [await answered(core), await answered(core)];
+    const [mine, other] = [await responded(core), await responded(core)];
     for (const code of ["made-up", other.code]) {
       const { status, errors } = await finish(core, { state: mine.state, code, client_nonce: "n1" });
       assert.deepEqual(
@@ -149,9 +152,9 @@ describe("logins by browser", () => {
 
   test("who gave a password at the provider too long ago does not get in", async () => {
     const core = await withRole({ max_age: 10 });
-    const answer = await answered(core);
+    const response = await responded(core);
     core.clock.advanceSeconds(120);
-    const { status, errors } = await finish(core, { ...answer, client_nonce: "n1" });
+    const { status, errors } = await finish(core, { ...response, client_nonce: "n1" });
     assert.equal(status, 400);
     assert.match(errors.join(), /not authenticated at the provider within max_age/);
   });
@@ -219,23 +222,23 @@ describe("logins by browser", () => {
     assert.equal(arrival.url.href, DIRECT);
     const posted = await core.post(`${MOUNT}/oidc/callback`, { ...arrival.posted }, null);
     assert.match(posted.body, /content="0;url=\/ui\/vault\/auth\/oidc\/oidc\/callback\?state=/);
-    const answer = { state: arrival.posted?.state, code: "no_code" };
-    assert.equal((await finish(core, answer)).status, 200);
-    assert.equal((await finish(core, answer)).status, 400);
+    const response = { state: arrival.posted?.state, code: "no_code" };
+    assert.equal((await finish(core, response)).status, 200);
+    assert.equal((await finish(core, response)).status, 400);
   });
 
   test("a provider that is away or answers garbage is named as the fault, and the user begins again", async () => {
     await using own = await TestProvider.start({ redirectUris: [REDIRECT] });
     const core = await withRole({}, { oidc_discovery_url: own.url });
-    const answer = await answered(core);
+    const response = await responded(core);
     own.isAway = true;
-    const away = await finish(core, { ...answer, client_nonce: "n1" });
+    const away = await finish(core, { ...response, client_nonce: "n1" });
     assert.equal(away.status, 502);
     assert.match(away.errors.join(), /the response of the OpenID provider is invalid/);
     const config = await core.post(`${MOUNT}/config`, { ...CLIENT, oidc_discovery_url: own.url });
     assert.match(config.errors.join(), /error checking oidc discovery URL/);
     own.isAway = false;
-    demand(await finish(core, { ...answer, client_nonce: "n1" }));
+    demand(await finish(core, { ...response, client_nonce: "n1" }));
   });
 
   test("nothing secret is logged, however much the role logs", async () => {
@@ -244,11 +247,17 @@ describe("logins by browser", () => {
       groups_claim: "groups",
       oidc_scopes: "groups",
     });
-    const answer = await answered(core);
-    const { auth } = await finish(core, { ...answer, client_nonce: "n1" });
+    const response = await responded(core);
+    const { auth } = await finish(core, { ...response, client_nonce: "n1" });
     const log = JSON.stringify(core.logger.lines);
     assert.match(log, /claims of the OpenID provider.*ops/);
-    for (const secret of [answer.code, answer.state, auth.client_token, CLIENT.oidc_client_secret, "eyJ"]) {
+    for (const secret of [
+      response.code,
+      response.state,
+      auth.client_token,
+      CLIENT.oidc_client_secret,
+      "eyJ",
+    ]) {
       assert.ok(!log.includes(secret));
     }
     assert.doesNotMatch(JSON.stringify((await core.get(`${MOUNT}/config`)).data), /client-secret/);
@@ -270,6 +279,6 @@ describe("logins by browser", () => {
   });
 });
 
-function demand({ status, errors }: TestAnswer): void {
+function demand({ status, errors }: TestResponse): void {
   assert.ok(status < 300, `${status}: ${errors.join()}`);
 }

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { exportSPKI, generateKeyPair, type JWTPayload, SignJWT } from "jose";
 import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 const { publicKey, privateKey } = await generateKeyPair("ES256");
 const publicPem = await exportSPKI(publicKey);
@@ -33,7 +33,7 @@ async function withProgram(cel_program: object, role: object = {}): Promise<Test
   return core;
 }
 
-async function logIn(core: TestCore, claims: JWTPayload): Promise<TestAnswer> {
+async function logIn(core: TestCore, claims: JWTPayload): Promise<TestResponse> {
   const now = Math.floor(core.clock.wallMs() / 1000);
   const jwt = await new SignJWT({ sub: "job-1", aud: "coffer", iat: now, exp: now + 600, ...claims })
     .setProtectedHeader({ alg: "ES256" })
@@ -53,7 +53,7 @@ test("a program makes the grant from the claims, and the token can be renewed", 
   assert.equal(renewed.status, 200, renewed.errors.join());
 });
 
-const refusals: [string, object, object, JWTPayload, RegExp][] = [
+const rejections: [string, object, object, JWTPayload, RegExp][] = [
   ["its own words", PROGRAM, {}, { project: "other/x", ref: "main" }, /not a project of the shop: other\/x/],
   ["the role's message", { expression: "claims.sub == 'x'" }, { message: "ask Ann" }, {}, /ask Ann/],
   ["the claim that is missing", PROGRAM, {}, { ref: "main" }, /variable is_shop: .*project/],
@@ -61,7 +61,7 @@ const refusals: [string, object, object, JWTPayload, RegExp][] = [
   ["the policy root", { expression: "pb.Auth{policies: ['root']}" }, {}, {}, /root/],
   ["a field that a program must not set", { expression: "pb.Auth{entity_id: 'x'}" }, {}, {}, /entity_id/],
 ];
-for (const [what, program, role, claims, reason] of refusals) {
+for (const [what, program, role, claims, reason] of rejections) {
   test(`a login is refused with ${what}`, async () => {
     const { status, errors } = await logIn(await withProgram(program, role), claims);
     assert.equal(status, 400);

@@ -6,8 +6,8 @@ import { exportJWK, exportSPKI, generateKeyPair, type JWTPayload, SignJWT } from
 import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 const MOUNT = "auth/jwt";
 const ROLE = { role_type: "jwt", user_claim: "sub", bound_audiences: "coffer", token_policies: "ci" };
@@ -26,7 +26,7 @@ async function withRole(role: object = {}): Promise<TestCore> {
   return core;
 }
 
-function demand({ status, errors }: TestAnswer): void {
+function demand({ status, errors }: TestResponse): void {
   assert.ok(status < 300, `${status}: ${errors.join()}`);
 }
 
@@ -39,7 +39,7 @@ function tokenOf(core: TestCore, claims: JWTPayload = {}, { privateKey }: Keys =
     .sign(privateKey);
 }
 
-function login(core: TestCore, jwt: string): Promise<TestAnswer> {
+function login(core: TestCore, jwt: string): Promise<TestResponse> {
   return core.request({ method: "POST", path: `${MOUNT}/login`, body: { role: "ci", jwt }, token: null });
 }
 
@@ -73,7 +73,7 @@ test("a user for whom the provider sends no groups has none", async () => {
     assert.equal((await login(core, await tokenOf(core, claims))).status, 200);
 });
 
-const refused: [string, object, JWTPayload, RegExp][] = [
+const rejected: [string, object, JWTPayload, RegExp][] = [
   ["another issuer", {}, { iss: "https://other" }, /invalid issuer/],
   ["another audience", {}, { aud: ["a", "b"] }, /audience claim does not match/],
   [
@@ -101,7 +101,7 @@ const refused: [string, object, JWTPayload, RegExp][] = [
   ],
   ["a glob taken as text", { bound_claims: { ref: "v*" } }, { ref: "v1" }, /"ref" does not match/],
 ];
-for (const [what, role, claims, reason] of refused) {
+for (const [what, role, claims, reason] of rejected) {
   test(`a token with ${what} is refused`, async () => {
     const core = await withRole(role);
     const { status, errors } = await login(core, await tokenOf(core, claims));
@@ -159,7 +159,7 @@ test("published keys are asked for again when the provider has new ones, and ser
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
-    const core = await aCore({ engines: [jwtEngine], mounts, outside: () => connectOnlyTo([url]) });
+    const core = await aCore({ engines: [jwtEngine], mounts, egress: () => connectOnlyTo([url]) });
     demand(await core.post(`${MOUNT}/config`, { jwks_url: `${url}/keys` }));
     demand(await core.post(`${MOUNT}/role/ci`, ROLE));
     demand(await login(core, await tokenOf(core)));
@@ -188,13 +188,13 @@ test("published keys are asked for again when the provider has new ones, and ser
 test("what is not there yet is refused by name", async () => {
   const core = await withRole();
   const config = { jwt_validation_pubkeys: publicPem };
-  const answers = [
+  const responses = [
     await core.post(`${MOUNT}/config`, { ...config, provider_config: { provider: "gsuite" } }),
     await core.post(`${MOUNT}/config`, { ...config, override_allowed_server_names: "other.test" }),
     await core.post(`${MOUNT}/role/ci`, { oauth2_metadata: "id_token" }),
     await core.post(`${MOUNT}/role/ci`, { token_policies_template_claims: true }),
   ];
-  for (const { status, errors } of answers) {
+  for (const { status, errors } of responses) {
     assert.equal(status, 400);
     assert.match(errors.join(), /not supported by Coffer/);
   }
@@ -222,7 +222,7 @@ test("a published key may have empty members, as many programs write them", asyn
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
-    const core = await aCore({ engines: [jwtEngine], mounts, outside: () => connectOnlyTo([url]) });
+    const core = await aCore({ engines: [jwtEngine], mounts, egress: () => connectOnlyTo([url]) });
     demand(await core.post(`${MOUNT}/config`, { jwks_url: url }));
     demand(await core.post(`${MOUNT}/role/ci`, ROLE));
     demand(await login(core, await tokenOf(core)));
@@ -248,7 +248,7 @@ test("of several providers any may sign, and one that is away stands in nobody's
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
-    const core = await aCore({ engines: [jwtEngine], mounts, outside: () => connectOnlyTo([url]) });
+    const core = await aCore({ engines: [jwtEngine], mounts, egress: () => connectOnlyTo([url]) });
     const pairs = ["/a", "/b"].map((path) => ({ jwks_url: url + path, jwks_ca_pem: "" }));
     demand(await core.post(`${MOUNT}/config`, { jwks_pairs: JSON.stringify(pairs) }));
     assert.deepEqual((await core.get(`${MOUNT}/config`)).data.jwks_pairs, pairs);

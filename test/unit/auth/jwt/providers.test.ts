@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
-import { requirePublicName } from "#integrations/egress/named-by-answers.ts";
-import type { OutsideRequest } from "#sdk/logical/outside.ts";
+import { requirePublicName } from "#integrations/egress/named-by-responses.ts";
+import type { EgressRequest } from "#sdk/logical/egress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 
@@ -56,7 +56,7 @@ const jwks = { keys: [{ ...(await exportJWK(publicKey)), kid: "one", alg: "RS256
 for (const [name, published] of Object.entries(providers)) {
   test(`${name}: a login finds its way through all hosts of the provider`, async () => {
     let nonce = "";
-    const answerTo = async (url: string): Promise<object> => {
+    const respondTo = async (url: string): Promise<object> => {
       if (url === `${published.url}/.well-known/openid-configuration`) {
         const { issuer, authorization, token, keys, userinfo } = published;
         const endpoints = { authorization_endpoint: authorization, token_endpoint: token };
@@ -70,14 +70,14 @@ for (const [name, published] of Object.entries(providers)) {
       const idToken = await token.setExpirationTime("1h").sign(privateKey);
       return { access_token: "a", token_type: "Bearer", id_token: idToken };
     };
-    const request = async ({ url, namedBy }: OutsideRequest) => {
+    const request = async ({ url, namedBy }: EgressRequest) => {
       if (namedBy !== undefined && new URL(namedBy).host !== new URL(url).host)
         requirePublicName(url, namedBy);
-      return { status: 200, text: JSON.stringify(await answerTo(url)), contentType: "application/json" };
+      return { status: 200, text: JSON.stringify(await respondTo(url)), contentType: "application/json" };
     };
     const mounts = [{ path: "auth/oidc/", type: "oidc" }];
     const outside = () => ({ ...connectOnlyTo([]), request });
-    const core = await aCore({ engines: [jwtEngine], mounts, outside });
+    const core = await aCore({ engines: [jwtEngine], mounts, egress: outside });
     core.clock.advanceMs(Date.now() - core.clock.wallMs());
     const config = { oidc_discovery_url: published.url, oidc_client_id: "coffer", oidc_client_secret: "s" };
     assert.equal((await core.post("auth/oidc/config", config)).status, 204);
@@ -91,33 +91,38 @@ for (const [name, published] of Object.entries(providers)) {
     assert.equal(address.origin + address.pathname, published.authorization);
     nonce = address.searchParams.get("nonce") ?? "";
     const query = { state: address.searchParams.get("state") ?? "", code: "c" };
-    const answer = await core.request({ method: "GET", path: "auth/oidc/oidc/callback", query, token: null });
-    assert.equal(answer.status, 200, answer.errors.join());
-    assert.equal(answer.auth.metadata.role, "web");
+    const response = await core.request({
+      method: "GET",
+      path: "auth/oidc/oidc/callback",
+      query,
+      token: null,
+    });
+    assert.equal(response.status, 200, response.errors.join());
+    assert.equal(response.auth.metadata.role, "web");
   });
 }
 
 test("Google's name for the page of another device is understood, and how long it waits for the user", async () => {
   const { url: issuer, authorization, token, keys } = providers.Google ?? assert.fail("Google is gone");
-  const request = async ({ url }: OutsideRequest) => {
+  const request = async ({ url }: EgressRequest) => {
     const device = "https://oauth2.googleapis.com/device/code";
     const endpoints = { authorization_endpoint: authorization, token_endpoint: token, jwks_uri: keys };
     const begun = { device_code: "d", user_code: "ABCD", expires_in: 1800, interval: 5 };
-    const answer =
+    const response =
       url === device
         ? { ...begun, verification_url: "https://www.google.com/device" }
         : url === keys
           ? jwks
           : { issuer, ...endpoints, device_authorization_endpoint: device };
     const isPending = url === token;
-    const text = JSON.stringify(isPending ? { error: "authorization_pending" } : answer);
+    const text = JSON.stringify(isPending ? { error: "authorization_pending" } : response);
     return { status: isPending ? 428 : 200, text, contentType: "application/json" };
   };
   const mounts = [{ path: "auth/oidc/", type: "oidc" }];
   const core = await aCore({
     engines: [jwtEngine],
     mounts,
-    outside: () => ({ ...connectOnlyTo([]), request }),
+    egress: () => ({ ...connectOnlyTo([]), request }),
   });
   const config = { oidc_discovery_url: issuer, oidc_client_id: "coffer", oidc_client_secret: "s" };
   await core.post("auth/oidc/config", config);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { withRemoteGroups } from "#auth/jwt/browser/provider-claims.ts";
 import type { JwtConfig } from "#auth/jwt/jwt-config.ts";
 import { Provider } from "#auth/jwt/provider.ts";
-import type { OutsideRequest } from "#sdk/logical/outside.ts";
+import type { EgressRequest } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 
@@ -15,11 +15,11 @@ const CLAIMS = {
   _claim_sources: { src1: { endpoint: "https://graph.windows.net/tenant/users/ann/getMemberObjects" } },
 };
 
-function graph(status: number, answer: object) {
-  const asked: OutsideRequest[] = [];
-  const request = async (one: OutsideRequest) => {
+function graph(status: number, response: object) {
+  const asked: EgressRequest[] = [];
+  const request = async (one: EgressRequest) => {
     asked.push(one);
-    return { status, text: JSON.stringify(answer), contentType: "application/json" };
+    return { status, text: JSON.stringify(response), contentType: "application/json" };
   };
   const logger = recordingLogger();
   return { asked, logger, provider: new Provider({ ...connectOnlyTo([]), request }, logger) };

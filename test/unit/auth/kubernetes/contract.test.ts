@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { UnsecuredJWT } from "jose";
 import { kubernetesEngine } from "#auth/kubernetes/kubernetes-engine.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { runEngineContract } from "../../../conformance/engine-contract.ts";
 
 const account = { name: "web", uid: "1" };
@@ -11,7 +11,7 @@ const status = {
 };
 
 /** Any cluster knows the one account; nothing leaves the process. */
-const outside: Outside = {
+const egress: Egress = {
   request: async () => ({ status: 201, text: JSON.stringify({ status }), contentType: "application/json" }),
   exchange: async () => assert.fail("kubernetes speaks JSON"),
   withDirectory: async () => assert.fail("kubernetes asks no directory"),
@@ -26,7 +26,7 @@ runEngineContract({
   name: "kubernetes",
   engine: kubernetesEngine,
   mount: { path: "auth/kubernetes/", type: "kubernetes" },
-  outside: () => outside,
+  egress: () => egress,
   samples: {
     role: "web",
     jwt: `${new UnsecuredJWT({ "kubernetes.io": { namespace: "shop", serviceaccount: account } }).encode()}c2ln`,

@@ -1,11 +1,11 @@
 // Shared by the tests of kubernetes: clusters, and a core whose mounts reach them and nothing else.
 import { kubernetesEngine } from "#auth/kubernetes/kubernetes-engine.ts";
-import type { MountOutsideOptions } from "#integrations/egress/mount-outside.ts";
+import type { MountEgressOptions } from "#integrations/egress/mount-egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { FakeKubernetesCluster } from "#test/fakes/fake-kubernetes-cluster.ts";
 
 export const MOUNT = "auth/kubernetes";
@@ -13,7 +13,7 @@ export const MOUNT = "auth/kubernetes";
 /** A cluster with the account `shop/web`, and a core that knows it, with the role `web`. */
 export async function withCluster(
   role: object = {},
-  options: MountOutsideOptions = {},
+  options: MountEgressOptions = {},
 ): Promise<{ cluster: FakeKubernetesCluster; core: TestCore }> {
   const cluster = await FakeKubernetesCluster.start();
   cluster.addAccount("shop", "web");
@@ -26,7 +26,7 @@ export async function withCluster(
 /** Mounted at `auth/kubernetes/` and `auth/other/`. */
 export function coreFor(
   clusters: readonly FakeKubernetesCluster[],
-  options: MountOutsideOptions = {},
+  options: MountEgressOptions = {},
   engine: AnyEngine = kubernetesEngine,
 ): Promise<TestCore> {
   const origins = clusters.map(({ url }) => url);
@@ -37,7 +37,7 @@ export function coreFor(
       { path: "identity/", type: "identity" },
     ],
     policies: { default: { "auth/token/lookup-self": ["read"] } },
-    outside: () => connectOnlyTo(origins, options),
+    egress: () => connectOnlyTo(origins, options),
   });
 }
 
@@ -67,10 +67,10 @@ export async function bind(core: TestCore, more: object = {}, mount = MOUNT): Pr
   demand(await core.post(`${mount}/role/web`, role));
 }
 
-export function login(core: TestCore, jwt: string, mount = MOUNT): Promise<TestAnswer> {
+export function login(core: TestCore, jwt: string, mount = MOUNT): Promise<TestResponse> {
   return core.request({ method: "POST", path: `${mount}/login`, body: { role: "web", jwt }, token: null });
 }
 
-function demand({ status, errors }: TestAnswer): void {
+function demand({ status, errors }: TestResponse): void {
   if (status >= 300) throw new Error(`${status}: ${errors.join()}`);
 }

@@ -50,10 +50,10 @@ test("each mount asks its own cluster, and takes no token of another", async () 
   await bind(core);
   await bind(core, {}, "auth/other");
   const [ofEast, ofWest] = [await east.token("shop", "web"), await west.token("shop", "web")];
-  const answers = [await login(core, ofEast), await login(core, ofWest, "auth/other")];
+  const responses = [await login(core, ofEast), await login(core, ofWest, "auth/other")];
   const crossed = [await login(core, ofWest), await login(core, ofEast, "auth/other")];
   assert.deepEqual(
-    [...answers, ...crossed].map(({ status }) => status),
+    [...responses, ...crossed].map(({ status }) => status),
     [200, 200, 403, 403],
   );
 });
@@ -182,7 +182,7 @@ test('without a CA the client reads "permission denied", the operator how to men
   assert.match(reasons(core), /kubernetes_ca_cert=@ca.crt/);
 });
 
-const refusedReviewers: [string, (cluster: FakeKubernetesCluster) => Promise<string>, RegExp][] = [
+const rejectedReviewers: [string, (cluster: FakeKubernetesCluster) => Promise<string>, RegExp][] = [
   [
     "may not review, as each one while its API server starts,",
     (cluster) => cluster.token("shop", "web"),
@@ -194,7 +194,7 @@ const refusedReviewers: [string, (cluster: FakeKubernetesCluster) => Promise<str
     /token_reviewer_jwt has expired/,
   ],
 ];
-for (const [what, reviewer, remedy] of refusedReviewers) {
+for (const [what, reviewer, remedy] of rejectedReviewers) {
   test(`a reviewer who ${what} is no fault of who logs in`, async () => {
     const { cluster, core } = await withCluster();
     await using _ = cluster;
@@ -302,14 +302,14 @@ test("a cluster that hangs delays only its own logins, and those not for ever", 
   const jwt = await hung.token("shop", "web");
   const ended: string[] = [];
   const waiting = Array.from({ length: 80 }, () => login(core, jwt, "auth/other"));
-  const silent = Promise.all(waiting).then((answers) => {
+  const silent = Promise.all(waiting).then((responses) => {
     ended.push("hung");
-    return answers;
+    return responses;
   });
   const { status } = await login(core, await well.token("shop", "web"));
   ended.push("well");
   assert.equal(status, 200);
-  assert.deepEqual(new Set((await silent).map((answer) => answer.status)), new Set([502]));
+  assert.deepEqual(new Set((await silent).map((response) => response.status)), new Set([502]));
   assert.deepEqual(ended, ["well", "hung"]);
   assert.match(reasons(core), /did not respond within 5 s/);
 });

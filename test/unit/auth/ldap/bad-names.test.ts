@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type AddressInfo, createServer } from "node:net";
 import { after, before, describe, test } from "node:test";
 import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
-import type { Directory, Outside } from "#sdk/logical/outside.ts";
+import type { Directory, Egress } from "#sdk/logical/egress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -37,12 +37,12 @@ describe("names for a directory", { skip: slapdMissing() }, () => {
   });
 
   async function withLdap(config: object): Promise<TestCore> {
-    const core = await aCore({ engines: [ldapEngine], mounts, outside: () => connectOnlyTo([slapd.url]) });
+    const core = await aCore({ engines: [ldapEngine], mounts, egress: () => connectOnlyTo([slapd.url]) });
     const base = { url: slapd.url, userdn: PEOPLE, userattr: "uid", ...config };
     assert.equal((await core.post("auth/ldap/config", base)).status, 204);
     return core;
   }
-  const answerTo = async (core: TestCore, name: string, password: string) => {
+  const respondTo = async (core: TestCore, name: string, password: string) => {
     const { status, errors } = await core.post(`auth/ldap/login/${name}`, { password }, null);
     return [status, errors];
   };
@@ -61,28 +61,28 @@ describe("names for a directory", { skip: slapdMissing() }, () => {
   ] as const) {
     test(`CVE-2026-55770: ${mode}, names that are none are wrong names`, async () => {
       const core = await withLdap(config);
-      assert.equal((await answerTo(core, "admin", "pw"))[0], 200);
-      for (const [id, name] of names) assert.deepEqual(await answerTo(core, name, "pw"), WRONG, id);
+      assert.equal((await respondTo(core, "admin", "pw"))[0], 200);
+      for (const [id, name] of names) assert.deepEqual(await respondTo(core, name, "pw"), WRONG, id);
     });
   }
 
   test("L4, L7, L10: names with control characters, blanks at the ends or letters that look alike are no names", async () => {
     const core = await withLdap(ADMIN);
     for (const name of ["admin\0", " admin", "admin ", "\u0430dmin"]) {
-      const [status] = await answerTo(core, name, "pw");
+      const [status] = await respondTo(core, name, "pw");
       assert.ok(status === 400 || status === 403, `${JSON.stringify(name)}: ${status}`);
     }
   });
 
   test("L8: an empty password is none, whatever the directory says of it", async () => {
     const core = await withLdap({ deny_null_bind: false });
-    assert.equal((await answerTo(core, "admin", ""))[0], 400);
+    assert.equal((await respondTo(core, "admin", ""))[0], 400);
   });
 
   test("L11: a referral to another server is not followed", async () => {
     const core = await withLdap(ADMIN);
-    assert.equal((await answerTo(core, "admin", "pw"))[0], 200);
-    assert.deepEqual(await answerTo(core, "nobody", "pw"), WRONG);
+    assert.equal((await respondTo(core, "admin", "pw"))[0], 200);
+    assert.deepEqual(await respondTo(core, "nobody", "pw"), WRONG);
     assert.equal(visits, 0);
   });
 
@@ -95,7 +95,7 @@ describe("names for a directory", { skip: slapdMissing() }, () => {
         ["admin", "x"],
         ["nobody", "x"],
       ] as const) {
-        assert.deepEqual(await answerTo(core, name, password), WRONG, name);
+        assert.deepEqual(await respondTo(core, name, password), WRONG, name);
       }
     }
   });
@@ -115,8 +115,8 @@ test("the directory is asked the same for an unknown user and a wrong password, 
       return filter.includes("ann") ? [{ dn: `uid=ann,${PEOPLE}`, attributes: new Map() }] : [];
     },
   };
-  const outside: Outside = { ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) };
-  const core = await aCore({ engines: [ldapEngine], mounts, outside: () => outside });
+  const egress: Egress = { ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) };
+  const core = await aCore({ engines: [ldapEngine], mounts, egress: () => egress });
   for (const config of [ADMIN, { binddn: "", bindpass: "" }, { upndomain: "example.org" }]) {
     await core.post("auth/ldap/config", { url: "ldap://127.0.0.1:1", userdn: PEOPLE, ...config });
     const conversation = async (name: string) => {

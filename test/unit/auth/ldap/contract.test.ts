@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
-import type { Outside } from "#sdk/logical/outside.ts";
+import type { Egress } from "#sdk/logical/egress.ts";
 import { runEngineContract } from "../../../conformance/engine-contract.ts";
 
 /** A directory in which every password is right; nothing leaves the process. */
-const outside: Outside = {
+const egress: Egress = {
   request: async () => assert.fail("ldap speaks no HTTP"),
   exchange: async () => assert.fail("ldap speaks no HTTP"),
   withDirectory: (_server, work) =>
@@ -25,7 +25,7 @@ runEngineContract({
   name: "ldap",
   engine: ldapEngine,
   mount: { path: "auth/ldap/", type: "ldap" },
-  outside: () => outside,
+  egress: () => egress,
   samples: { name: "ann", username: "ann", password: "pw", url: "ldap://127.0.0.1:1", policies: "a" },
   async prepare(core) {
     await core.post("auth/ldap/config", { url: "ldap://127.0.0.1:1" });

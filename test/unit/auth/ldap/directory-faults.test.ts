@@ -21,7 +21,7 @@ async function coreAt(slapd: Slapd, config: object = {}): Promise<TestCore> {
   const core = await aCore({
     engines: [ldapEngine],
     mounts: [{ path: "auth/ldap/", type: "ldap" }],
-    outside,
+    egress: outside,
   });
   const base = { url: slapd.url, userdn: BASE, userattr: "uid", certificate: slapd.caPem };
   assert.equal((await core.post("auth/ldap/config", { ...base, ...config })).status, 204);

@@ -44,7 +44,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
       engines: [engine],
       mounts: [{ path: "auth/ldap/", type: "ldap" }],
       policies: { default: own, ops: own },
-      outside: () => connectOnlyTo([slapd.url, slapd.tlsUrl]),
+      egress: () => connectOnlyTo([slapd.url, slapd.tlsUrl]),
     });
     const base = { url: slapd.url, userdn: PEOPLE, userattr: "uid", groupdn: GROUPS };
     const { status, errors } = await core.post("auth/ldap/config", { ...base, ...config });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
 import { passwordPolicyPaths } from "#core/policies/passwords/password-policy-paths.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -34,7 +34,7 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
   after(() => slapd[Symbol.asyncDispose]());
 
   const isPassword = (uid: string, password: string) =>
-    new MountOutside().withDirectory(
+    new MountEgress().withDirectory(
       {
         url: slapd.url,
         startTls: false,
@@ -54,7 +54,7 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
         { path: "sys/", type: "system" },
       ],
       policies: { default: own },
-      outside: () => connectOnlyTo([slapd.url]),
+      egress: () => connectOnlyTo([slapd.url]),
     });
     const base = { url: slapd.url, userdn: PEOPLE, userattr: "uid" };
     const { status, errors } = await core.post("auth/ldap/config", { ...base, ...config });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
 import { sidText } from "#sdk/framework/directory/names.ts";
-import { type Directory, type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 
@@ -29,15 +29,15 @@ const directory: Directory = {
       ["<SID=S-1-5-21-1-2-4294967295-1105>", "CN=Ops,DC=example,DC=org"],
     ]);
     const dn = groups.get(base);
-    if (dn === undefined) throw new OutsideError("unusable answer", "no such object");
+    if (dn === undefined) throw new EgressError("unusable answer", "no such object");
     return [{ dn, attributes: new Map() }];
   },
 };
 
 test("use_token_groups gives the groups that Active Directory has computed", async () => {
-  const outside: Outside = { ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) };
+  const egress: Egress = { ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) };
   const mounts = [{ path: "auth/ldap/", type: "ldap" }];
-  const core = await aCore({ engines: [ldapEngine], mounts, outside: () => outside });
+  const core = await aCore({ engines: [ldapEngine], mounts, egress: () => egress });
   const config = { url: "ldap://127.0.0.1:1", userdn: "OU=people,DC=example,DC=org", use_token_groups: true };
   assert.equal((await core.post("auth/ldap/config", { ...config, userattr: "CN" })).status, 204);
   await core.post("auth/ldap/groups/ops", { policies: "ops" });

@@ -1,11 +1,11 @@
 import { oktaEngine } from "#auth/okta/okta-engine.ts";
-import { FakeOutside } from "#test/core-harness/fake-outside.ts";
+import { FakeEgress } from "#test/core-harness/fake-egress.ts";
 import { runEngineContract } from "../../../conformance/engine-contract.ts";
 
 const config = { org_name: "acme", base_url: "http://127.0.0.1:1", api_token: "t" };
 
 /** Every password is right; nothing leaves the process. */
-function answer(path: string): unknown {
+function respond(path: string): unknown {
   return path === "/api/v1/authn"
     ? { status: "SUCCESS", _embedded: { user: { id: "u" } } }
     : [{ profile: { name: "dev" } }];
@@ -15,7 +15,7 @@ runEngineContract({
   name: "okta",
   engine: oktaEngine,
   mount: { path: "auth/okta/", type: "okta" },
-  outside: () => new FakeOutside(answer),
+  egress: () => new FakeEgress(respond),
   samples: {
     ...config,
     name: "ann",

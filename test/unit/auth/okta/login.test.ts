@@ -18,7 +18,7 @@ async function withOkta(okta: FakeOkta, config: object = {}, others: string[] = 
     engines: [oktaEngine],
     mounts: [{ path: "auth/okta/", type: "okta" }],
     policies: { default: { "auth/token/*": ["read", "update"] } },
-    outside: () => connectOnlyTo([okta.address, ...others]),
+    egress: () => connectOnlyTo([okta.address, ...others]),
   });
   const body = { org_name: "acme", base_url: okta.address, api_token: okta.apiToken, ...config };
   const { status, errors } = await core.post("auth/okta/config", body);

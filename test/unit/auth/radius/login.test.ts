@@ -18,7 +18,7 @@ async function configured(config: object = {}): Promise<TestCore> {
     engines: [radiusEngine],
     mounts: [{ path: "auth/radius/", type: "radius" }],
     policies: { default: { "auth/token/*": ["read", "update"] } },
-    outside: () => connectOnlyTo([`udp://127.0.0.1:${port}`]),
+    egress: () => connectOnlyTo([`udp://127.0.0.1:${port}`]),
   });
   const { status, errors } = await core.post("auth/radius/config", {
     host: "127.0.0.1",

@@ -49,8 +49,8 @@ const accessorOf = (core: TestCore) => core.thread.mounts.at("root", "auth/userp
 test("the fifth wrong password locks; then even the right one is refused, until the time is over", async () => {
   const core = await withBob();
   assert.deepEqual(await failTimes(core, "bob", 7), [400, 400, 400, 400, 400, 403, 403]);
-  const refused = await login(core, "bob");
-  assert.deepEqual([refused.status, refused.errors], [403, ["permission denied"]]);
+  const rejected = await login(core, "bob");
+  assert.deepEqual([rejected.status, rejected.errors], [403, ["permission denied"]]);
   assert.equal((await login(core, "admin")).status, 200);
   core.clock.advanceSeconds(900);
   assert.equal((await login(core, "bob")).status, 200);
@@ -67,11 +67,11 @@ test("a right password before that begins the count anew", async () => {
 test("known and unknown names go through a lockout with the same answers (CVE-2025-6010)", async () => {
   const core = await withBob();
   const through = async (name: string) => {
-    const answers = [];
-    for (let time = 0; time < 8; time++) answers.push(await login(core, name, "wrong"));
+    const responses = [];
+    for (let time = 0; time < 8; time++) responses.push(await login(core, name, "wrong"));
     core.clock.advanceSeconds(900);
-    answers.push(await login(core, name, "wrong"));
-    return answers.map(({ status, body }) => ({ status, body }));
+    responses.push(await login(core, name, "wrong"));
+    return responses.map(({ status, body }) => ({ status, body }));
   };
   assert.deepEqual(await through("nobody"), await through("bob"));
 });
@@ -93,16 +93,16 @@ test("all spellings of a name share one counter (CVE-2025-6004, CVE-2025-54998)"
 test("20 logins at once on a locked user are all refused", async () => {
   const core = await withBob();
   await failTimes(core, "bob", 5);
-  const answers = await Promise.all(Array.from({ length: 20 }, () => login(core, "bob")));
-  assert.ok(answers.every(({ status }) => status === 403));
+  const responses = await Promise.all(Array.from({ length: 20 }, () => login(core, "bob")));
+  assert.ok(responses.every(({ status }) => status === 403));
 });
 
 test("of many guesses at once, one that is right does not get in after the others locked the name", async () => {
   const core = await withBob();
   const guesses = Array.from({ length: 30 }, (_, at) => (at === 29 ? "pw" : `guess${at}`));
-  const answers = await Promise.all(guesses.map((guess) => login(core, "bob", guess)));
-  assert.ok(answers.every(({ status }) => status === 400 || status === 403));
-  assert.equal(answers.filter(({ status }) => status === 400).length, 5);
+  const responses = await Promise.all(guesses.map((guess) => login(core, "bob", guess)));
+  assert.ok(responses.every(({ status }) => status === 400 || status === 403));
+  assert.equal(responses.filter(({ status }) => status === 400).length, 5);
 });
 
 test("what is no wrong password is not counted", async () => {
@@ -178,7 +178,7 @@ test("failures that lock nobody are never written, and a lock leaves nothing beh
 test("a lock that cannot be stored holds all the same", async () => {
   const core = await withBob();
   await failTimes(core, "bob", 4);
-  core.consensus.refuseNext(1, { kind: "busy", reason: "the disk is full" });
+  core.consensus.rejectNext(1, { kind: "busy", reason: "the disk is full" });
   assert.equal((await login(core, "bob", "wrong")).status, 400);
   assert.deepEqual(core.store.allKeys("lockout/"), []);
   assert.equal((await login(core, "bob")).status, 403);

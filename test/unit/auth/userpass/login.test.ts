@@ -60,8 +60,8 @@ for (const [what, body, message] of wrongBodies) {
     const core = await withBob();
     for (const name of ["bob", "nobody"]) {
       const path = `auth/userpass/login/${name}`;
-      const answer = await core.request({ method: "POST", path, body: { ...body }, token: null });
-      assert.deepEqual([answer.status, answer.errors], [400, [message]]);
+      const response = await core.request({ method: "POST", path, body: { ...body }, token: null });
+      assert.deepEqual([response.status, response.errors], [400, [message]]);
     }
   });
 }

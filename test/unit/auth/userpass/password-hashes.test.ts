@@ -112,12 +112,12 @@ test("of many guesses at once only those are looked at that come before the lock
   await core.post("auth/userpass/users/bob", { password: "pw" });
   for (const name of ["bob", "nobody"]) {
     const before = scheme.hashes;
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 12 }, (_, at) => login(core, name, at === 11 ? "pw" : "wrong")),
     );
     // The next check begins while the last failure is being counted.
     assert.ok(scheme.hashes - before <= 6, `${scheme.hashes - before}`);
-    assert.equal(answers.filter(({ status }) => status === 403).length, 7);
+    assert.equal(responses.filter(({ status }) => status === 403).length, 7);
   }
 });
 
@@ -141,7 +141,7 @@ test("where hashes were imported, a refusal comes no sooner for any kind of user
 test("a password that meets other writes is hashed once", async () => {
   const scheme = new CountingScheme();
   const core = await withQueue(scheme);
-  core.consensus.refuseNext(3, { kind: "conflict", key: "any" });
+  core.consensus.rejectNext(3, { kind: "conflict", key: "any" });
   assert.equal((await core.post("auth/userpass/users/bob", { password: "pw" })).status, 204);
   assert.equal(scheme.hashes, 1);
   const passwords = Array.from({ length: 10 }, (_, at) => `pw${at}`);
@@ -154,7 +154,7 @@ test("the password of a login that meets other writes is checked once", async ()
   const scheme = new CountingScheme();
   const core = await withQueue(scheme);
   await core.post("auth/userpass/users/bob", { password: "pw" });
-  core.consensus.refuseNext(3, { kind: "conflict", key: "any" });
+  core.consensus.rejectNext(3, { kind: "conflict", key: "any" });
   assert.equal((await login(core, "bob")).status, 200);
   // One for the new user, one for the login.
   assert.equal(scheme.hashes, 2);
@@ -172,8 +172,8 @@ test("logins at once wait for each other, and the queue is bounded", async () =>
   };
   const core = await aCore({ engines: [engine], mounts: [{ path: "auth/userpass/", type: "userpass" }] });
   await core.post("auth/userpass/users/bob", { password: "pw" });
-  const answers = await Promise.all(Array.from({ length: 10 }, () => login(core, "bob")));
-  const statuses = answers.map(({ status }) => status);
+  const responses = await Promise.all(Array.from({ length: 10 }, () => login(core, "bob")));
+  const statuses = responses.map(({ status }) => status);
   assert.deepEqual(statuses.filter((status) => status === 200).length, 3);
   assert.deepEqual(statuses.filter((status) => status === 429).length, 7);
 });

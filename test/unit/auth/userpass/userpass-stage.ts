@@ -1,9 +1,9 @@
 // Shared by the tests of userpass.
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestRequest } from "#test/core-harness/test-request.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 const OWN_TOKEN = { "auth/token/*": ["read", "update"] } as const;
 
@@ -19,7 +19,7 @@ export function login(
   name: string,
   password: unknown = "pw",
   more: Partial<TestRequest> = {},
-): Promise<TestAnswer> {
+): Promise<TestResponse> {
   const path = `auth/userpass/login/${name}`;
   return core.request({ method: "POST", path, body: { password }, token: null, ...more });
 }

@@ -98,7 +98,7 @@ test("settings given by an old name count, and are shown by both until the new n
   assert.deepEqual((await show(core)).token_policies, ["p4"]);
 });
 
-const refused: [string, object, RegExp][] = [
+const rejected: [string, object, RegExp][] = [
   ["no password", {}, /must provide either password or password_hash/],
   ["an empty password", { password: "" }, /must provide either password or password_hash/],
   ["an object for a password", { password: {} }, /field "password": expected a string/],
@@ -126,7 +126,7 @@ const refused: [string, object, RegExp][] = [
   ["counted batch tokens", { password: "x", token_type: "batch", token_num_uses: 1 }, /limited use count/],
   ["a list of objects for policies", { password: "x", token_policies: [{}] }, /field "token_policies"/],
 ];
-for (const [what, body, reason] of refused) {
+for (const [what, body, reason] of rejected) {
   test(`a user with ${what} is refused, and nothing is kept`, async () => {
     const core = await withUserpass();
     const { status, errors } = await save(core, body);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
-import type { ForwardedAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
+import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { Flows } from "#test/chaos/network/flows.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
@@ -89,7 +89,7 @@ test("a request under way at the leader is over once its client has gone", async
   await using pair = await aForwardingPair({
     serve: (request) => {
       asked.push(request);
-      return new Promise<ForwardedAnswer>(() => {});
+      return new Promise<ForwardedResponse>(() => {});
     },
   });
   let isThere = true;

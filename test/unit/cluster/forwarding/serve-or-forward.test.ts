@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ForwardError, Redirection, RelayedAnswer } from "#cluster/forwarding/outcome.ts";
+import { ForwardError, Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { LEADER_WAIT_MS, type Leader, ServeOrForward } from "#cluster/forwarding/serve-or-forward.ts";
-import { statusOf } from "#http-api/write-answer.ts";
+import { statusOf } from "#http-api/write-response.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 const THERE: Leader = { id: 2, apiAddress: "https://b:8200" };
-const answer = new RelayedAnswer({ status: 204, contentType: undefined, headers: {}, body: undefined });
+const response = new RelayedResponse({ status: 204, contentType: undefined, headers: {}, body: undefined });
 
 /** A node whose world changes as time passes. */
 class World {
@@ -19,7 +19,7 @@ class World {
   served: Request[] = [];
   forwarded: number[] = [];
   serve: () => string = () => "here";
-  forward: () => RelayedAnswer = () => answer;
+  forward: () => RelayedResponse = () => response;
   changes: [number, Partial<Pick<World, "leader" | "leading">>][] = [];
 
   readonly node = new ServeOrForward<string>({
@@ -68,7 +68,7 @@ test("what sealing stopped hears of the seal, not of a missing leader", async ()
 test("another node forwards", async () => {
   const world = new World();
   world.leader = THERE;
-  assert.equal(await world.handle(), answer);
+  assert.equal(await world.handle(), response);
   assert.deepEqual(world.forwarded, [2]);
 });
 
@@ -103,7 +103,7 @@ test("an upload is redirected if its client can send it again, and else refused:
 test("during an election a request waits, and goes to whoever is elected", async () => {
   const world = new World();
   world.changes = [[700, { leader: THERE }]];
-  assert.equal(await world.handle(), answer);
+  assert.equal(await world.handle(), response);
   assert.ok(world.nowMs >= 700 && world.nowMs < 800);
 });
 
@@ -150,11 +150,11 @@ test("what the old leader has not executed is sent to the new one", async () => 
   const world = new World();
   world.leader = THERE;
   world.forward = () => {
-    if (world.forwarded.length > 1) return answer;
+    if (world.forwarded.length > 1) return response;
     world.leader = { id: 3, apiAddress: "" };
     throw new ForwardError("not-executed", "stepped down");
   };
-  assert.equal(await world.handle(), answer);
+  assert.equal(await world.handle(), response);
   assert.deepEqual(world.forwarded, [2, 3]);
 });
 
@@ -180,7 +180,7 @@ test("what changes nothing when it is sent twice goes to the next leader, from w
     world.leader = THERE;
     world.leading = leading;
     world.forward = () => {
-      if (world.forwarded.at(-1) === 3) return answer;
+      if (world.forwarded.at(-1) === 3) return response;
       world.leader = { id: 3, apiAddress: "" };
       throw new ForwardError("unknown", "the connection broke");
     };
@@ -188,7 +188,7 @@ test("what changes nothing when it is sent twice goes to the next leader, from w
       Object.assign(world, { leading: false });
       throw new VaultError("outcome_unknown", "leadership was lost");
     };
-    assert.equal(await world.handle({ path: "pki/acme/new-order" }), answer);
+    assert.equal(await world.handle({ path: "pki/acme/new-order" }), response);
     assert.deepEqual(world.forwarded, [2, 3]);
   }
 });
@@ -213,7 +213,7 @@ test("a leader that stops leading in the middle of a request hands it on if it s
     world.leader = THERE;
     throw new VaultError("not_executed", "stepped down");
   };
-  assert.equal(await world.handle(), answer);
+  assert.equal(await world.handle(), response);
 });
 
 const HANDING_OVER = new VaultError("standby", "not executed: this node is no longer the leader");
@@ -225,7 +225,7 @@ test("a leader that hands over takes in no writes, though it leads: they wait fo
     throw HANDING_OVER;
   };
   world.changes = [[50, { leading: false, leader: THERE }]];
-  assert.equal(await world.handle(), answer);
+  assert.equal(await world.handle(), response);
   assert.deepEqual([world.nowMs, world.forwarded], [50, [2]]);
 });
 

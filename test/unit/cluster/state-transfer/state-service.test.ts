@@ -28,8 +28,8 @@ async function aDownload(t: TestContext) {
   t.mock.timers.enable({ apis: ["setInterval"] });
   const call = new SlowCall();
   setCaller(call.metadata, { pin: "ab".repeat(32), member: 2 });
-  const seen = { active: 0, isClosed: false, refusals: [] as string[] };
-  call.on("error", ({ details }) => seen.refusals.push(details));
+  const seen = { active: 0, isClosed: false, rejections: [] as string[] };
+  call.on("error", ({ details }) => seen.rejections.push(details));
   const service = new StateService({
     freeze: async () => ({
       snapshot: { index: 9, term: 2, membership: MEMBERSHIP },
@@ -65,6 +65,6 @@ test("a download that stands still is given up, and frees the frozen state", asy
   const { seen, settle, pass } = await aDownload(t);
   pass(121);
   await settle();
-  assert.deepEqual(seen.refusals, ["the receiver stopped reading"]);
+  assert.deepEqual(seen.rejections, ["the receiver stopped reading"]);
   assert.equal(seen.isClosed, true);
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { lines } from "../decide.ts";
 import type { FakeFile } from "./fake-files.ts";
-import { type FakeFileMap, load, refusal } from "./load.ts";
+import { type FakeFileMap, load, rejection } from "./load.ts";
 
 describe("C14: the data directory", () => {
   const text = 'listener "tcp" { tls_disable = true }\nstorage "file" { path = "/data" }';
@@ -41,7 +41,7 @@ describe("C14: the data directory", () => {
 
   test("someone else's directory that everyone may write to is refused where it is no volume", () => {
     const data = { kind: "directory", mode: 0o1777, isOwn: false } as const;
-    assert.match(refusal(withData(data)), /writable by all users \(mode 1777\); use a subdirectory/);
+    assert.match(rejection(withData(data)), /writable by all users \(mode 1777\); use a subdirectory/);
   });
 
   test("data of Vault are refused by name, not hidden behind an empty server", () => {
@@ -49,10 +49,10 @@ describe("C14: the data directory", () => {
       ...withData({ kind: "directory", mode: 0o700 }),
       ...Object.fromEntries(paths.map((path) => [path, { content: "x" }])),
     });
-    assert.match(refusal(withFiles("/data/vault.db")), /Vault integrated storage data \(vault\.db\)/);
+    assert.match(rejection(withFiles("/data/vault.db")), /Vault integrated storage data \(vault\.db\)/);
     const fileStorage = { ...withFiles("/data/core", "/data/core/_keyring") };
     assert.match(
-      refusal({ ...fileStorage, "/data/core": { kind: "directory" } }),
+      rejection({ ...fileStorage, "/data/core": { kind: "directory" } }),
       /Vault file storage data \(core\/_keyring\)/,
     );
   });
@@ -60,6 +60,6 @@ describe("C14: the data directory", () => {
   test("0700 and a missing one are fine, a file is not", () => {
     assert.deepEqual(load(withData({ kind: "directory", mode: 0o700 })).warnings, []);
     assert.ok(load({ "/etc/a.hcl": { content: text } }).config);
-    assert.match(refusal(withData({ content: "x" })), /names a file instead of a directory$/);
+    assert.match(rejection(withData({ content: "x" })), /names a file instead of a directory$/);
   });
 });

@@ -26,7 +26,7 @@ export function load(files: FakeFileMap, inputs: Partial<LoadConfigInputs> = {})
 }
 
 /** The one line that refuses the start. */
-export function refusal(files: FakeFileMap, inputs: Partial<LoadConfigInputs> = {}): string {
+export function rejection(files: FakeFileMap, inputs: Partial<LoadConfigInputs> = {}): string {
   const { config, errors } = load(files, inputs);
   assert.equal(config, undefined);
   assert.equal(errors.length, 1, lines(errors).join("\n"));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { lines, MINIMAL } from "../decide.ts";
-import { load, refusal } from "./load.ts";
+import { load, rejection } from "./load.ts";
 
 describe("files of seals", () => {
   const KEY = "ab".repeat(32);
@@ -11,8 +11,8 @@ describe("files of seals", () => {
     const content = sealed('"static" { current_key = "file:///k" current_key_id = "a" }');
     const files = { "/etc/a.hcl": { content } };
     assert.ok(load({ ...files, "/k": { content: KEY } }).config);
-    assert.match(refusal(files), /a\.hcl:3: seal\.static\.current_key: names a file that does not exist$/);
-    assert.match(refusal({ ...files, "/k": { content: "short" } }), /does not contain 32 bytes/);
+    assert.match(rejection(files), /a\.hcl:3: seal\.static\.current_key: names a file that does not exist$/);
+    assert.match(rejection({ ...files, "/k": { content: "short" } }), /does not contain 32 bytes/);
     const { config, warnings } = load({ ...files, "/k": { content: KEY, mode: 0o604 } });
     assert.ok(config);
     assert.match(lines(warnings).join(), /all users of this machine can read \(mode 0604\)/);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { lines } from "../decide.ts";
-import { load, pem, refusal } from "./load.ts";
+import { load, pem, rejection } from "./load.ts";
 
 const TLS = `storage "inmem" {}
 listener "tcp" {
@@ -49,25 +49,25 @@ describe("C3: key files", () => {
   test("refused when missing or unreadable", () => {
     const { "/tls/key": _, ...without } = TLS_FILES;
     assert.equal(
-      refusal(without),
+      rejection(without),
       "/etc/a.hcl:4: listener.tcp.tls_key_file: names a file that does not exist",
     );
     assert.equal(
-      refusal({ ...without, "/tls/key": {} }),
+      rejection({ ...without, "/tls/key": {} }),
       "/etc/a.hcl:4: listener.tcp.tls_key_file: names a file that cannot be read",
     );
   });
 
   test("an encrypted one needs its passphrase", () => {
     const files = { ...TLS_FILES, "/tls/key": { content: pem("encrypted.key") } };
-    assert.match(refusal(files), /names an encrypted key; also set tls_key_passphrase_file$/);
+    assert.match(rejection(files), /names an encrypted key; also set tls_key_passphrase_file$/);
     const withPassphrase = {
       ...files,
       "/etc/a.hcl": { content: lastBrace(TLS, 'tls_key_passphrase_file = "/tls/pass"') },
     };
     assert.ok(load({ ...withPassphrase, "/tls/pass": { content: "horse\n" } }).config);
     assert.match(
-      refusal({ ...withPassphrase, "/tls/pass": { content: "donkey" } }),
+      rejection({ ...withPassphrase, "/tls/pass": { content: "donkey" } }),
       /or the passphrase is wrong$/,
     );
   });
@@ -81,7 +81,7 @@ describe("C4 and C5: certificates", () => {
   test("a key of another certificate is refused", () => {
     const files = { ...TLS_FILES, "/tls/key": { content: pem("other.key") } };
     assert.equal(
-      refusal(files),
+      rejection(files),
       "/etc/a.hcl:4: listener.tcp.tls_key_file: names a key that does not belong to the certificate of tls_cert_file",
     );
   });
@@ -109,24 +109,24 @@ describe("C4 and C5: certificates", () => {
 
   test("a key that TLS does not accept is refused, with the setting to change", () => {
     const files = { "/tls/crt": { content: pem("short.crt") }, "/tls/key": { content: pem("short.key") } };
-    assert.match(refusal({ ...TLS_FILES, ...files }), /tls_cert_file: .* fewer than 2048 bits/);
+    assert.match(rejection({ ...TLS_FILES, ...files }), /tls_cert_file: .* fewer than 2048 bits/);
   });
 
   test("a file without PEM in it is refused", () => {
     assert.match(
-      refusal({ ...TLS_FILES, "/tls/crt": { content: "x" } }),
+      rejection({ ...TLS_FILES, "/tls/crt": { content: "x" } }),
       /tls_cert_file: names a file without a PEM certificate$/,
     );
     assert.match(
-      refusal({ ...TLS_FILES, "/tls/key": { content: "x" } }),
+      rejection({ ...TLS_FILES, "/tls/key": { content: "x" } }),
       /tls_key_file: names a file without a PEM private key/,
     );
     const withCa = { ...TLS_FILES, "/etc/a.hcl": { content: lastBrace(TLS, 'tls_client_ca_file = "/ca"') } };
     assert.match(
-      refusal({ ...withCa, "/ca": { content: "x" } }),
+      rejection({ ...withCa, "/ca": { content: "x" } }),
       /tls_client_ca_file: names a file without a PEM certificate$/,
     );
-    assert.match(refusal(withCa), /tls_client_ca_file: names a file that does not exist$/);
+    assert.match(rejection(withCa), /tls_client_ca_file: names a file that does not exist$/);
     assert.ok(load({ ...withCa, "/ca": { content: pem("node.crt") } }).config);
   });
 });

@@ -52,9 +52,9 @@ test("a field of a wrong type is refused without its value, and hashed in the lo
     ["sys/config/auditing/request-headers/x-a", { hmac: [CANARY] }],
   ];
   for (const [path, body] of wrong) {
-    const answer = await core.post(path, body);
-    assert.equal(answer.status, 400, JSON.stringify(body));
-    assertNoLeak(utf8(CANARY), answer.body, answer.errors);
+    const response = await core.post(path, body);
+    assert.equal(response.status, 400, JSON.stringify(body));
+    assertNoLeak(utf8(CANARY), response.body, response.errors);
   }
   assertNoLeak(utf8(CANARY), scratch.text("a.log"), JSON.stringify(core.logger.lines));
   const last = scratch.entries("a.log").at(-1);
@@ -66,8 +66,8 @@ test("a refused request is written down twice, with who, what and why", async ()
   using scratch = new ScratchDirectory();
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))] });
   const token = await issueToken(core, ["readers"]);
-  const answer = await core.post("b/box/one", { value: CANARY }, token);
-  assert.equal(answer.status, 403);
+  const response = await core.post("b/box/one", { value: CANARY }, token);
+  assert.equal(response.status, 403);
   const entries = scratch.entries("a.log");
   assert.deepEqual(
     entries.map(({ type, error_code, auth }) => [type, error_code, auth.policy_results.allowed]),
@@ -88,7 +88,7 @@ test("with every device blocked nothing runs and nothing is answered, on every p
   using scratch = new ScratchDirectory();
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))], files });
   const before = core.store.allKeys();
-  const answers = await Promise.all([
+  const responses = await Promise.all([
     core.get("sys/audit"),
     core.post("sys/audit-hash/a", { input: "x" }),
     core.post("b/box/one", { value: CANARY }),
@@ -98,7 +98,7 @@ test("with every device blocked nothing runs and nothing is answered, on every p
     core.post("sys/config/auditing/request-headers/x-a"),
     core.delete("sys/audit/a"),
   ]);
-  for (const { status, body } of answers) {
+  for (const { status, body } of responses) {
     assert.equal(status, 500);
     assert.deepEqual(body, { errors: ["failed to audit request, cannot continue"] });
   }
@@ -115,8 +115,8 @@ test("an answer that could not be written down does not leave, though its reques
     }) as never,
   };
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))], files });
-  const answer = await core.get("sys/audit");
-  assert.deepEqual([answer.status, answer.errors], [500, ["failed to audit response, cannot continue"]]);
+  const response = await core.get("sys/audit");
+  assert.deepEqual([response.status, response.errors], [500, ["failed to audit response, cannot continue"]]);
   assert.deepEqual(
     scratch.entries("a.log").map(({ type }) => type),
     ["request"],

@@ -88,8 +88,8 @@ test("paths of several segments, and none inside another", async () => {
   const options = { file_path: scratch.file("a.log") };
   assert.equal((await core.post("sys/audit/team/one", { type: "file", options })).status, 204);
   for (const path of ["team/one", "team", "team/one/two"]) {
-    const answer = await core.post(`sys/audit/${path}`, { type: "file", options });
-    assert.deepEqual([answer.status, answer.errors], [400, ["path already in use"]], path);
+    const response = await core.post(`sys/audit/${path}`, { type: "file", options });
+    assert.deepEqual([response.status, response.errors], [400, ["path already in use"]], path);
   }
   assert.equal((await core.post("sys/audit/team/two", { type: "file", options })).status, 204);
   assert.deepEqual(Object.keys((await core.get("sys/audit")).data), ["team/one/", "team/two/"]);
@@ -100,8 +100,8 @@ test("two that enable overlapping paths at once: one is told that the path is in
   const { core } = await auditedCore();
   const enable = (path: string) =>
     core.post(`sys/audit/${path}`, { type: "file", options: { file_path: scratch.file("a.log") } });
-  const answers = await Promise.all([enable("a"), enable("a/b"), enable("c")]);
-  assert.deepEqual(answers.map(({ status }) => status).sort(), [204, 204, 400]);
+  const responses = await Promise.all([enable("a"), enable("a/b"), enable("c")]);
+  assert.deepEqual(responses.map(({ status }) => status).sort(), [204, 204, 400]);
   assert.equal(Object.keys((await core.get("sys/audit")).data).length, 2);
 });
 
@@ -110,8 +110,8 @@ test("names are plain, and there is an end to them", async () => {
   const { core } = await auditedCore();
   const body = { type: "file", options: { file_path: scratch.file("a.log") } };
   for (const path of ["a b", "a/../b", "..", "-a", "é", "a//b", "x".repeat(200), "a\nb"]) {
-    const answer = await core.post(`sys/audit/${path}`, body);
-    assert.equal(answer.status, 400, path);
+    const response = await core.post(`sys/audit/${path}`, body);
+    assert.equal(response.status, 400, path);
   }
   for (let count = 0; count < 16; count++) {
     assert.equal((await core.post(`sys/audit/d${count}`, body)).status, 204);
@@ -141,10 +141,10 @@ test("a place that the rules forbid is refused before a byte is written (CVE-202
   const { core } = await auditedCore({ forbidden: [scratch.file("data")] });
   for (const name of ["path", "file_path"]) {
     const options = { [name]: scratch.file("data/plugin") };
-    const answer = await core.post("sys/audit/file", { type: "file", options });
-    assert.equal(answer.status, 400);
+    const response = await core.post("sys/audit/file", { type: "file", options });
+    assert.equal(response.status, 400);
     assert.match(
-      answer.errors[0] ?? "",
+      response.errors[0] ?? "",
       /file_path is not allowed: it must not be in a directory that the server reads/,
     );
   }
@@ -189,9 +189,9 @@ test("the configuration may forbid enabling over the API, or prefixes alone", as
   using scratch = new ScratchDirectory();
   const body = { type: "file", options: { file_path: scratch.file("a.log"), prefix: "p " } };
   const closed = await auditedCore({ allowsApiCreation: false });
-  const refused = await closed.core.post("sys/audit/file", body);
+  const rejected = await closed.core.post("sys/audit/file", body);
   assert.deepEqual(
-    [refused.status, refused.errors],
+    [rejected.status, rejected.errors],
     [403, ["audit devices can only be enabled in the configuration file"]],
   );
   const plain = await auditedCore({ allowsPrefix: false });

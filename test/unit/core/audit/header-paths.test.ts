@@ -58,9 +58,9 @@ test("headers that carry tokens are never registered (CVE-2024-2877, CVE-2024-83
   const names = ["X-Vault-Token", "authorization", "Cookie", "X-Vault-Inline-Auth-Parameter-password"];
   for (const name of names) {
     for (const hmac of [true, false]) {
-      const answer = await core.post(`${PATH}/${name}`, { hmac });
+      const response = await core.post(`${PATH}/${name}`, { hmac });
       assert.deepEqual(
-        [answer.status, answer.errors],
+        [response.status, response.errors],
         [400, ["headers that contain tokens or credentials cannot be audited"]],
       );
     }

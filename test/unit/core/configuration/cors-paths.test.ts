@@ -67,13 +67,13 @@ for (const [what, body, says] of [
 ] as const) {
   test(`${what} is refused with the field's name, and nothing changes`, async () => {
     const core = await withCors();
-    const answer = await core.post(PATH, {
+    const response = await core.post(PATH, {
       ...("allowed_headers" in body && { allowed_origins: ORIGIN }),
       ...body,
     });
-    assert.equal(answer.status, 400);
-    assert.match(answer.errors?.[0] ?? "", says);
-    assert.doesNotMatch(JSON.stringify(answer.errors), /CANARY/);
+    assert.equal(response.status, 400);
+    assert.match(response.errors?.[0] ?? "", says);
+    assert.doesNotMatch(JSON.stringify(response.errors), /CANARY/);
     assert.deepEqual((await core.get(PATH)).data, { enabled: false });
   });
 }

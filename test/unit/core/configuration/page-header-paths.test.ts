@@ -46,9 +46,9 @@ for (const [what, name, values, says] of [
 ] as const) {
   test(`${what} is refused`, async () => {
     const core = await withHeaders();
-    const answer = await core.post(`${PATH}/${name}`, { values });
-    assert.equal(answer.status, 400);
-    assert.match(answer.errors[0] ?? "", says);
+    const response = await core.post(`${PATH}/${name}`, { values });
+    assert.equal(response.status, 400);
+    assert.match(response.errors[0] ?? "", says);
     assert.equal((await core.list(PATH)).status, 404);
   });
 }

@@ -18,7 +18,7 @@ for (const [subsystem, status, errors] of [
 ] as const) {
   test(`reloading "${subsystem}" is answered with ${status}, as by Vault's free edition`, async () => {
     const core = await aCore({ engines: [engine], mounts: [{ path: "sys/", type: "system" }] });
-    const answer = await core.post(`sys/config/reload${subsystem && "/"}${subsystem}`);
-    assert.deepEqual([answer.status, answer.errors], [status, errors]);
+    const response = await core.post(`sys/config/reload${subsystem && "/"}${subsystem}`);
+    assert.deepEqual([response.status, response.errors], [status, errors]);
   });
 }

@@ -1,7 +1,7 @@
 // A mount whose accounts lie on another server is gone only when they are.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MOUNTS_GUARD, mountKey, mountRecord } from "#core/state/mount-entry.ts";
+import { MOUNTS_GENERATION_KEY, mountKey, mountRecord } from "#core/state/mount-entry.ts";
 import { accountsCore, leaseKeys } from "#test/effects/accounts-core.ts";
 
 test("a disabled mount serves nobody, keeps its path, and goes when its server has dropped the accounts", async () => {
@@ -24,7 +24,7 @@ test("a disabled mount serves nobody, keeps its path, and goes when its server h
   await core.until(() => core.store.allKeys("job/").length === 0, "its data are deleted");
   const rest = core.store.allKeys().filter((key) => key.includes(uuid) || key.includes(accessor));
   assert.deepEqual(rest, []);
-  assert.equal(core.store.allKeys(MOUNTS_GUARD).length, 1);
+  assert.equal(core.store.allKeys(MOUNTS_GENERATION_KEY).length, 1);
   await core.node.turns.during(core.stopLeaderTasks());
 });
 

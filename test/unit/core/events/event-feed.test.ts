@@ -6,7 +6,7 @@ import { EventFeed, type Subscriber } from "#core/events/event-feed.ts";
 import type { EventBatch } from "#core/events/event-page.ts";
 import { Subscription } from "#core/events/subscription.ts";
 import type { Acl } from "#core/model/acl.ts";
-import { encodeEvents } from "#core/state/event-note.ts";
+import { encodeEvents } from "#core/state/event-record.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
 import { SimplePolicies } from "#test/core-harness/simple-policies.ts";

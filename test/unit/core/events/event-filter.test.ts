@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compileFilter } from "#core/events/filter/event-filter.ts";
-import { refusal } from "#test/policies/policy-requests.ts";
+import { rejection } from "#test/policies/policy-requests.ts";
 
 const event: Readonly<Record<string, string>> = {
   event_type: "kv-v2/data-write",
@@ -52,7 +52,7 @@ test("a filter that is no expression is refused with the place or the word", asy
     ["not ".repeat(40) + "a == b", /nested deeper than 32/],
     [`a == ${"b".repeat(5000)}`, /longer than 4096/],
   ] as const) {
-    await assert.rejects(compileFilter(filter), refusal("invalid_request", message), filter);
+    await assert.rejects(compileFilter(filter), rejection("invalid_request", message), filter);
   }
 });
 
@@ -67,5 +67,5 @@ test("a pattern that keeps JavaScript's expressions busy for ever costs nothing"
 test("the patterns of a filter share their limits", async () => {
   const one = "a matches `(?:a?b?){1000}`";
   await compileFilter(one);
-  await assert.rejects(compileFilter(`${one} or ${one}`), refusal("invalid_request", /10000 instructions/));
+  await assert.rejects(compileFilter(`${one} or ${one}`), rejection("invalid_request", /10000 instructions/));
 });

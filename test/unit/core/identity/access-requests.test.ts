@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { writePolicy } from "#core/policies/policy-store.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { loginEngine } from "../tokens/stage/login-engine.ts";
 import { commit } from "./stage/delegating-company.ts";
 import { accessorOf, login, MOUNTS } from "./stage/identity-core.ts";
@@ -52,7 +52,7 @@ async function aCompany() {
         core.post("identity/access/own", { paths: SECRET, reason: "month's end", ...more }, as(name)),
       )
     ).data.id;
-  const decide = (by: keyof typeof USERS, id: string, more: object = {}): Promise<TestAnswer> =>
+  const decide = (by: keyof typeof USERS, id: string, more: object = {}): Promise<TestResponse> =>
     core.post(`identity/access/request/${id}`, { decision: "grant", ...more }, as(by));
   const reads = async (name: keyof typeof USERS, where: TestCore = core): Promise<number> =>
     (await where.get(SECRET, as(name))).status;
@@ -65,10 +65,10 @@ async function aCompany() {
   return { core, as, ask, decide, entityOf, reads, setPolicies };
 }
 
-async function done(asking: Promise<TestAnswer>): Promise<TestAnswer> {
-  const answer = await asking;
-  assert.ok(answer.status < 300, answer.errors.join());
-  return answer;
+async function done(asking: Promise<TestResponse>): Promise<TestResponse> {
+  const response = await asking;
+  assert.ok(response.status < 300, response.errors.join());
+  return response;
 }
 
 test("a token in use gets what was granted at once, and loses it with its end, on every node", async () => {
@@ -92,9 +92,9 @@ test("a token in use gets what was granted at once, and loses it with its end, o
 test("who may not read it himself cannot grant it, unless he may write policies", async () => {
   const { ask, decide, reads } = await aCompany();
   const id = await ask("dora");
-  const refused = await decide("paul", id);
-  assert.equal(refused.status, 403);
-  assert.match(refused.errors.join(), /granting this requires read on secret\/finance\/payroll/);
+  const rejected = await decide("paul", id);
+  assert.equal(rejected.status, 403);
+  assert.match(rejected.errors.join(), /granting this requires read on secret\/finance\/payroll/);
   await done(decide("wanda", id));
   assert.equal(await reads("dora"), 200);
 });
@@ -119,12 +119,12 @@ test("nobody decides about his own requests, nor gives on what he was lent", asy
   assert.equal((await decide("paul", await ask("dora"))).status, 403);
   const made = await core.post("auth/token/create", { policies: ["lead"] }, as("paul"));
   const second = await ask("paul", { capabilities: "update" });
-  const answer = await core.post(
+  const response = await core.post(
     `identity/access/request/${second}`,
     { decision: "grant" },
     made.auth.client_token,
   );
-  assert.match(answer.errors.join(), /cannot decide their own/);
+  assert.match(response.errors.join(), /cannot decide their own/);
 });
 
 test("what was granted can be taken back, and given back", async () => {
@@ -224,12 +224,12 @@ test("a few requests wait for each person, and the same one waits once", async (
   const { core, as, ask } = await aCompany();
   const first = await ask("dora");
   assert.equal(await ask("dora"), first);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 20 }, (_, at) =>
       core.post("identity/access/own", { paths: `secret/${at}` }, as("dora")),
     ),
   );
-  assert.equal(answers.filter(({ status }) => status === 200).length, 9);
+  assert.equal(responses.filter(({ status }) => status === 200).length, 9);
   assert.equal((await core.list("identity/access/request", as("paul"))).data.keys.length, 10);
   assert.equal((await core.list("identity/access/request", as("dora"))).status, 403);
 });

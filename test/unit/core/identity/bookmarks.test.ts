@@ -32,9 +32,9 @@ test("each person has pins of her own, which a later login finds again", async (
 
 test("a token without a person keeps none, and nobody fills the storage with them", async () => {
   const core = await coreWithPage();
-  for (const answer of [await core.get(PATH), await core.post(PATH, { pinned: ["secret/a"] })]) {
-    assert.equal(answer.status, 400);
-    assert.match(answer.body.errors[0], /token with an entity/);
+  for (const response of [await core.get(PATH), await core.post(PATH, { pinned: ["secret/a"] })]) {
+    assert.equal(response.status, 400);
+    assert.match(response.body.errors[0], /token with an entity/);
   }
   assert.equal((await core.get(PATH, null)).status, 403);
   const { client_token: ann } = (await login(core, "ann")).auth;

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { revokePath } from "#core/state/revoked-paths.ts";
 import { tokenRecord } from "#core/state/token-entry.ts";
-import type { Giver } from "#sdk/logical/giver.ts";
+import type { Delegator } from "#sdk/logical/delegator.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { aCompany, type Company, commit, done, SECRET } from "./stage/delegating-company.ts";
 
-type Step = (company: Company, giver: string) => Promise<unknown>;
+type Step = (company: Company, delegator: string) => Promise<unknown>;
 
 const revoke: Step = ({ core }, token) => done(core.post("auth/token/revoke", { token }));
 const expire: Step = async ({ core }) => core.clock.advanceSeconds(2 * 3600);
@@ -31,54 +31,57 @@ const USER = "auth/staff/users/mona";
 const ROLE = "auth/apps/role/ci";
 
 interface Source {
-  giver(company: Company): Promise<string>;
+  delegator(company: Company): Promise<string>;
   readonly stops: Readonly<Record<string, Step>>;
   readonly survives?: Readonly<Record<string, Step>>;
 }
 
 const SOURCES: Readonly<Record<string, Source>> = {
   user: {
-    giver: (company) => company.user("mona", "gives,finance"),
+    delegator: (company) => company.user("mona", "gives,finance"),
     stops: {
       "the policy is removed": post(USER, { token_policies: "gives" }),
       "a deny policy is added": post(USER, { token_policies: "gives,finance,barred" }),
       "the user is deleted": remove(USER),
-      "the user is deleted and created again": async (company, giver) => {
-        await remove("auth/staff/users/MONA")(company, giver);
+      "the user is deleted and created again": async (company, delegator) => {
+        await remove("auth/staff/users/MONA")(company, delegator);
         await company.user("mona", "gives,finance");
       },
       "the user's logins are revoked by prefix": ({ core }) =>
         commit(core, (transaction) => revokePath(transaction, "root", "auth/staff/login/Mona/")),
-      "the entity alias is deleted": async (company, giver) =>
-        done(company.core.delete(await aliasOf(company, giver))),
-      "the entity alias is renamed": async (company, giver) =>
-        done(company.core.post(await aliasOf(company, giver), { name: "ramona" })),
+      "the entity alias is deleted": async (company, delegator) =>
+        done(company.core.delete(await aliasOf(company, delegator))),
+      "the entity alias is renamed": async (company, delegator) =>
+        done(company.core.post(await aliasOf(company, delegator), { name: "ramona" })),
       "the auth method is disabled": disable("auth/staff/"),
       "the policy is edited": ({ setPolicy }) => setPolicy("finance", ""),
-      "the entity is disabled": ({ core, entityOf }, giver) =>
-        entityOf(giver).then((id) => core.post(`identity/entity/id/${id}`, { disabled: true })),
-      "the entity is deleted": async ({ core, entityOf }, giver) =>
-        core.delete(`identity/entity/id/${await entityOf(giver)}`),
+      "the entity is disabled": ({ core, entityOf }, delegator) =>
+        entityOf(delegator).then((id) => core.post(`identity/entity/id/${id}`, { disabled: true })),
+      "the entity is deleted": async ({ core, entityOf }, delegator) =>
+        core.delete(`identity/entity/id/${await entityOf(delegator)}`),
     },
     survives: {
       "the token is revoked": revoke,
       "the token expires": expire,
       "another user is deleted": remove("auth/staff/users/mon"),
-      "the entity is merged": async ({ core, entityOf }, giver) => {
+      "the entity is merged": async ({ core, entityOf }, delegator) => {
         const { id } = (await core.post("identity/entity", { name: "other" })).data;
         await done(
-          core.post("identity/entity/merge", { to_entity_id: id, from_entity_ids: await entityOf(giver) }),
+          core.post("identity/entity/merge", {
+            to_entity_id: id,
+            from_entity_ids: await entityOf(delegator),
+          }),
         );
       },
     },
   },
   "user with a batch token": {
-    giver: (company) => company.user("mona", "gives,finance", { token_type: "batch" }),
+    delegator: (company) => company.user("mona", "gives,finance", { token_type: "batch" }),
     stops: { "the user is deleted": remove(USER) },
     survives: { "the token expires": expire },
   },
   group: {
-    async giver({ core, user, entityOf }) {
+    async delegator({ core, user, entityOf }) {
       const token = await user("mona", "gives");
       await core.post("identity/group/name/money", {
         policies: "finance",
@@ -94,12 +97,12 @@ const SOURCES: Readonly<Record<string, Source>> = {
     survives: { "the token expires": expire },
   },
   role: {
-    giver: (company) => company.role("service"),
+    delegator: (company) => company.role("service"),
     stops: {
       "the policy is removed": post(ROLE, { token_policies: "gives" }),
       "the role is deleted": remove(ROLE),
-      "the role is deleted and created again": async (company, giver) => {
-        await remove(ROLE)(company, giver);
+      "the role is deleted and created again": async (company, delegator) => {
+        await remove(ROLE)(company, delegator);
         await company.role("service");
       },
       "the token is revoked": revoke,
@@ -107,7 +110,7 @@ const SOURCES: Readonly<Record<string, Source>> = {
     },
   },
   "role with a batch token": {
-    giver: (company) => company.role("batch"),
+    delegator: (company) => company.role("batch"),
     stops: {
       "the policy is removed": post(ROLE, { token_policies: "gives" }),
       "the auth method is disabled": disable("auth/apps/"),
@@ -115,7 +118,7 @@ const SOURCES: Readonly<Record<string, Source>> = {
     },
   },
   "narrowed child token": {
-    giver: async ({ user, child }) =>
+    delegator: async ({ user, child }) =>
       child({ policies: ["gives", "finance"] }, await user("mona", "gives,finance,writer")),
     stops: {
       "the token is revoked": revoke,
@@ -123,17 +126,17 @@ const SOURCES: Readonly<Record<string, Source>> = {
     },
   },
   "root token": {
-    giver: ({ child }) => child({ policies: ["root"] }),
+    delegator: ({ child }) => child({ policies: ["root"] }),
     stops: { "the token is revoked": revoke },
   },
 };
 
 for (const kind of ["grant", "service"] as const) {
-  for (const [source, { giver, stops, survives = {} }] of Object.entries(SOURCES)) {
+  for (const [source, { delegator, stops, survives = {} }] of Object.entries(SOURCES)) {
     describe(`a ${kind} whose giver has the permission from a ${source}`, () => {
       const worksAfter = async (step: Step): Promise<boolean> => {
         const company = await aCompany();
-        const token = await giver(company);
+        const token = await delegator(company);
         const works = await company[kind](token);
         assert.equal(await works(), true);
         await step(company, token);
@@ -259,17 +262,18 @@ describe("records of version 0.1.0", () => {
   /** Removes what that version did not store from givers and tokens. */
   const downgrade = ({ core }: Company) =>
     commit(core, (transaction) => {
-      const earlier = ({ token: _token, login: _login, createdAtMs: _at, ...giver }: Giver) => giver;
+      const earlier = ({ token: _token, login: _login, createdAtMs: _at, ...delegator }: Delegator) =>
+        delegator;
       for (const key of core.store.allKeys("token/")) {
         const { revocationStamp: _, ...entry } = transaction.read(tokenRecord, key) ?? assert.fail(key);
         transaction.write(tokenRecord, key, entry);
       }
-      const service = jsonRecord<{ author: Giver }>("broker-service", 1);
+      const service = jsonRecord<{ author: Delegator }>("broker-service", 1);
       for (const key of core.store.allKeys("settings/").filter((one) => one.endsWith("/service/pay"))) {
         const stored = transaction.read(service, key) ?? assert.fail(key);
         transaction.write(service, key, { ...stored, author: earlier(stored.author) });
       }
-      const entity = jsonRecord<{ grants?: { by: Giver }[] }>("identity-entity", 1);
+      const entity = jsonRecord<{ grants?: { by: Delegator }[] }>("identity-entity", 1);
       for (const key of core.store.allKeys("identity/root/entity/")) {
         const { grants = [], ...rest } = transaction.read(entity, key) ?? assert.fail(key);
         transaction.write(entity, key, {
@@ -286,16 +290,16 @@ describe("records of version 0.1.0", () => {
     ] as const)
       test(`a ${kind} from the entity's policy stops when ${loss}`, async () => {
         const company = await aCompany();
-        const giver = await company.user("mona", "gives");
-        await post(`identity/entity/id/${await company.entityOf(giver)}`, { policies: "finance" })(
+        const delegator = await company.user("mona", "gives");
+        await post(`identity/entity/id/${await company.entityOf(delegator)}`, { policies: "finance" })(
           company,
-          giver,
+          delegator,
         );
-        const works = await company[kind](giver);
+        const works = await company[kind](delegator);
         await downgrade(company);
-        await revoke(company, giver);
+        await revoke(company, delegator);
         assert.equal(await works(), true);
-        await step(company, giver);
+        await step(company, delegator);
         assert.equal(await works(), false);
       });
 
@@ -330,21 +334,21 @@ describe("an old token cannot delegate", () => {
   ] as const) {
     test(`for a deleted ${name}, even after the name is reused`, async () => {
       const company = await aCompany();
-      const giver = await login(company);
+      const delegator = await login(company);
       await done(company.core.delete(path));
-      assert.equal((await company.decide(giver, await company.ask())).status, 403);
+      assert.equal((await company.decide(delegator, await company.ask())).status, 403);
       company.core.clock.advanceSeconds(2);
       const successor = await login(company);
-      assert.equal((await company.writeService(giver)).status, 403);
+      assert.equal((await company.writeService(delegator)).status, 403);
       assert.equal(await (await company.service(successor))(), true);
     });
 
     test(`a policy that was removed from its ${name}`, async () => {
       const company = await aCompany();
-      const giver = await login(company);
+      const delegator = await login(company);
       await done(company.core.post(path, { token_policies: "gives" }));
-      assert.equal((await company.decide(giver, await company.ask())).status, 403);
-      assert.equal((await company.writeService(giver)).status, 403);
+      assert.equal((await company.decide(delegator, await company.ask())).status, 403);
+      assert.equal((await company.writeService(delegator)).status, 403);
     });
   }
 });
@@ -380,8 +384,8 @@ for (const rule of [
   test(`a restricted policy writer cannot grant what they cannot read: ${rule}`, async () => {
     const company = await aCompany();
     await company.setPolicy("writer", rule);
-    const giver = await company.user("mona", "gives,writer");
-    assert.equal((await company.decide(giver, await company.ask())).status, 403);
+    const delegator = await company.user("mona", "gives,writer");
+    assert.equal((await company.decide(delegator, await company.ask())).status, 403);
   });
 
 test("a source that depends on the caller is rejected", async () => {

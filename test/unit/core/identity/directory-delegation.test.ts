@@ -21,7 +21,7 @@ async function aService(source = "users/ann") {
   const company = await aCompany({
     engines: [githubEngine],
     mounts: [{ path: "auth/github/", type: "github" }],
-    outside: () => standIn(["https://api.github.com"], github.address),
+    egress: () => standIn(["https://api.github.com"], github.address),
   });
   const { core } = company;
   const map = (name: string, value: string) => done(core.post(`auth/github/map/${name}`, { value }));

@@ -27,7 +27,7 @@ test("an entity is made, found by id, name and lookup, changed and deleted", asy
   assert.equal((await core.list("identity/entity/name")).status, 404);
 });
 
-const REFUSED: [string, object, RegExp][] = [
+const REJECTED: [string, object, RegExp][] = [
   ["an unknown id", { id: "nobody" }, /^entity not found from id$/],
   ["root", { policies: ["root"] }, /^policies cannot contain root$/],
   ["root in capitals and blanks", { policies: [" ROOT\t"] }, /^policies cannot contain root$/],
@@ -39,7 +39,7 @@ const REFUSED: [string, object, RegExp][] = [
   ],
   ["a name with a newline", { name: "a\nb" }, /^name contains a control character$/],
 ];
-for (const [what, body, message] of REFUSED) {
+for (const [what, body, message] of REJECTED) {
   test(`an entity with ${what} is refused`, async () => {
     const core = await identityCore({});
     await core.post("identity/entity", { name: "taken" });

@@ -177,14 +177,14 @@ test("a group stays internal or external", async () => {
   assert.deepEqual(errors, ["group type cannot be changed"]);
 });
 
-const REFUSED: [string, object, RegExp][] = [
+const REJECTED: [string, object, RegExp][] = [
   ["members of an external group", { type: "external", member_entity_ids: ["x"] }, /can't be set manually/],
   ["an unknown member", { member_entity_ids: ["x"] }, /^invalid entity ID "x"$/],
   ["an unknown member group", { member_group_ids: ["x"] }, /^invalid member group ID "x"$/],
   ["an unknown type", { type: "odd" }, /^invalid group type "odd"$/],
   ["root", { policies: "ROOT" }, /^policies cannot contain root$/],
 ];
-for (const [what, body, message] of REFUSED) {
+for (const [what, body, message] of REJECTED) {
   test(`a group with ${what} is refused`, async () => {
     const core = await identityCore({});
     const { status, errors } = await core.post("identity/group", { ...body });

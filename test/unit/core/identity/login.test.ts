@@ -37,8 +37,8 @@ test("users of one name in two auth mounts are two entities", async () => {
 
 test("logins at the same time make one entity", async () => {
   const core = await identityCore({ ada: {} });
-  const answers = await Promise.all(Array.from({ length: 10 }, () => login(core, "ada")));
-  assert.equal(new Set(answers.map(({ auth }) => auth.entity_id)).size, 1);
+  const responses = await Promise.all(Array.from({ length: 10 }, () => login(core, "ada")));
+  assert.equal(new Set(responses.map(({ auth }) => auth.entity_id)).size, 1);
   assert.equal((await core.list("identity/entity/id")).data.keys.length, 1);
 });
 

@@ -46,14 +46,14 @@ function fetchFrom(core: TestCore): relyingParty.CustomFetch {
   return async (address, { method, headers: sent, body }) => {
     const headers = Object.fromEntries(new Headers(sent as Record<string, string>));
     const [kind, credentials] = (headers.authorization ?? "").split(" ");
-    const answer = await core.request({
+    const response = await core.request({
       method: method as TestRequest["method"],
       path: new URL(address).pathname.slice("/v1/".length),
       body: Object.fromEntries(new URLSearchParams(String(body ?? ""))),
       token: kind === "Bearer" ? (credentials ?? null) : null,
       headers: kind === "Basic" ? headers : {},
     });
-    return Response.json(answer.body, { status: answer.status, headers: answer.headers });
+    return Response.json(response.body, { status: response.status, headers: response.headers });
   };
 }
 
@@ -194,8 +194,8 @@ for (const [wrong, error] of [
 ] as const) {
   test(`authorize answers ${error} to ${JSON.stringify(wrong).slice(0, 50)}`, async () => {
     const { core, ada } = await people();
-    const answer = await asked(core, await newClient(core), ada, wrong);
-    assert.deepEqual([answer.error, answer.state, answer.code], [error, "s", undefined]);
+    const response = await asked(core, await newClient(core), ada, wrong);
+    assert.deepEqual([response.error, response.state, response.code], [error, "s", undefined]);
   });
 }
 
@@ -206,8 +206,13 @@ test("a provider serves the applications that it names, and no others", async ()
   const path = "identity/oidc/provider/own";
   const serves = async (allowed_client_ids: string) => {
     await core.post(path, { allowed_client_ids });
-    const answer = await core.request({ method: "GET", path: `${path}/authorize`, query, token: ada.token });
-    return answer.status === 200;
+    const response = await core.request({
+      method: "GET",
+      path: `${path}/authorize`,
+      query,
+      token: ada.token,
+    });
+    return response.status === 200;
   };
   assert.deepEqual([await serves(client_id), await serves("other")], [true, false]);
 });
@@ -246,8 +251,8 @@ test("a code is good once, for five minutes, and for its own client and address"
   core.clock.advanceSeconds(301);
   assert.equal((await redeemed(core, client, { code: old })).body.error, "invalid_grant");
   const foreign = { code: await newCode(), client_secret: "wrong" };
-  const refused = await redeemed(core, client, foreign);
-  assert.deepEqual([refused.status, refused.headers["WWW-Authenticate"]], [401, "Basic"]);
+  const rejected = await redeemed(core, client, foreign);
+  assert.deepEqual([rejected.status, rejected.headers["WWW-Authenticate"]], [401, "Basic"]);
 });
 
 test("a code survives a change of leader", async () => {

@@ -8,13 +8,13 @@ import { decodeBase32 } from "#lib/base/base32.ts";
 import { codeOf, stepAt } from "#sdk/framework/totp/one-time-code.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 const TOTP = { algorithm: "SHA1", digits: 6, periodSeconds: 30 } as const;
 const ADA = "auth/staff/users/ada";
 
-async function validateAfter(change: (core: TestCore) => Promise<TestAnswer>): Promise<TestAnswer> {
+async function validateAfter(change: (core: TestCore) => Promise<TestResponse>): Promise<TestResponse> {
   const paths: AnyPath<unknown>[] = [];
   const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
   const core = await aCore({
@@ -41,7 +41,7 @@ async function validateAfter(change: (core: TestCore) => Promise<TestAnswer>): P
   return core.post("sys/mfa/validate", { mfa_request_id, mfa_payload }, null);
 }
 
-const CHANGES: Readonly<Record<string, (core: TestCore) => Promise<TestAnswer>>> = {
+const CHANGES: Readonly<Record<string, (core: TestCore) => Promise<TestResponse>>> = {
   "the user is deleted": (core) => core.delete(ADA),
   "the password changes": (core) => core.post(`${ADA}/password`, { password: "battery-staple" }),
   "a policy is removed": (core) => core.post(ADA, { token_policies: "default" }),

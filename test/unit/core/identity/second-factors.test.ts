@@ -5,8 +5,8 @@ import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { decodeBase32 } from "#lib/base/base32.ts";
 import { codeOf, stepAt } from "#sdk/framework/totp/one-time-code.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { loginEngine } from "../tokens/stage/login-engine.ts";
 import { accessorOf, identityCore, login, MOUNTS } from "./stage/identity-core.ts";
 
@@ -17,7 +17,7 @@ interface Stage {
   readonly methodId: string;
   /** The code that ada's app shows now, or some periods later. */
   code(later?: number): string;
-  validate(requestId: string, code: string): Promise<TestAnswer>;
+  validate(requestId: string, code: string): Promise<TestResponse>;
 }
 
 /** Logins at `auth/staff/` need a code, and ada has an app that shows them. */
@@ -60,7 +60,7 @@ async function aStage(enforcement: (entityId: string) => object = () => ({})): P
   };
 }
 
-function withHeader(core: TestCore, code: string): Promise<TestAnswer> {
+function withHeader(core: TestCore, code: string): Promise<TestResponse> {
   const headers = { "x-vault-mfa": `app:${code}` };
   return core.request({ method: "POST", path: "auth/staff/login/ada", token: null, headers });
 }
@@ -96,11 +96,11 @@ test("a used code is as wrong as any other, also with blanks and after a restart
   const used = code();
   assert.equal((await withHeader(core, used)).status, 200);
   const restarted = await core.restarted();
-  const answers = [];
+  const responses = [];
   for (const again of [used, ` ${used}`, `${used.slice(0, 3)} ${used.slice(3)}`, "000000"])
-    answers.push(await withHeader(restarted, again));
-  for (const { status } of answers) assert.equal(status, 403);
-  assert.equal(new Set(answers.map(({ errors }) => errors.join())).size, 1);
+    responses.push(await withHeader(restarted, again));
+  for (const { status } of responses) assert.equal(status, 403);
+  assert.equal(new Set(responses.map(({ errors }) => errors.join())).size, 1);
 });
 
 test("wrong codes have to wait, whichever node and login they come by (CVE-2025-6015)", async () => {

@@ -5,8 +5,8 @@ import { FactorServices } from "#core/identity/factors/services/factor-services.
 import { validatePath } from "#core/identity/factors/validate-path.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { FakeDuo } from "#test/factors/fake-duo.ts";
 import { FakeOkta } from "#test/factors/fake-okta.ts";
 import { FakePingid } from "#test/factors/fake-pingid.ts";
@@ -17,7 +17,7 @@ interface Stage {
   readonly core: TestCore;
   readonly methodId: string;
   /** Ada's login, with what she sends along for the factor. */
-  logIn(code?: string): Promise<TestAnswer>;
+  logIn(code?: string): Promise<TestResponse>;
 }
 
 /** Logins at `auth/staff/` need the factor. @param service its address */
@@ -28,7 +28,7 @@ async function guardedBy(type: string, service: string, settings: object): Promi
   const core = await identityCore(users, {
     engines: [loginEngine(users), system],
     mounts: [...MOUNTS, { path: "sys/", type: "system" }],
-    outside: () => connectOnlyTo([service]),
+    egress: () => connectOnlyTo([service]),
   });
   paths.push(validatePath(core.thread.identity, core.thread.tokens));
   const { auth } = await login(core, "ada");
@@ -156,7 +156,7 @@ test("the server asks no longer than the client waits", async () => {
   await using okta = await FakeOkta.start([{ ...ADA, phone: ["WAITING"] }]);
   let remainingMs = 5000.5;
   const services = new FactorServices({
-    outside: connectOnlyTo([okta.address]),
+    egress: connectOnlyTo([okta.address]),
     wallMs: () => 0,
     pause: async (ms) => {
       remainingMs -= ms;
@@ -165,8 +165,8 @@ test("the server asks no longer than the client waits", async () => {
   const place = { orgName: "org", baseUrl: okta.address, apiToken: okta.apiToken, byPrimaryEmail: false };
   const method = { type: "okta", id: "m", name: "", usernameFormat: "", ...place } as const;
   const asked = { username: ADA.login, address: "127.0.0.1", code: "" };
-  const answer = await services.verify({ remainingMs: () => remainingMs }, method, asked);
-  assert.equal(answer, "the login was not confirmed in time");
+  const response = await services.verify({ remainingMs: () => remainingMs }, method, asked);
+  assert.equal(response, "the login was not confirmed in time");
   assert.ok(okta.questions > 1);
 });
 

@@ -26,13 +26,13 @@ function counter({ failAt = "", waitAt = "", until = Promise.resolve<undefined>(
     ],
     open: ({ path }) => path,
     periodicTask: {
-      step(path, { settings }, after) {
+      step(path, { cachedStorage }, after) {
         steps.push(`${path} ${after ?? "begin"}`);
         if (path === failAt) throw new Error("damaged");
         if (path === waitAt) return until;
         if (after === undefined) return "half";
-        const count = settings.read(countRecord, "count")?.count ?? 0;
-        settings.write(countRecord, "count", { count: count + 1 });
+        const count = cachedStorage.read(countRecord, "count")?.count ?? 0;
+        cachedStorage.write(countRecord, "count", { count: count + 1 });
         return undefined;
       },
     },

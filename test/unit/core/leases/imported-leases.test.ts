@@ -21,7 +21,7 @@ async function expiredAfterImport(t: TestContext) {
     assert.ok(ofToken && ofLease);
     transaction.write(tokenRecord, found, { ...ofToken, isImported: true });
     transaction.write(leaseRecord, lease, { ...ofLease, isImported: true });
-    core.thread.outside.effectsOwner.leaveTo(transaction, "old");
+    core.thread.effectServices.effectsOwner.leaveTo(transaction, "old");
     return found;
   });
   core.startLeaderTasks();

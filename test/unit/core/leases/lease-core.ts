@@ -26,8 +26,8 @@ export async function leaseCore(policyTexts?: Readonly<Record<string, string>>):
       ? { policyTexts }
       : { policies: { default: { "auth/token/create": ["update"], "sys/leases/lookup": ["update"] } } }),
   });
-  const { tokens, outside } = core.thread;
-  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  const { tokens, effectServices } = core.thread;
+  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
   return {
     core,
     async login(mount, name) {

@@ -33,7 +33,7 @@ test("what cannot be done is refused in Vault's words", async () => {
   await login("staff", "ada");
   const [name] = (await core.list("sys/leases/lookup/auth/staff/login/ada")).data.keys as [string];
   const renewal = (lease_id: string) => core.post("sys/leases/renew", { lease_id });
-  const refusals = [
+  const rejections = [
     [await renewal(`auth/staff/login/ada/${name}`), "tokens cannot be renewed through this endpoint"],
     [await renewal(`auth/other/login/ada/${name}`), "lease not found"],
     [await core.post("sys/renew/a/b"), "lease not found"],
@@ -41,7 +41,7 @@ test("what cannot be done is refused in Vault's words", async () => {
     [await core.post("sys/leases/lookup"), "lease_id must be specified"],
     [await core.post("sys/leases/revoke-prefix"), "prefix must be specified"],
   ] as const;
-  for (const [{ status, errors }, says] of refusals) assert.deepEqual([status, errors], [400, [says]]);
+  for (const [{ status, errors }, says] of rejections) assert.deepEqual([status, errors], [400, [says]]);
 });
 
 test("a revocation is answered when it is done, unless the client does not want to wait", async () => {

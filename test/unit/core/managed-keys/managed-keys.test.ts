@@ -13,10 +13,10 @@ import { aCore } from "#test/core-harness/a-core.ts";
 const core = await aCore();
 const { thread } = core;
 
-function keyOf(settings: object, answer: (use: KeyUse, operation: OperationName) => unknown, id = "1") {
+function keyOf(settings: object, respond: (use: KeyUse, operation: OperationName) => unknown, id = "1") {
   const record = managedKeySettings.after({ ...managedKeySettings.first, id, name: "k" }, settings);
   const askToken = (async (_library, { argument, operation }) =>
-    answer(argument as KeyUse, operation)) as AskToken;
+    respond(argument as KeyUse, operation)) as AskToken;
   return new ManagedKeys({
     cache: thread.cache,
     transactor: thread.transactor,

@@ -33,14 +33,14 @@ test("an auth method is seen at sys/mounts/auth/… as at sys/auth/…: Go's cli
 
 test("a mount that is not there is refused in the words by which Terraform drops it from its state", async () => {
   const { core } = await mountsCore();
-  for (const [path, refusal] of [
+  for (const [path, rejection] of [
     ["sys/mounts/none", "No secret engine mount at none/"],
     ["sys/mounts/auth/none", "No secret engine mount at auth/none/"],
     ["sys/auth/none", "No auth engine at none/"],
   ] as const) {
     const { status, errors } = await core.get(path);
     assert.equal(status, 400);
-    assert.deepEqual(errors, [refusal]);
+    assert.deepEqual(errors, [rejection]);
   }
 });
 

@@ -23,11 +23,11 @@ test("a tune refuses a maximum below the default, whichever of them it changes",
   const { core } = await mountsCore();
   const tune = async (settings: object) => (await core.post("sys/mounts/kv/tune", { ...settings })).errors;
   assert.deepEqual(await tune({ default_lease_ttl: "2h", max_lease_ttl: "3h" }), []);
-  const refusal = (max: number, byDefault: number) => [
+  const rejection = (max: number, byDefault: number) => [
     `backend max lease TTL of ${max} would be less than backend default lease TTL of ${byDefault}`,
   ];
-  assert.deepEqual(await tune({ max_lease_ttl: "1h" }), refusal(3600, 7200));
-  assert.deepEqual(await tune({ default_lease_ttl: "4h" }), refusal(10_800, 14_400));
+  assert.deepEqual(await tune({ max_lease_ttl: "1h" }), rejection(3600, 7200));
+  assert.deepEqual(await tune({ default_lease_ttl: "4h" }), rejection(10_800, 14_400));
 });
 
 test("a tune leaves the TTLs that it names without a value, as Go's client does with each that it does not change", async () => {

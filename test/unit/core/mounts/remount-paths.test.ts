@@ -1,13 +1,13 @@
 // Moving mounts: tokens of the old path are revoked before the new path issues any.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { mountsCore } from "./stage/mounts-core.ts";
 
 const PASSWORD = { password: "correct horse" };
 
-function logIn(core: TestCore, mount: string): Promise<TestAnswer> {
+function logIn(core: TestCore, mount: string): Promise<TestResponse> {
   return core.post(`auth/${mount}/login/ann`, PASSWORD, null);
 }
 
@@ -52,9 +52,9 @@ test("a login that races the move is refused, or its token ends with the others"
   await core.post("auth/people/users/ann", PASSWORD);
   const logins = Array.from({ length: 20 }, () => logIn(core, "people"));
   await move(core, "auth/people", "auth/folk");
-  const answers = await Promise.all(logins);
+  const responses = await Promise.all(logins);
   await finishJobs();
-  for (const { status, auth } of answers) {
+  for (const { status, auth } of responses) {
     if (status === 200) assert.equal(await isGood(core, auth.client_token), false);
     else assert.equal(status, 403);
   }

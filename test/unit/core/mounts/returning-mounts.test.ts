@@ -1,7 +1,7 @@
 // A mount that comes back from a snapshot, and what becomes of its data when that is interrupted.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { markRecord } from "#core/model/outside-work.ts";
+import { markRecord } from "#core/model/external-work.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";

@@ -75,8 +75,8 @@ test("secrets that nobody has changed for long are found, too", async () => {
 test("answers have a limit, and the next one goes on where the last one ended", async () => {
   const core = await manyMounts();
   const found: string[] = [];
-  let answers = 0;
-  for (let after: string | undefined = ""; after !== undefined; answers++) {
+  let responses = 0;
+  for (let after: string | undefined = ""; after !== undefined; responses++) {
     const { data } = await core.request({ method: "GET", path: PATH, query: { limit: "2", after } });
     for (const [mount, { keys }] of Object.entries<{ keys: string[] }>(data.mounts))
       found.push(...keys.map((name) => mount + name));
@@ -84,7 +84,7 @@ test("answers have a limit, and the next one goes on where the last one ended", 
   }
   assert.equal(found.length, 3 * (MOUNTS + 1));
   assert.equal(new Set(found).size, found.length);
-  assert.ok(answers > MOUNTS);
+  assert.ok(responses > MOUNTS);
 });
 
 test("paging reveals neither the names nor the number of hidden secrets", async () => {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
-const REFUSAL = "permission denied to change accounts";
+const REJECTION = "permission denied to change accounts";
 
 const isThere = ({ store }: TestCore, path: string) => store.allKeys(`mount/root/${path}/`).length === 1;
 
@@ -19,7 +19,7 @@ async function moveEnds(core: TestCore, from: string, to: string) {
 }
 
 for (const [mood, reason] of [
-  ["refuses", REFUSAL],
+  ["refuses", REJECTION],
   ["unreachable", "the external system is not responding"],
 ] as const) {
   test(`an engine whose server is asked to drop an account and ${mood} is not moved, and goes on where it was`, async () => {
@@ -63,9 +63,9 @@ async function isGone(core: TestCore): Promise<void> {
 
 test("a namespace that waits for an account says so, and its deletion can be forced from above", async () => {
   const { core, lease_id } = await stuckNamespace();
-  for (const answer of [await core.get("sys/namespaces/shop"), await core.delete("sys/namespaces/shop")]) {
-    const [warning = ""] = answer.warnings;
-    assert.ok(warning.includes(`${lease_id}: ${REFUSAL}`), warning);
+  for (const response of [await core.get("sys/namespaces/shop"), await core.delete("sys/namespaces/shop")]) {
+    const [warning = ""] = response.warnings;
+    assert.ok(warning.includes(`${lease_id}: ${REJECTION}`), warning);
     assert.match(warning, /vault delete sys\/namespaces\/shop force=true$/);
   }
   await core.request({ method: "DELETE", path: "sys/namespaces/shop", body: { force: true } });
@@ -85,7 +85,7 @@ test("the first answer of a deletion already names what a server has refused bef
   await core.post("shop/sys/leases/revoke", { lease_id });
   assert.deepEqual((await core.get("sys/namespaces/shop")).warnings, []);
   const [warning = ""] = (await core.delete("sys/namespaces/shop")).warnings;
-  assert.ok(warning.includes(`${lease_id}: ${REFUSAL}`), warning);
+  assert.ok(warning.includes(`${lease_id}: ${REJECTION}`), warning);
   assert.deepEqual((await core.delete("sys/namespaces/bank")).warnings, []);
   await core.node.turns.during(core.stopLeaderTasks());
 });

@@ -27,13 +27,13 @@ test("userpass is told when to lock its users out", async () => {
 test("misspelt settings are refused, within objects too", async () => {
   const { core } = await mountsCore();
   const lockout = { user_lockout_config: { lockout_treshold: "2" } };
-  const refused = [
+  const rejected = [
     await core.post("sys/auth/people/tune", lockout),
     await core.post("sys/auth/others", { type: "userpass", config: lockout }),
     await core.post("sys/mounts/short", { type: "kv", config: { max_lease_tll: "1h" } }),
   ];
   assert.deepEqual(
-    refused.map(({ status, errors }) => [status, /did you mean (\w+)/.exec(`${errors}`)?.[1]]),
+    rejected.map(({ status, errors }) => [status, /did you mean (\w+)/.exec(`${errors}`)?.[1]]),
     [
       [400, "lockout_threshold"],
       [400, "lockout_threshold"],

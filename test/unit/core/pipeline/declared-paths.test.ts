@@ -12,7 +12,7 @@ import { aFront } from "#test/http/front.ts";
 const OCSP = "application/ocsp-request";
 const serialFields = { serial: text("Serial number.") };
 const queryFields = { request: text("The request in DER, base64.") };
-const derAnswer = (body: Uint8Array) => ({ raw: { contentType: "application/ocsp-response", body } });
+const derResponse = (body: Uint8Array) => ({ raw: { contentType: "application/ocsp-response", body } });
 
 const certificates = defineEngine<null>({
   type: "certificates",
@@ -22,7 +22,7 @@ const certificates = defineEngine<null>({
     definePath<null>()(serialFields, {
       pattern: "cert/:serial",
       colons: ["serial"],
-      answersHead: true,
+      supportsHead: true,
       access: "none",
       summary: "A certificate.",
       operations: {
@@ -33,7 +33,7 @@ const certificates = defineEngine<null>({
     }),
     definePath<null>()({
       pattern: "nonce",
-      answersHead: true,
+      supportsHead: true,
       access: "none",
       summary: "Without a body either way, but with another status.",
       operations: {
@@ -50,7 +50,7 @@ const certificates = defineEngine<null>({
       summary: "Whether a certificate is revoked.",
       operations: {
         update: reads<null, typeof queryFields>((_engine, { fields }) =>
-          derAnswer(Buffer.from(fields.request ?? "", "base64")),
+          derResponse(Buffer.from(fields.request ?? "", "base64")),
         ),
       },
     }),
@@ -61,7 +61,7 @@ const certificates = defineEngine<null>({
       summary: "The same, asked by GET.",
       operations: {
         read: reads<null, typeof queryFields>((_engine, { fields }) =>
-          derAnswer(Buffer.from(fields.request ?? "", "base64")),
+          derResponse(Buffer.from(fields.request ?? "", "base64")),
         ),
       },
     }),
@@ -82,9 +82,9 @@ async function aServer() {
 test("base64 at the end of a path may have slashes side by side, escaped or not; all other paths may not", async () => {
   await using server = await aServer();
   for (const spelling of ["ab//%2BQ==", "ab%2F%2F%2BQ%3D%3D"]) {
-    const answer = await server.call(`pki/ocsp/${spelling}`);
-    assert.equal(answer.status, 200, spelling);
-    assert.equal(Buffer.from(await answer.arrayBuffer()).toString("base64"), "ab//+Q==", spelling);
+    const response = await server.call(`pki/ocsp/${spelling}`);
+    assert.equal(response.status, 200, spelling);
+    assert.equal(Buffer.from(await response.arrayBuffer()).toString("base64"), "ab//+Q==", spelling);
   }
   for (const path of ["pki/cert/a%2F%2Fb", "pki%2F%2Focsp/abcd", "pki/ocsp/ab/..%2F%2Fcert/17"]) {
     assert.equal((await server.call(path)).status, 400, path);
@@ -109,13 +109,13 @@ test("a path may answer HEAD with another status", async () => {
 test("a binary body reaches the handler whole, and so does its answer", async () => {
   await using server = await aServer();
   const der = new Uint8Array([0x30, 0x03, 0x00, 0xff, 0x80]);
-  const answer = await server.call("pki/ocsp", {
+  const response = await server.call("pki/ocsp", {
     method: "POST",
     headers: { "Content-Type": OCSP },
     body: der,
   });
-  assert.equal(answer.headers.get("content-type"), "application/ocsp-response");
-  assert.deepEqual(await answer.bytes(), der);
+  assert.equal(response.headers.get("content-type"), "application/ocsp-response");
+  assert.deepEqual(await response.bytes(), der);
   const json = await server.call("pki/ocsp", {
     method: "POST",
     headers: { "Content-Type": "text/plain" },

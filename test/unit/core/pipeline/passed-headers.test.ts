@@ -1,7 +1,7 @@
 // Which headers reach an engine, and which of its own reach the client.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { replyOfEngine } from "#core/pipeline/passed-headers.ts";
+import { responseOfEngine } from "#core/pipeline/passed-headers.ts";
 import { DEFAULT_MOUNT_CONFIG, type MountConfig } from "#core/state/mount-entry.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
@@ -49,7 +49,7 @@ test("headers that the mount passes through arrive, whatever the case of their n
 test("of an engine's own headers the client gets those that the mount allows", () => {
   const headers = { "X-Out": "1", "Set-Cookie": "2" };
   const passed = (...allowedResponseHeaders: string[]) =>
-    replyOfEngine({ headers }, { ...DEFAULT_MOUNT_CONFIG, allowedResponseHeaders })?.headers;
+    responseOfEngine({ headers }, { ...DEFAULT_MOUNT_CONFIG, allowedResponseHeaders })?.headers;
   assert.deepEqual(passed(), {});
   assert.deepEqual(passed("x-out"), { "X-Out": "1" });
 });

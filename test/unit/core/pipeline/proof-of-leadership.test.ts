@@ -1,20 +1,20 @@
 // When a leader proves that it still is one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 
-const COMMITTED = { isCommitted: true } as Answer;
-const NOTHING_WRITTEN = { isCommitted: false } as Answer;
+const COMMITTED = { isCommitted: true } as CoreResponse;
+const NOTHING_WRITTEN = { isCommitted: false } as CoreResponse;
 
 /** A node in term 5; `becomes` is what it is once it has asked the others. */
 async function serve(
   operation: Operation,
   path: string,
-  answer: Answer | VaultError,
+  result: CoreResponse | VaultError,
   becomes: { isOpen: boolean; term: number } = { isOpen: true, term: 5 },
 ) {
   const steps: string[] = [];
@@ -29,8 +29,8 @@ async function serve(
   };
   const served = async () => {
     steps.push("served");
-    if (answer instanceof VaultError) throw answer;
-    return answer;
+    if (result instanceof VaultError) throw result;
+    return result;
   };
   const outcome = await Promise.resolve(
     serveWithProofOfLeadership(standing, { operation, path } as Request, served),
@@ -59,10 +59,10 @@ test("a write that is committed is proof enough", async () => {
 
 test("what wrote nothing, or was refused for what was read, is proved afterwards", async () => {
   assert.equal(await serve("update", "transit/encrypt/a", NOTHING_WRITTEN), "served, proved, answered");
-  const refusal = new VaultError("permission_denied", "");
-  assert.equal(await serve("create", "kv/a", refusal), "served, proved, permission_denied");
+  const rejection = new VaultError("permission_denied", "");
+  assert.equal(await serve("create", "kv/a", rejection), "served, proved, permission_denied");
   assert.equal(
-    await serve("create", "kv/a", refusal, { isOpen: false, term: 5 }),
+    await serve("create", "kv/a", rejection, { isOpen: false, term: 5 }),
     "served, proved, no_leader",
   );
 });

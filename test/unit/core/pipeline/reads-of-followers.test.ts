@@ -6,9 +6,9 @@ import { quotaPaths } from "#core/quotas/quota-paths.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import { answered } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
+import { responded } from "#test/core-harness/test-response.ts";
 import { childOf } from "../tokens/stage/child-of.ts";
 
 const PLAINTEXT = { plaintext: "aGVsbG8=" };
@@ -39,8 +39,8 @@ async function aFollower(audit?: AuditLog): Promise<TestCore> {
 /** `undefined`: it is left to the leader. */
 async function readHere(core: TestCore, request: TestRequest): Promise<number | undefined> {
   const asked = core.thread.pipeline.readAsFollower(asRequest(request, core.rootToken));
-  const answer = await core.node.turns.during(asked);
-  return answer && answered(answer).status;
+  const response = await core.node.turns.during(asked);
+  return response && responded(response).status;
 }
 
 test("reads are answered, and so is work with a key that is there", async () => {

@@ -43,7 +43,7 @@ async function statusesFor({ core, token }: { core: TestCore; token: string }, p
   return (await Promise.all(asked)).map(({ status }) => status);
 }
 
-const REFUSED = [403, 403, 403, 403];
+const REJECTED = [403, 403, 403, 403];
 const MADE = [204, 204, 204, 200];
 
 test("a policy that may not be given is refused in every spelling", async () => {
@@ -59,7 +59,7 @@ test("a policy that may not be given is refused in every spelling", async () => 
     [" Admin "],
   ];
   for (const wanted of spellings) {
-    assert.deepEqual(await statusesFor(helpdesk, wanted), REFUSED, JSON.stringify(wanted));
+    assert.deepEqual(await statusesFor(helpdesk, wanted), REJECTED, JSON.stringify(wanted));
   }
   for (const wanted of ["dev", ["dev", "web"]]) {
     assert.deepEqual(await statusesFor(helpdesk, wanted), MADE, JSON.stringify(wanted));
@@ -72,7 +72,7 @@ test("of policies that may be given, none brings another along", async () => {
     (parameter) => `allowed_parameters = { "${parameter}" = ["dev-*"], ${anyElse} }`,
   );
   for (const wanted of ["admin", "dev-a,admin", ["dev-a", "admin"], ["dev-a,admin"]]) {
-    assert.deepEqual(await statusesFor(helpdesk, wanted), REFUSED, JSON.stringify(wanted));
+    assert.deepEqual(await statusesFor(helpdesk, wanted), REJECTED, JSON.stringify(wanted));
   }
   for (const wanted of ["dev-a", "DEV-a", ["dev-a", "dev-b"], "dev-a,dev-b"]) {
     assert.deepEqual(await statusesFor(helpdesk, wanted), MADE, JSON.stringify(wanted));

@@ -90,7 +90,7 @@ test("a write that a former policy allowed is refused, and other policies do not
   harness.put("a", policyText({ x: "update" }));
   const permitted = (name: string) => {
     harness.aclFor("a", "default", "nosuch");
-    const checks = harness.policies.authority();
+    const checks = harness.policies.authPreconditions();
     return () => {
       const write = harness.transaction();
       write.put(`logical/root/${name}`, new Uint8Array(1));
@@ -107,7 +107,7 @@ test("a write that a former policy allowed is refused, and other policies do not
     assert.equal(late(), policyKey(ROOT_NAMESPACE, changed));
   }
   harness.aclFor("root");
-  assert.deepEqual(harness.policies.authority(), []);
+  assert.deepEqual(harness.policies.authPreconditions(), []);
 });
 
 test("policies of different names are written side by side", () => {
@@ -128,7 +128,7 @@ test("the versions that are given out are never newer than the set they vouch fo
   // Applied, but this thread has not been notified yet.
   harness.put("a", policyText({ x: "deny" }));
   const allowed = may(harness.policies.aclFor("root", ["a"]), "update", "x");
-  const [check] = harness.policies.authority();
+  const [check] = harness.policies.authPreconditions();
   const key = policyKey(ROOT_NAMESPACE, "a");
   assert.ok(!allowed || (check?.version ?? 0) < (harness.store.get(key)?.version ?? 0));
 });

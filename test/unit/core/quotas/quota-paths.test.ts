@@ -47,7 +47,7 @@ async function withQuotas(audit?: AuditLog): Promise<TestCore> {
 }
 
 /** How many requests of a client in a row are answered. */
-async function answered(core: TestCore, path: string, from = "10.0.0.1"): Promise<number> {
+async function responded(core: TestCore, path: string, from = "10.0.0.1"): Promise<number> {
   for (let count = 0; count < 20; count++) {
     const { status } = await core.request({ method: "GET", path, from });
     if (status === 429) return count;
@@ -78,34 +78,34 @@ test("each client is counted by the most specific limit, and by no other", async
   await core.post(`${LIMITS}/one`, { rate: 3, interval: 60, path: "kv/b/c" });
   const paths = ["kv/b/c", "kv/b", "kv/a", "other/a"];
   const counts: number[] = [];
-  for (const path of paths) counts.push(await answered(core, path));
+  for (const path of paths) counts.push(await responded(core, path));
   assert.deepEqual(counts, [3, 4, 5, 6]);
-  assert.equal(await answered(core, "kv/a", "10.0.0.2"), 5);
+  assert.equal(await responded(core, "kv/a", "10.0.0.2"), 5);
   core.clock.advanceSeconds(60);
-  assert.equal(await answered(core, "kv/a"), 5);
+  assert.equal(await responded(core, "kv/a"), 5);
 });
 
 test("a limit that is changed or made again counts from 0, and one that is written as it was goes on", async () => {
   const core = await withQuotas();
   const write = (path = "kv") => core.post(`${LIMITS}/kv`, { rate: 2, interval: 60, path });
   await write();
-  assert.equal(await answered(core, "kv/a"), 2);
+  assert.equal(await responded(core, "kv/a"), 2);
   await write();
-  assert.equal(await answered(core, "kv/a"), 0);
+  assert.equal(await responded(core, "kv/a"), 0);
   await write("kv/a*");
-  assert.equal(await answered(core, "kv/a"), 2);
+  assert.equal(await responded(core, "kv/a"), 2);
   await core.delete(`${LIMITS}/kv`);
   await write();
-  assert.equal(await answered(core, "kv/a"), 2);
+  assert.equal(await responded(core, "kv/a"), 2);
 });
 
 test("a refused client hears when to come back, and an admitted one what is left, if that is wanted", async () => {
   const core = await withQuotas();
   await core.post(`${LIMITS}/kv`, { rate: 1, interval: 60, path: "kv/" });
   assert.deepEqual((await core.get("kv/a")).headers, {});
-  const refused = await core.get("kv/a");
+  const rejected = await core.get("kv/a");
   assert.deepEqual(
-    [refused.status, refused.errors, refused.headers],
+    [rejected.status, rejected.errors, rejected.headers],
     [429, ['request path "kv/a": rate limit quota exceeded'], { "Retry-After": "60" }],
   );
   await core.post("sys/quotas/config", { enable_rate_limit_response_headers: true });
@@ -120,9 +120,9 @@ test("health checks and unsealing are exempt until an operator says otherwise", 
   assert.ok(["sys/health", "sys/unseal"].every((path) => data.rate_limit_exempt_paths.includes(path)));
   await core.post("sys/quotas/config", { rate_limit_exempt_paths: "kv/a,kv/b*" });
   await core.post(`${LIMITS}/kv`, { rate: 1, interval: 60, path: "kv" });
-  assert.equal(await answered(core, "kv/a"), Number.POSITIVE_INFINITY);
-  assert.equal(await answered(core, "kv/b/c"), Number.POSITIVE_INFINITY);
-  assert.equal(await answered(core, "kv/c"), 1);
+  assert.equal(await responded(core, "kv/a"), Number.POSITIVE_INFINITY);
+  assert.equal(await responded(core, "kv/b/c"), Number.POSITIVE_INFINITY);
+  assert.equal(await responded(core, "kv/c"), 1);
 });
 
 test("a limit for everybody counts all addresses together", async () => {
@@ -132,7 +132,7 @@ test("a limit for everybody counts all addresses together", async () => {
     ["10.0.0.1", 4],
     ["10.0.0.2", 0],
   ] as const) {
-    assert.equal(await answered(core, "kv/a", from), count);
+    assert.equal(await responded(core, "kv/a", from), count);
   }
 });
 
@@ -153,8 +153,8 @@ test("a limit for entities counts people, wherever they are, and others by a rat
     statuses.push(await asAnn(from));
   }
   assert.deepEqual(statuses, [200, 200, 200, 200, 200, 429]);
-  assert.equal(await answered(core, "kv/a", "10.0.0.1"), 2);
-  assert.equal(await answered(core, "kv/a", "10.0.0.2"), 2);
+  assert.equal(await responded(core, "kv/a", "10.0.0.1"), 2);
+  assert.equal(await responded(core, "kv/a", "10.0.0.2"), 2);
 });
 
 test("a limit follows its mount, and ends with it", async () => {
@@ -168,7 +168,7 @@ test("a limit follows its mount, and ends with it", async () => {
     );
   await change((transaction, kv) => mounts.move(transaction, "root", kv, "moved/here/"), "kv/");
   assert.equal((await core.get(`${LIMITS}/kv`)).data.path, "moved/here/b*");
-  assert.equal(await answered(core, "moved/here/b"), 3);
+  assert.equal(await responded(core, "moved/here/b"), 3);
   await change((transaction, kv) => mounts.remove(transaction, "root", kv), "moved/here/");
   assert.deepEqual((await core.list(LIMITS)).data, { keys: ["other"] });
 });
@@ -190,18 +190,18 @@ test("a limit on a role counts the logins with it, before all other limits", asy
   const path = "auth/approle";
   assert.equal((await core.post(`${LIMITS}/web`, { rate: 2, interval: 60, path, role: "Web" })).status, 204);
   await core.post(`${LIMITS}/logins`, { rate: 1, interval: 60, path: `${path}/login` });
-  const refusedAfter = async (role_id: string | number) => {
+  const rejectedAfter = async (role_id: string | number) => {
     for (let count = 0; ; count++)
       if ((await core.post(`${path}/login`, { role_id }, null)).status === 429) return count;
   };
-  assert.deepEqual([await refusedAfter("id-of-web"), await refusedAfter("another")], [2, 1]);
+  assert.deepEqual([await rejectedAfter("id-of-web"), await rejectedAfter("another")], [2, 1]);
   assert.equal((await core.get(`${LIMITS}/web`)).data.role, "Web");
   assert.equal((await core.get(`${path}/role/web`)).status, 200);
   // The login takes a number for its text.
   await core.post("auth/approle/role/app", { bind_secret_id: false, token_bound_cidrs: "10.0.0.0/8" });
   await core.post("auth/approle/role/app/role-id", { role_id: "12345" });
   await core.post(`${LIMITS}/app`, { rate: 3, interval: 60, path, role: "app" });
-  assert.equal(await refusedAfter(12345), 3);
+  assert.equal(await rejectedAfter(12345), 3);
 });
 
 test("a login that does not name its role does not avoid the role's limit", async () => {
@@ -217,17 +217,17 @@ test("a login that does not name its role does not avoid the role's limit", asyn
 });
 
 test("refused requests are audited only if that is wanted", async () => {
-  const refusals: string[] = [];
+  const rejections: string[] = [];
   const request: AuditLog["request"] = (_subject, { error }) => {
-    if (error) refusals.push(String(error));
+    if (error) rejections.push(String(error));
   };
   const core = await withQuotas({ isEnabled: true, request, response: () => {} });
   await core.post(`${LIMITS}/kv`, { rate: 1, interval: 60, path: "kv" });
-  assert.equal(await answered(core, "kv/a"), 1);
-  assert.deepEqual(refusals, []);
+  assert.equal(await responded(core, "kv/a"), 1);
+  assert.deepEqual(rejections, []);
   await core.post("sys/quotas/config", { enable_rate_limit_audit_logging: true });
-  assert.equal(await answered(core, "kv/a"), 0);
-  assert.match(refusals.join(), /rate limit quota exceeded/);
+  assert.equal(await responded(core, "kv/a"), 0);
+  assert.match(rejections.join(), /rate limit quota exceeded/);
 });
 
 for (const [what, body, says] of [

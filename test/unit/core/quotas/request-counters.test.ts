@@ -28,9 +28,9 @@ test("after it has reached the limit a client stays blocked, and its tries make 
 
 test("more addresses than there is room for are still served", () => {
   const counters = new RequestCounters(RequestCounters.memory());
-  const refused = Array.from({ length: 100_000 }, (_, at) => counters.count(`client ${at}`, rate, 0)).filter(
+  const rejected = Array.from({ length: 100_000 }, (_, at) => counters.count(`client ${at}`, rate, 0)).filter(
     ({ isAdmitted }) => !isAdmitted,
   );
   // Some share a cell, as few as the marks allow.
-  assert.ok(refused.length < 100, `${refused.length} of 100000 were refused`);
+  assert.ok(rejected.length < 100, `${rejected.length} of 100000 were refused`);
 });

@@ -6,7 +6,7 @@ import { healthPaths } from "#core/sealing/health-paths.ts";
 import type { LeaderView, NodePort } from "#core/sealing/node-port.ts";
 import { sealPaths } from "#core/sealing/seal-paths.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 const CONFIG = { type: "shamir", shares: 5, threshold: 3, initialisedAtMs: 0 };
 const NO_PROGRESS = { entered: 0, nonce: "", isMigrating: false };
@@ -34,7 +34,7 @@ function aNode(state: Partial<NodePort>): NodePort {
     removedFromCluster: () => false,
     isReplaced: () => false,
     siteRole: () => "alone",
-    answersWithoutLeader: () => false,
+    respondsWithoutLeader: () => false,
     ...state,
   };
   return node as NodePort;
@@ -45,8 +45,8 @@ async function read(node: NodePort, pattern: string, query = "") {
   const parameters = new Map(new URLSearchParams(query));
   const { values } = readFields({ fields: path?.fields, parameters, captured: new Map() });
   const call = { fields: values, request: {} };
-  const reply = await path?.operations.read?.run(undefined, call as never as ReadCall & never);
-  return reply as Reply;
+  const response = await path?.operations.read?.run(undefined, call as never as ReadCall & never);
+  return response as Response;
 }
 
 test("a server with its data in memory is alone, and leads nobody", async () => {
@@ -163,6 +163,6 @@ test("a node of a site that follows passes the probes of a standby, and tells th
   assert.equal(data.last_wal, STANDBY.appliedIndex);
   const cut = { siteRole: () => "following" as const, leader: () => ({ ...STANDBY, isReachable: false }) };
   assert.equal((await read(aNode(cut), "health", "standbyok=true")).status, 474);
-  const answering = aNode({ ...cut, answersWithoutLeader: () => true });
-  assert.equal((await read(answering, "health", "standbyok=true")).status, 200);
+  const responding = aNode({ ...cut, respondsWithoutLeader: () => true });
+  assert.equal((await read(responding, "health", "standbyok=true")).status, 200);
 });

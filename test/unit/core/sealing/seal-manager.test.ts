@@ -31,11 +31,11 @@ test("who enters the last key while threads still let go of the old ones waits, 
 /** Answers when it is told to. */
 class SlowSeal extends FakeRemoteSeal {
   readonly asked = Promise.withResolvers<void>();
-  readonly answer = Promise.withResolvers<void>();
+  readonly response = Promise.withResolvers<void>();
 
   override async unwrap(blob: Uint8Array, purpose: SealPurpose): Promise<UnwrapOutcome> {
     this.asked.resolve();
-    await this.answer.promise;
+    await this.response.promise;
     return super.unwrap(blob, purpose);
   }
 }
@@ -48,7 +48,7 @@ test("a seal that answers only after the node was sealed again does not unseal i
   const unsealing = sealManager.unsealItself();
   await turns.during(seal.asked.promise);
   status.add("sealEpoch", 1);
-  seal.answer.resolve();
+  seal.response.resolve();
   assert.match((await unsealing) ?? "", /sealed in the meantime/);
   assert.equal(sealManager.isSealed, true);
   assert.ok(keys.rootKey.every((byte) => byte === 0));
@@ -62,7 +62,7 @@ test("a node that learns of its removal while it unseals itself stays sealed", a
   const first = unsealer.start();
   await guarded.node.turns.during(seal.asked.promise);
   await sealManager.seal();
-  seal.answer.resolve();
+  seal.response.resolve();
   await guarded.node.turns.during(first);
   await guarded.pass(20_000);
   await unsealer.stop();

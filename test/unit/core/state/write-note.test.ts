@@ -4,24 +4,24 @@ import { test } from "node:test";
 import { WriteNote } from "#core/state/write-note.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 interface Options {
   readonly declared?: Fields;
   readonly captured?: Record<string, string>;
-  readonly reply?: Reply;
+  readonly response?: Response;
 }
 
 function targets(
   fields: Record<string, unknown>,
-  { declared, captured = {}, reply }: Options = {},
+  { declared, captured = {}, response }: Options = {},
 ): string[] {
   const note = new WriteNote({ request: { path: "a", operation: "update" } });
   const path = {
     fields: declared ?? Object.fromEntries(Object.keys(fields).map((name) => [name, text("")])),
   };
   const route = { match: { captured: new Map(Object.entries(captured)) } };
-  note.handled({ operation: "update", fields, path, route }, reply);
+  note.handled({ operation: "update", fields, path, route }, response);
   const noted = note.of({ after: new Map(), before: () => undefined })?.targets ?? [];
   return noted.map(({ type, id }) => `${type}=${id}`);
 }
@@ -33,13 +33,15 @@ test("identifiers in the body are targets, and other parameters are not", () => 
 });
 
 test("a generated ID comes from the response", () => {
-  assert.deepEqual(targets({}, { declared: { id: text("") }, reply: { data: { id: "new" } } }), ["id=new"]);
+  assert.deepEqual(targets({}, { declared: { id: text("") }, response: { data: { id: "new" } } }), [
+    "id=new",
+  ]);
 });
 
 test("secrets, undeclared values, path segments and alias names are not recorded", () => {
-  const reply = { data: { id: "token" } };
-  assert.deepEqual(targets({ id: "token" }, { declared: { id: secretText("") }, reply }), []);
-  assert.deepEqual(targets({ name: "value" }, { declared: {}, reply }), []);
+  const response = { data: { id: "token" } };
+  assert.deepEqual(targets({ id: "token" }, { declared: { id: secretText("") }, response }), []);
+  assert.deepEqual(targets({ name: "value" }, { declared: {}, response }), []);
   assert.deepEqual(targets({ path: "diary" }, { captured: { path: "diary" } }), []);
   assert.deepEqual(targets({ name: "role-id", mount_accessor: "m" }), ["mount_accessor=m"]);
 });

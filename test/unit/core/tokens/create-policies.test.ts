@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { childOf } from "./stage/child-of.ts";
 
 const ALL = ["create", "read", "update", "delete", "list"] as const;
@@ -15,7 +15,7 @@ const POLICIES: CoreOptions["policies"] = {
   b: {},
 };
 const withPolicies = (): Promise<TestCore> => aCore({ policies: POLICIES });
-const create = (core: TestCore, body: object, token?: string): Promise<TestAnswer> =>
+const create = (core: TestCore, body: object, token?: string): Promise<TestResponse> =>
   core.post("auth/token/create", { ...body }, token);
 
 const POLICY_CASES: [string, string, object, string[] | string][] = [

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { childOf } from "./stage/child-of.ts";
 
 const ALL = ["create", "read", "update", "delete", "list"] as const;
@@ -15,7 +15,7 @@ const POLICIES: CoreOptions["policies"] = {
   b: {},
 };
 const withPolicies = (): Promise<TestCore> => aCore({ policies: POLICIES });
-const create = (core: TestCore, body: object, token?: string): Promise<TestAnswer> =>
+const create = (core: TestCore, body: object, token?: string): Promise<TestResponse> =>
   core.post("auth/token/create", { ...body }, token);
 
 test("a child of root with everything it may ask for", async () => {
@@ -48,7 +48,7 @@ test("a child of root with everything it may ask for", async () => {
   assert.equal(data.display_name, "token-My-Name-----x");
 });
 
-const REFUSED: [string, object, string][] = [
+const REJECTED: [string, object, string][] = [
   ["a negative time to live", { ttl: "-1s" }, "ttl must be positive"],
   ["a negative maximum", { explicit_max_ttl: "-30m" }, "explicit_max_ttl must be positive"],
   ["a negative period", { period: "-24h" }, "period must be positive"],
@@ -72,7 +72,7 @@ const REFUSED: [string, object, string][] = [
 
 test("what is refused, and how", async () => {
   const core = await withPolicies();
-  for (const [what, body, error] of REFUSED) {
+  for (const [what, body, error] of REJECTED) {
     const { status, errors } = await create(core, { policies: ["a"], ...body });
     assert.deepEqual([status, errors], [400, [error]], what);
   }
@@ -191,7 +191,7 @@ test("of a hundred who choose the same id at once, one has it", async () => {
   const tries = Array.from({ length: 100 }, (_, at) =>
     create(threads[at % 2] as TestCore, { policies: ["a"], id: "same" }),
   );
-  const statuses = (await Promise.all(tries)).map((answer) => answer.status);
+  const statuses = (await Promise.all(tries)).map((response) => response.status);
   assert.equal(statuses.filter((status) => status === 200).length, 1);
   assert.equal(statuses.filter((status) => status === 400).length, 99);
 });

@@ -48,7 +48,7 @@ test("CVE-2026-46405: a failed login makes no token", async () => {
     token: null,
     body: { fail: "yes" },
   });
-  core.consensus.refuseNext(1, { kind: "not-leader" });
+  core.consensus.rejectNext(1, { kind: "not-leader" });
   assert.equal((await login(core, "ada")).status, 503);
   assert.equal(core.store.allKeys("token").length, before);
   assert.equal((await core.list("auth/token/accessors")).data.keys.length, 1);

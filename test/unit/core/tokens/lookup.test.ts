@@ -102,9 +102,9 @@ test("T1-T8: what is no token of ours is refused alike", async () => {
     "x".repeat(100_000),
   ];
   for (const token of strangers) {
-    const answer = await core.get("auth/token/lookup-self", token);
+    const response = await core.get("auth/token/lookup-self", token);
     assert.deepEqual(
-      [answer.status, answer.errors],
+      [response.status, response.errors],
       [403, [token ? INVALID_TOKEN : "permission denied"]],
       String(token).slice(0, 40),
     );
@@ -137,8 +137,9 @@ test("listing accessors needs sudo, and names them all", async () => {
 test("CVE-2020-25594: without a token, what exists looks like what does not", async () => {
   const core = await withPolicies();
   const paths = ["auth/token/lookup-self", "auth/token/nosuch", "auth/nosuch/x", "nosuch/x", "sys/mounts"];
-  const answers = await Promise.all(paths.map((path) => core.get(path, null)));
-  for (const { status, errors } of answers) assert.deepEqual([status, errors], [403, ["permission denied"]]);
+  const responses = await Promise.all(paths.map((path) => core.get(path, null)));
+  for (const { status, errors } of responses)
+    assert.deepEqual([status, errors], [403, ["permission denied"]]);
 });
 
 test("a batch token is shown in whole seconds and has no accessor", async () => {

@@ -60,14 +60,14 @@ test("what cannot be renewed", async () => {
   const core = await withPolicies();
   const fixed = await childOf(core, { policies: ["a"], renewable: false, ttl: "1h" });
   const batch = await childOf(core, { policies: ["tok"], type: "batch" });
-  const refused: [object, string][] = [
+  const rejected: [object, string][] = [
     [{}, "missing token ID"],
     [{ token: "nope" }, "token not found"],
     [{ token: fixed }, "lease is not renewable"],
     [{ token: core.rootToken }, "invalid lease ID"],
     [{ token: batch }, "batch tokens cannot be renewed"],
   ];
-  for (const [body, error] of refused) {
+  for (const [body, error] of rejected) {
     const { status, errors } = await core.post("auth/token/renew", { ...body });
     assert.deepEqual([status, errors], [400, [error]]);
   }

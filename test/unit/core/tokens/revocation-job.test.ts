@@ -12,10 +12,10 @@ test("a large tree is shut at once and goes as a job; the answer waits for it", 
   const before = tokenRecords(core);
   const { root, all } = await wideTree(core, 250);
   core.startLeaderTasks();
-  const answer = revoke(core, root);
+  const response = revoke(core, root);
   await core.until(() => core.store.allKeys("job/").length === 1, "the job is recorded");
   assert.equal((await core.get("auth/token/lookup-self", root)).status, 403);
-  assert.equal((await answer).status, 204);
+  assert.equal((await response).status, 204);
   assert.equal(core.store.allKeys("job/").length, 0);
   assert.equal(tokenRecords(core), before);
   for (const token of all.slice(0, 20)) assert.equal(await isGood(core, token), false);
@@ -186,10 +186,10 @@ test("a job that meets trouble is tried again", async () => {
   const core = await revokeCore();
   const { root } = await wideTree(core, 250);
   core.startLeaderTasks();
-  const answer = revoke(core, root);
+  const response = revoke(core, root);
   await core.until(() => core.store.allKeys(jobKey("")).length === 1, "the job is recorded");
-  core.consensus.refuseNext(4, { kind: "busy", reason: "queues are full" });
-  assert.equal((await answer).status, 204);
+  core.consensus.rejectNext(4, { kind: "busy", reason: "queues are full" });
+  assert.equal((await response).status, 204);
   assert.ok(core.logger.messages("warn").includes("job failed; will retry"));
   await core.stopLeaderTasks();
 });

@@ -100,7 +100,7 @@ test("old names are taken and shown, and give way to the new ones", async () => 
   assert.deepEqual([data.period, data.token_period, data.explicit_max_ttl], [0, 7200, 10_800]);
 });
 
-const REFUSED: [object, RegExp][] = [
+const REJECTED: [object, RegExp][] = [
   [{ token_type: "zz" }, /^invalid 'token_type' value$/],
   [{ token_type: "default" }, /^invalid 'token_type' value$/],
   [{ token_type: "batch" }, /cannot be 'batch' when role is set to generate non-orphan tokens/],
@@ -120,7 +120,7 @@ const REFUSED: [object, RegExp][] = [
 
 test("what a role cannot say", async () => {
   const core = await roleCore();
-  for (const [body, error] of REFUSED) {
+  for (const [body, error] of REJECTED) {
     const { status, errors } = await putRole(core, "r", body);
     assert.equal(status, 400, JSON.stringify(body));
     assert.match(errors[0] ?? "", error);

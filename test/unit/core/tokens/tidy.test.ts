@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { tokenKey, tokenRecord } from "#core/state/token-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
-import { accessorKey, accessorRecord, childKey, childrenGuardKey } from "#core/tokens/token-records.ts";
+import { accessorKey, accessorRecord, childKey, childrenGenerationKey } from "#core/tokens/token-records.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { childOf } from "./stage/child-of.ts";
@@ -50,7 +50,7 @@ test("indexes that point nowhere go, missing ones come back", async () => {
     transaction.write(accessorRecord, accessorKey("root", "nobody"), { accessor: "x", token: "nobody" });
     transaction.put(childKey("gone", "gone too"), mark);
     transaction.put(childKey(nameOf(core, token), nameOf(core, core.rootToken)), mark);
-    transaction.put(childrenGuardKey("gone"), mark);
+    transaction.put(childrenGenerationKey("gone"), mark);
     for (const key of core.store.allKeys("expiry/")) transaction.delete(key);
   });
   await tidied(core);

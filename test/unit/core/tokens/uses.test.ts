@@ -24,7 +24,7 @@ test("T11: of a hundred parallel uses of one, on two threads, exactly one succee
     const threads = [core, core.anotherThread()];
     const token = await childOf(core, { policies: ["tok"], num_uses: 1 });
     const uses = Array.from({ length: 100 }, (_, at) => self(threads[at % 2] as TestCore, token));
-    const statuses = (await Promise.all(uses)).map((answer) => answer.status);
+    const statuses = (await Promise.all(uses)).map((response) => response.status);
     assert.equal(statuses.filter((status) => status === 200).length, 1);
     assert.equal(statuses.filter((status) => status === 403).length, 99);
     assert.equal(await accessors(core), 1, "only the root token is left");
@@ -36,8 +36,10 @@ test("of a hundred parallel uses of ten, exactly ten succeed", async () => {
   const threads = [core, core.anotherThread(), core.anotherThread()];
   const token = await childOf(core, { policies: ["tok"], num_uses: 10 });
   const uses = Array.from({ length: 100 }, (_, at) => self(threads[at % 3] as TestCore, token));
-  const answers = await Promise.all(uses);
-  const shown = answers.filter((answer) => answer.status === 200).map((answer) => answer.data.num_uses);
+  const responses = await Promise.all(uses);
+  const shown = responses
+    .filter((response) => response.status === 200)
+    .map((response) => response.data.num_uses);
   assert.deepEqual(
     shown.sort((a, b) => b - a),
     [9, 8, 7, 6, 5, 4, 3, 2, 1, -1],
@@ -123,6 +125,6 @@ test("if the last request does not come back, the sweeper ends the token", async
 test("a use whose commit is unknown is not gone on with", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["tok"], num_uses: 2 });
-  core.consensus.refuseNext(1, { kind: "unknown", reason: "the leader died" });
+  core.consensus.rejectNext(1, { kind: "unknown", reason: "the leader died" });
   assert.equal((await self(core, token)).status, 409);
 });

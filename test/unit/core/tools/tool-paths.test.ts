@@ -20,12 +20,12 @@ test("every hash but SHA-1 is offered, in the path as in the body, as hex and as
   const input = INPUT.toString("base64");
   for (const name of HASH_NAMES) {
     const expected = createHash(opensslName(name)).update(INPUT).digest();
-    for (const answer of [
+    for (const response of [
       await core.post("sys/tools/hash", { input, algorithm: name }),
       await core.post(`sys/tools/hash/${name}`, { input, algorithm: "ignored" }),
     ]) {
-      if (name === "sha1") assert.equal(answer.status, 400);
-      else assert.deepEqual(answer.data, { sum: expected.toString("hex") });
+      if (name === "sha1") assert.equal(response.status, 400);
+      else assert.deepEqual(response.data, { sum: expected.toString("hex") });
     }
   }
   const { data } = await core.post("sys/tools/hash", { input, format: "base64" });

@@ -14,8 +14,8 @@ test("a wrapped answer shows where and when it was made, and is given out once",
   const { wrap_info: wrap, ...rest } = body;
   assert.deepEqual([rest.request_id, rest.data, rest.auth], ["", null, null]);
   assert.deepEqual([wrap.ttl, wrap.creation_path, "wrapped_accessor" in wrap], [60, "kv/a", false]);
-  const answer = await core.post("sys/wrapping/unwrap", {}, wrap.token);
-  assert.deepEqual([answer.status, answer.data], [200, { pass: "s3cret" }]);
+  const result = await core.post("sys/wrapping/unwrap", {}, wrap.token);
+  assert.deepEqual([result.status, result.data], [200, { pass: "s3cret" }]);
   const again = await core.post("sys/wrapping/unwrap", {}, wrap.token);
   assert.deepEqual([again.status, again.errors], INVALID);
 });
@@ -24,7 +24,7 @@ test("T14: of a hundred requests that unwrap at once on two threads, one gets th
   const core = await wrappingCore();
   const { token } = await wrapped(core);
   const threads = [core, core.anotherThread()];
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 100 }, (_, at) => {
       const asItself = at % 4 < 2;
       const thread = threads[at % 2] as typeof core;
@@ -33,12 +33,12 @@ test("T14: of a hundred requests that unwrap at once on two threads, one gets th
         : thread.post("sys/wrapping/unwrap", { token });
     }),
   );
-  const winners = answers.filter(({ status }) => status === 200);
+  const winners = responses.filter(({ status }) => status === 200);
   assert.deepEqual(
     winners.map(({ data }) => data),
     [{ pass: "s3cret" }],
   );
-  const others = new Set(answers.filter(({ status }) => status !== 200).map(({ errors }) => errors[0]));
+  const others = new Set(responses.filter(({ status }) => status !== 200).map(({ errors }) => errors[0]));
   assert.deepEqual([...others], INVALID[1]);
 });
 
@@ -88,9 +88,9 @@ test("a lookup needs no token and takes nothing; a rewrap keeps path and time an
 test("data of the caller's own are wrapped only when the request says for how long", async () => {
   const core = await wrappingCore();
   const own = { method: "POST", path: "sys/wrapping/wrap", body: { a: [1, { b: "c" }] } } as const;
-  const refused = await core.post(own.path, own.body);
+  const rejected = await core.post(own.path, own.body);
   assert.deepEqual(
-    [refused.status, refused.errors],
+    [rejected.status, rejected.errors],
     [400, ["endpoint requires response wrapping to be used"]],
   );
   const headers = { "x-vault-wrap-format": "jwt" };
@@ -103,14 +103,14 @@ test("refusals, empty answers and help are not wrapped", async () => {
   const core = await wrappingCore();
   const ask = (method: "GET" | "POST" | "DELETE" | "LIST", path: string, body = {}) =>
     core.request({ method, path, body, wrapTtlSeconds: 60 });
-  const answers = [
+  const responses = [
     await ask("GET", "kv/none"),
     await ask("DELETE", "kv/none"),
     await ask("LIST", "kv/none"),
     await ask("POST", "sys/wrapping/unwrap", { token: "hvs.none" }),
   ];
   assert.deepEqual(
-    answers.map(({ status, body }) => [status, body?.wrap_info]),
+    responses.map(({ status, body }) => [status, body?.wrap_info]),
     [
       [404, undefined],
       [204, undefined],
@@ -165,7 +165,7 @@ test("a wrapped answer outlives a restart", async () => {
     assert.ok(entry);
     return await wrapping.unwrap(transaction, entry);
   });
-  assert.equal(opened.result.reply.status, 200);
+  assert.equal(opened.result.response.status, 200);
 });
 
 test("the audit log has the token's path and accessor but no content, even on a device that hashes nothing", async () => {

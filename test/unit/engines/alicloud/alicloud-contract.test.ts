@@ -12,7 +12,7 @@ runEngineContract({
   name: "alicloud",
   engine: alicloudEngine,
   mount: { path: "alicloud/", type: "alicloud" },
-  outside: aliCloudEverywhere,
+  egress: aliCloudEverywhere,
   samples: { ...config, ...role, ...robot, name: "main" },
   async prepare(core) {
     await core.post("alicloud/config", config);

@@ -26,10 +26,10 @@ async function core(): Promise<TestCore> {
   const made = await aCore({
     engines: [system, alicloudEngine],
     mounts: [{ path: "sys/", type: "system" }, mount],
-    outside: () => connectOnlyTo([ram.origin]),
+    egress: () => connectOnlyTo([ram.origin]),
   });
-  const { tokens, outside } = made.thread;
-  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  const { tokens, effectServices } = made.thread;
+  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
   // A turn is a millisecond of the core's clock, and the fake needs real ones.
   made.node.turns.onTurn(() => setTimeout(1));
   made.clock.advanceMs(Date.now() - made.clock.wallMs());

@@ -15,7 +15,7 @@ runEngineContract({
   name: "aws",
   engine: awsEngine,
   mount: { path: "aws/", type: "aws" },
-  outside: awsEverywhere,
+  egress: awsEverywhere,
   samples: { ...root, ...role, ...robot, name: "main", lease: "30m", lease_max: "1h" },
   async prepare(core) {
     await core.post("aws/config/root", root);

@@ -19,7 +19,7 @@ async function started(cloud: FailingAws, lease = "10m"): Promise<TestCore> {
       { path: "aws/", type: "aws" },
       { path: "kv/", type: "kv" },
     ],
-    outside: () => cloud.outside(),
+    egress: () => cloud.egress(),
   });
   core.node.turns.onTurn(() => setTimeout(1));
   await core.post("aws/config/root", { access_key: "AKIDROOT", secret_key: "secret" });
@@ -53,9 +53,9 @@ test("after an hour without AWS all accounts end and all keys are new, and other
   const before = await keysOf();
 
   cloud.state = "unreachable";
-  const refused = await whileTimePasses(core, () => core.get("aws/creds/web"));
-  assert.equal(refused.status, 502);
-  assert.match(refused.errors[0] ?? "", /AWS cannot be reached/);
+  const rejected = await whileTimePasses(core, () => core.get("aws/creds/web"));
+  assert.equal(rejected.status, 502);
+  assert.match(rejected.errors[0] ?? "", /AWS cannot be reached/);
   for (let minute = 0; minute < 60; minute += 10) {
     core.clock.advanceSeconds(10 * MINUTE);
     await setTimeout(20);

@@ -11,7 +11,7 @@ test("an endpoint without a scheme is asked by https, and shown as it was writte
   const core = await aCore({
     engines: [awsEngine],
     mounts: [{ path: "aws/", type: "aws" }],
-    outside: () => ({
+    egress: () => ({
       ...aws,
       exchange(request) {
         asked.push(request.url);
@@ -33,7 +33,7 @@ test("a secret key that was corrected signs the next request", async () => {
   const core = await aCore({
     engines: [awsEngine],
     mounts: [{ path: "aws/", type: "aws" }],
-    outside: () => ({
+    egress: () => ({
       ...aws,
       exchange(request) {
         const [, value = ""] =
@@ -56,7 +56,7 @@ test("an access key that is given up makes room for the server's own credentials
   const core = await aCore({
     engines: [awsEngine],
     mounts: [{ path: "aws/", type: "aws" }],
-    outside: () => awsEverywhere(),
+    egress: () => awsEverywhere(),
     ownIdentity: { awsKeys: async () => ({ value, endsAtMs: undefined }) },
   });
   await core.post("aws/config/root", { access_key: "AKID", secret_key: "secret", region: "eu-west-1" });
@@ -74,7 +74,7 @@ test("a tag without a value is sent as one", async () => {
   const core = await aCore({
     engines: [awsEngine],
     mounts: [{ path: "aws/", type: "aws" }],
-    outside: () => ({
+    egress: () => ({
       ...aws,
       exchange(request) {
         forms.push(new URLSearchParams(utf8Text(request.body ?? utf8(""))));

@@ -18,7 +18,7 @@ runEngineContract({
   name: "azure",
   engine: azureEngine,
   mount: { path: "azure/", type: "azure" },
-  outside: () => standIn(ORIGINS, tenant.address),
+  egress: () => standIn(ORIGINS, tenant.address),
   samples: { ...config, ...role, name: "main", role: "main" },
   async prepare(core) {
     await core.post("azure/config", config);

@@ -27,12 +27,12 @@ async function configured(
       { path: "sys/", type: "system" },
       { path: "azure/", type: "azure" },
     ],
-    outside: () => standIn(ORIGINS, tenant.address),
+    egress: () => standIn(ORIGINS, tenant.address),
     ownIdentity: { azureToken: async () => ({ value: "token-of-the-application", endsAtMs: undefined }) },
     identityToken: async ({ audience, ttlSeconds }) => ({ token: `a token for ${audience}`, ttlSeconds }),
   });
-  const { tokens, outside } = core.thread;
-  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  const { tokens, effectServices } = core.thread;
+  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
   // A turn is a millisecond of the core's clock, and the tenant needs real ones.
   core.node.turns.onTurn(() => setTimeout(1));
   core.clock.advanceMs(Date.now() - core.clock.wallMs());
@@ -205,14 +205,14 @@ test("what is revoked before all of Azure knows it ends when it does", async () 
 
 test("what Azure does not know is refused when a role is written", async () => {
   const { core } = await configured();
-  const refusals: Record<string, Record<string, unknown>> = {
+  const rejections: Record<string, Record<string, unknown>> = {
     "no role found": { azure_roles: [{ role_name: "None", scope: "/subscriptions/sub" }] },
     "needs a scope": { azure_roles: [{ role_name: "Reader" }] },
     "returned 404": { azure_groups: [{ group_name: "none" }] },
     "must be provided": {},
     "application: ": { application_object_id: "none" },
   };
-  for (const [reason, role] of Object.entries(refusals)) {
+  for (const [reason, role] of Object.entries(rejections)) {
     const { status, errors } = await core.post("azure/roles/wrong", role);
     assert.equal(status, 400, reason);
     assert.ok(errors[0]?.includes(reason), errors.join());

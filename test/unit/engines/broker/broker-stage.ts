@@ -5,8 +5,8 @@ import { brokerEngine } from "#engines/broker/broker-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { AccountServer } from "#test/effects/account-server.ts";
 import { accountsEngine } from "#test/effects/accounts-engine.ts";
 import { leasingCore } from "#test/effects/leasing-core.ts";
@@ -46,7 +46,7 @@ export interface Stage {
   token(policy: string, more?: object): Promise<string>;
   /** The token of a person. */
   logIn(name: string, policy: string): Promise<string>;
-  fetch(more?: Partial<Asked>): Promise<TestAnswer>;
+  fetch(more?: Partial<Asked>): Promise<TestResponse>;
 }
 
 export interface Asked {
@@ -107,8 +107,8 @@ export async function aBroker(options: Pick<CoreOptions, "audit" | "namespaces">
   };
 }
 
-export async function done(answering: Promise<TestAnswer>): Promise<TestAnswer> {
-  const answer = await answering;
-  assert.ok(answer.status < 300, `${answer.status} ${answer.errors}`);
-  return answer;
+export async function done(responding: Promise<TestResponse>): Promise<TestResponse> {
+  const response = await responding;
+  assert.ok(response.status < 300, `${response.status} ${response.errors}`);
+  return response;
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import type { AuditSubject } from "#core/model/audit-log.ts";
-import { decodeEvents } from "#core/state/event-note.ts";
+import { decodeEvents } from "#core/state/event-record.ts";
 import { aBroker, done, KEY } from "./broker-stage.ts";
 
 test("a session tells who a program is and what it may use, with nothing of the source", async () => {

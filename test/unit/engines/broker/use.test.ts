@@ -130,13 +130,13 @@ test("bounds of the program's token hold for what the proxy does with it", async
   assert.equal((await fetch({ token: bound })).status, 403);
   assert.equal((await done(fetch({ token: bound, address: "10.1.2.3" }))).data.credential, KEY);
   const counted = await token("program", { num_uses: 2 });
-  const answers = [
+  const responses = [
     await fetch({ token: counted }),
     await fetch({ token: counted }),
     await fetch({ token: counted }),
   ];
   assert.deepEqual(
-    answers.map(({ status, data }) => [status, data?.ttl]),
+    responses.map(({ status, data }) => [status, data?.ttl]),
     [
       [200, 0],
       [200, 0],

@@ -101,9 +101,9 @@ test("a key reads no other application, and secrets only with a policy for them"
   const core = await aShopWithKey();
   await core.post("secret/data/shop/db", { data: { password: "first" } });
   await release(core, PLACE, { password: "${secret:secret/shop/db#password}" });
-  const refused = await ask(core, `configs/${PLACE}`);
-  assert.equal(refused.status, 401);
-  assert.match(refused.body.message, /^\$\{secret:secret\/shop\/db#password\}: permission denied on/);
+  const rejected = await ask(core, `configs/${PLACE}`);
+  assert.equal(rejected.status, 401);
+  assert.match(rejected.body.message, /^\$\{secret:secret\/shop\/db#password\}: permission denied on/);
   await succeed(core, "access-keys/shop/web", { policies: ["shop-settings", "shop-secrets"] });
   const { body } = await ask(core, `configs/${PLACE}`);
   assert.deepEqual(body.configurations, { password: "first" });

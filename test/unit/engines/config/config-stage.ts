@@ -30,9 +30,9 @@ export function asHcl(policies: Readonly<Record<string, Rules>>): Record<string,
 
 /** A write below the mount that must not fail. */
 export async function succeed(core: TestCore, path: string, body: Readonly<Record<string, unknown>>) {
-  const answer = await core.post(`config/${path}`, body);
-  if (answer.status >= 300) throw new Error(`${path}: ${answer.status} ${answer.errors}`);
-  return answer.data;
+  const response = await core.post(`config/${path}`, body);
+  if (response.status >= 300) throw new Error(`${path}: ${response.status} ${response.errors}`);
+  return response.data;
 }
 
 /** Edits and releases at once. @param place such as `shop/default/application` */

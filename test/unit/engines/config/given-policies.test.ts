@@ -18,9 +18,9 @@ for (const [path, field] of GIVING) {
     const core = await aShop({ policies: POLICIES });
     const give = async (policies: string, ...own: string[]) =>
       await core.post(path, { [field]: policies }, await tokenFor(core, ...own));
-    const refused = await give("writer,Bankers", "writer");
-    assert.equal(refused.status, 403);
-    assert.match(refused.errors.join(), /only policies that you hold, not "bankers"$/);
+    const rejected = await give("writer,Bankers", "writer");
+    assert.equal(rejected.status, 403);
+    assert.match(rejected.errors.join(), /only policies that you hold, not "bankers"$/);
     assert.deepEqual((await core.get(path)).data?.[field] ?? [], []);
     for (const own of [["writer", "bankers"], ["chief"]])
       assert.ok((await give("bankers", ...own)).status < 300, own.join());

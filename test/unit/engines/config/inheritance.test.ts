@@ -57,10 +57,10 @@ test("a parent that gets a parent itself leaves no heir beyond the eighth level"
     await succeed(core, `namespaces/shop/${name}`, { inherits });
   for (const [name, inherits] of ["1", "2", "3", "4"].map((name, at, all) => [name, all[at - 1] ?? ""]))
     await succeed(core, `namespaces/shop/${name}`, { inherits });
-  const refusal = ["inherits: at most 8 levels, with the namespaces that inherit this one"];
-  assert.deepEqual((await core.post("config/namespaces/shop/1", { inherits: "e" })).errors, refusal);
+  const rejection = ["inherits: at most 8 levels, with the namespaces that inherit this one"];
+  assert.deepEqual((await core.post("config/namespaces/shop/1", { inherits: "e" })).errors, rejection);
   await succeed(core, "namespaces/shop/1", { inherits: "d" });
-  assert.deepEqual((await core.post("config/namespaces/shop/5", { inherits: "4" })).errors, refusal);
+  assert.deepEqual((await core.post("config/namespaces/shop/5", { inherits: "4" })).errors, rejection);
 });
 
 test("a namespace that others inherit is neither deleted nor closed", async () => {
@@ -68,11 +68,11 @@ test("a namespace that others inherit is neither deleted nor closed", async () =
   await succeed(core, "apps/platform", {});
   await succeed(core, "namespaces/platform/company", { public: true });
   await succeed(core, "namespaces/shop/company", {});
-  const refusal = ["shop/company inherits this namespace: change that first"];
-  assert.deepEqual((await core.delete("config/namespaces/platform/company")).errors, refusal);
+  const rejection = ["shop/company inherits this namespace: change that first"];
+  assert.deepEqual((await core.delete("config/namespaces/platform/company")).errors, rejection);
   assert.deepEqual(
     (await core.post("config/namespaces/platform/company", { public: false })).errors,
-    refusal,
+    rejection,
   );
   await succeed(core, "namespaces/shop/company", { inherits: "" });
   assert.equal((await core.delete("config/namespaces/platform/company")).status, 204);

@@ -11,8 +11,8 @@ async function aScript() {
   const core = await aShop();
   return async (method: TestRequest["method"], path: string, body = {}, query = "") => {
     const target = `/openapi/v1/${path}${query}`;
-    const answer = await core.request({ method, path: `config/apollo/openapi/v1/${path}`, target, body });
-    return { ...answer, core };
+    const response = await core.request({ method, path: `config/apollo/openapi/v1/${path}`, target, body });
+    return { ...response, core };
   };
 }
 

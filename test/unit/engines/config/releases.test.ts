@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AnyJson } from "#test/core-harness/test-answer.ts";
+import type { AnyJson } from "#test/core-harness/test-response.ts";
 import { aShop, read, release, succeed } from "./config-stage.ts";
 
 const PLACE = "shop/default/application";

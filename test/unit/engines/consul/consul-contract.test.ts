@@ -10,7 +10,7 @@ runEngineContract({
   name: "consul",
   engine: consulEngine,
   mount: { path: "consul/", type: "consul" },
-  outside: () => apiEverywhere(({ method }) => (method === "GET" ? undefined : { SecretID: "made-token" })),
+  egress: () => apiEverywhere(({ method }) => (method === "GET" ? undefined : { SecretID: "made-token" })),
   samples: { ...access, ...role, name: "main", ttl: "1h" },
   async prepare(core) {
     await core.post("consul/config/access", access);

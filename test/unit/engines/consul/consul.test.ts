@@ -70,7 +70,7 @@ test("rights that Consul does not know are named, and leave no token behind", as
 test("a token whose creation got no answer is deleted", async () => {
   const core = await configured();
   await core.post("consul/roles/web", { consul_policies: "reader" });
-  server.losesAnswer = true;
+  server.losesResponse = true;
   assert.equal((await core.get("consul/creds/web")).status, 409);
   await asTimePasses(core, 10, () => server.tokens.size === 0);
   await stopped(core);

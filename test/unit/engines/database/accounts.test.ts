@@ -5,7 +5,7 @@ import type { Duplex } from "node:stream";
 import { after, before, describe, test } from "node:test";
 import { postgresqlPlugin } from "#engines/database/plugins/postgresql/postgresql-plugin.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
-import type { SocketPlace } from "#sdk/logical/outside.ts";
+import type { SocketPlace } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { databaseCore } from "#test/databases/database-core.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
@@ -274,14 +274,14 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
     const absent = await freePort();
     const connection_url = `postgresql://{{username}}:{{password}}@127.0.0.1:${absent},127.0.0.1:${server.port}/postgres`;
     const settings = postgresqlPlugin.settingsOf({ connection_url, username: "postgres" });
-    const outside = connectOnlyTo([`tcp://127.0.0.1:${absent}`, server.origin]);
+    const egress = connectOnlyTo([`tcp://127.0.0.1:${absent}`, server.origin]);
     const asked: unknown[] = [];
     const line = {
       open(place: SocketPlace) {
         asked.push("port" in place && place.port);
-        return outside.openSocket(place) as Duplex;
+        return egress.openSocket(place) as Duplex;
       },
-      web: outside,
+      web: egress,
       signal: new AbortController().signal,
       clock: { wallMs: Date.now, pause: async () => {} },
       fault: undefined,
@@ -289,7 +289,7 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
     };
     await postgresqlPlugin.connect(settings, "root-pw", line);
     await postgresqlPlugin.connect(settings, "root-pw", line);
-    outside.close();
+    egress.close();
     assert.deepEqual(asked, [absent, server.port, server.port]);
   });
 
@@ -317,35 +317,35 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
 
   test("CL-0.10.0: wrong settings are refused in a sentence that names the field and holds no password", async () => {
     const core = await withDatabase();
-    const refusal = async (changes: object) => {
+    const rejection = async (changes: object) => {
       const { status, errors } = await core.post("database/config/other", { ...server.config, ...changes });
       assert.equal(status, 400);
       assert.doesNotMatch(errors.join(), /CANARY/);
       return errors[0] ?? "";
     };
     assert.match(
-      await refusal({ password: "CANARY" }),
+      await rejection({ password: "CANARY" }),
       /^error creating database object: error verifying connection: username, password: the server rejected the login: password authentication failed for user "postgres"/,
     );
     assert.match(
-      await refusal({ connection_url: "postgres://u:CANARY@x:%zz/" }),
+      await rejection({ connection_url: "postgres://u:CANARY@x:%zz/" }),
       /^connection_url: expected postgresql:/,
     );
-    assert.equal(await refusal({ tls_ca: "CANARY" }), "tls_ca: expected certificates as PEM");
+    assert.equal(await rejection({ tls_ca: "CANARY" }), "tls_ca: expected certificates as PEM");
     assert.match(
-      await refusal({ tls_certificate: server.caPem }),
+      await rejection({ tls_certificate: server.caPem }),
       /^tls_certificate, private_key: expected a certificate and its key as PEM: key unreadable$/,
     );
     assert.match(
-      await refusal({ plugin_name: "oracle-database-plugin" }),
+      await rejection({ plugin_name: "oracle-database-plugin" }),
       /"oracle-database-plugin" is not built in: register it/,
     );
     assert.match(
-      await refusal({ username_template: "{{.Nothing}}" }),
+      await rejection({ username_template: "{{.Nothing}}" }),
       /^invalid username template: .*Nothing/,
     );
     assert.match(
-      await refusal({ max_connection_lifetime: "soon" }),
+      await rejection({ max_connection_lifetime: "soon" }),
       /^max_connection_lifetime must be a duration/,
     );
     const { body } = await core.post("database/roles/reader", {

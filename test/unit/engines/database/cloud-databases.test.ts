@@ -4,25 +4,25 @@ import { createHash, createPublicKey, generateKeyPairSync, verify } from "node:c
 import { test } from "node:test";
 import { pluginOf } from "#engines/database/plugins/all.ts";
 import type { ConnectionDetails, Line, Session } from "#engines/database/plugins/plugin.ts";
-import type { RefusedAct } from "#sdk/logical/effects/act.ts";
-import type { OutsideExchangeAnswer, OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import { databaseCore } from "#test/databases/database-core.ts";
 
-type Answer = [status: number, body: unknown, headers?: Record<string, string>];
-type Asked = OutsideExchangeRequest & { text: string; path: string };
+type FakeResponse = [status: number, body: unknown, headers?: Record<string, string>];
+type Asked = EgressExchangeRequest & { text: string; path: string };
 
 /** A session with a service that is a function. */
 function open(
   name: string,
   details: ConnectionDetails,
-  answer: (request: Asked) => Answer,
+  respond: (request: Asked) => FakeResponse,
   password = "",
 ): Promise<Session> {
   const plugin = pluginOf(`${name}-database-plugin`);
-  const exchange = async (request: OutsideExchangeRequest): Promise<OutsideExchangeAnswer> => {
+  const exchange = async (request: EgressExchangeRequest): Promise<EgressExchangeResponse> => {
     const { pathname, search } = new URL(request.url);
     const text = Buffer.from(request.body ?? []).toString();
-    const [status, body, headers = {}] = answer({ ...request, text, path: pathname + search });
+    const [status, body, headers = {}] = respond({ ...request, text, path: pathname + search });
     const bytes = Buffer.from(typeof body === "string" ? body : JSON.stringify(body));
     return { status, headers, bytes };
   };
@@ -49,7 +49,7 @@ const md5 = (...parts: string[]) => createHash("md5").update(parts.join(":")).di
 test("MongoDB Atlas: users of a project, with a login by digest for each request", async () => {
   const users = new Map<string, Record<string, unknown>>();
   const project = "5f2c1a0b9d3e4f5a6b7c8d9e";
-  const atlas = ({ method, path, text, headers = {} }: Asked): Answer => {
+  const atlas = ({ method, path, text, headers = {} }: Asked): FakeResponse => {
     const login = Object.fromEntries(
       Array.from(`${headers.Authorization}`.matchAll(/(\w+)="?([^",]*)"?/g), ([, word, value]) => [
         word,
@@ -87,7 +87,7 @@ test("MongoDB Atlas: users of a project, with a login by digest for each request
     databaseName: "admin",
     roles: [{ databaseName: "app", roleName: "readWrite" }],
   });
-  await assert.rejects(session.create(account("ann", statement), 9000), { refusal: "taken" });
+  await assert.rejects(session.create(account("ann", statement), 9000), { rejection: "taken" });
   await session.setCredential({ username: "ann", credential: { password: "later" }, statements: [] }, 9000);
   assert.equal(users.get("ann")?.password, "later");
   for (let times = 0; times < 2; times++) await session.drop("ann", [], 9000);
@@ -101,7 +101,7 @@ test("Snowflake: statements in the name of a user, who signs with his key", asyn
   const spki = publicKey.export({ type: "spki", format: "der" });
   const print = `SHA256:${createHash("sha256").update(spki).digest("base64")}`;
   const statements: string[] = [];
-  const snowflake = ({ path, text, headers = {} }: Asked): Answer => {
+  const snowflake = ({ path, text, headers = {} }: Asked): FakeResponse => {
     assert.equal(path, "/api/v2/statements");
     assert.equal(headers["X-Snowflake-Authorization-Token-Type"], "KEYPAIR_JWT");
     const [head = "", claims = "", signature = ""] = `${headers.Authorization}`
@@ -145,8 +145,8 @@ test("Snowflake: statements in the name of a user, who signs with his key", asyn
     "DROP USER IF EXISTS v_ann",
   ]);
   const cutShort = account("v_bob", "CREATE USER {{name}}; GRUNT '{{password}}'");
-  await assert.rejects(session.create(cutShort, 9000), (error: RefusedAct) => {
-    assert.equal(error.refusal, "half done");
+  await assert.rejects(session.create(cutShort, 9000), (error: RejectedCallError) => {
+    assert.equal(error.rejection, "half done");
     assert.match(
       error.message,
       /^creation_statements: Snowflake at .* returned 422: SQL compilation error: \[password\]$/,
@@ -160,7 +160,7 @@ test("ElastiCache: passwords of users that exist already, and no others", async 
   const asked: Record<string, string>[] = [];
   const xml = (status: string) =>
     `<DescribeUsersResponse><Users><member><Status>${status}</Status></member></Users></DescribeUsersResponse>`;
-  const aws = ({ url, text, headers = {} }: Asked): Answer => {
+  const aws = ({ url, text, headers = {} }: Asked): FakeResponse => {
     assert.equal(url, "https://elasticache.eu-west-1.amazonaws.com/");
     const names = Object.fromEntries(
       Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]),
@@ -190,17 +190,17 @@ test("ElastiCache: passwords of users that exist already, and no others", async 
     UserId: "app",
     "Passwords.member.1": "a-new-password-1",
   });
-  await assert.rejects(change("nobody"), /^RefusedAct: username: the user nobody does not exist$/);
+  await assert.rejects(change("nobody"), /^RejectedCallError: username: the user nobody does not exist$/);
   await assert.rejects(change("slow"), /AWS is still changing slow \(status modifying\): try again later$/);
   await assert.rejects(
     session.create(account("ann", "{}"), 9000),
-    /^RefusedAct: user creation not supported/,
+    /^RejectedCallError: user creation not supported/,
   );
 });
 
 test("Couchbase: users of the cluster, whose roles stay when their passwords change", async () => {
   const users = new Map<string, Record<string, string>>();
-  const couchbase = ({ url, method, path, text, headers = {} }: Asked): Answer => {
+  const couchbase = ({ url, method, path, text, headers = {} }: Asked): FakeResponse => {
     if (url.startsWith("http://away:")) return [503, "still warming up"];
     if (headers.Authorization !== `Basic ${Buffer.from("Administrator:pw").toString("base64")}`)
       return [401, ""];
@@ -222,7 +222,7 @@ test("Couchbase: users of the cluster, whose roles stay when their passwords cha
   const statement = '{"roles": [{"role": "data_reader", "bucket_name": "app"}], "groups": ["staff"]}';
   await session.create(account("ANN", statement), 9000);
   assert.deepEqual(users.get("ANN"), { password: "new-pw", roles: "data_reader[app]", groups: "staff" });
-  await assert.rejects(session.create(account("ANN", statement), 9000), { refusal: "taken" });
+  await assert.rejects(session.create(account("ANN", statement), 9000), { rejection: "taken" });
   await session.setCredential({ username: "ANN", credential: { password: "later" }, statements: [] }, 9000);
   const kept = { password: "later", name: "", roles: "data_reader[app]", groups: "staff" };
   assert.deepEqual(users.get("ANN"), kept);

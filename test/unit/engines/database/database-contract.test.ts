@@ -26,7 +26,7 @@ for (const [path, role] of Object.entries(roles)) {
     name: `database with ${path}`,
     engine: { ...databaseEngine, open },
     mount: { path: "database/", type: "database" },
-    outside: () => redisEverywhere(new Set(["admin", "robot"])),
+    egress: () => redisEverywhere(new Set(["admin", "robot"])),
     samples: { ...connection, ...role, name: "main", plugin: "redis-database-plugin" },
     async prepare(core) {
       await core.post("database/config/main", connection);

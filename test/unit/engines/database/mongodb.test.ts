@@ -80,23 +80,26 @@ runDatabaseContract("MongoDB", MONGODB, (started) => {
 
   test("wrong settings and statements are refused in a sentence that says what is expected", async () => {
     const core = await withDatabase();
-    const refusal = async (changes: object) => {
+    const rejection = async (changes: object) => {
       const { status, errors } = await core.post("database/config/other", { ...server().config, ...changes });
       assert.equal(status, 400);
       return errors[0] ?? "";
     };
     const url = server().config.connection_url;
-    assert.match(await refusal({ connection_url: "" }), /^connection_url cannot be empty$/);
-    assert.match(await refusal({ connection_url: "localhost:27017" }), /^connection_url: expected mongodb:/);
+    assert.match(await rejection({ connection_url: "" }), /^connection_url cannot be empty$/);
     assert.match(
-      await refusal({ connection_url: `${url}?tlsCAFile=/etc/ca.pem` }),
+      await rejection({ connection_url: "localhost:27017" }),
+      /^connection_url: expected mongodb:/,
+    );
+    assert.match(
+      await rejection({ connection_url: `${url}?tlsCAFile=/etc/ca.pem` }),
       /^connection_url: tlsCAFile is not supported: pass the certificates as tls_ca$/,
     );
     assert.match(
-      await refusal({ connection_url: `${url}?retries=3` }),
+      await rejection({ connection_url: `${url}?retries=3` }),
       /connection_url: connection string contains unsupported options/,
     );
-    assert.match(await refusal({ write_concern: "majority" }), /^write_concern: expected JSON such as/);
+    assert.match(await rejection({ write_concern: "majority" }), /^write_concern: expected JSON such as/);
     for (const [statement, reason] of Object.entries({
       "CREATE USER": "creation_statements: expected a JSON object",
       '{"db": "app"}': "roles array is required in creation statement",

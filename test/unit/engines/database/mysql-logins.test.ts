@@ -17,7 +17,7 @@ async function logIn(origin: string, details: ConnectionDetails, password: strin
   const settings = plugin.settingsOf(details);
   const pool = new SessionPool({
     clock: { wallMs: Date.now, pause: async () => {} },
-    outside: connectOnlyTo([origin]),
+    egress: connectOnlyTo([origin]),
     connect: (line) => plugin.connect(settings, password, line),
     maxIdle: 0,
     maxLifetimeMs: 0,
@@ -29,7 +29,7 @@ test("a server behind a Unix socket gets the password itself when it has none in
   using server = await MysqlBySocket.start("pw-ann");
   const details = { username: "ann", connection_url: `{{username}}:{{password}}@unix(${server.path})/` };
   await logIn(server.path, details, "pw-ann");
-  await assert.rejects(logIn(server.path, details, "pw-eve"), { name: "LoginRefused" });
+  await assert.rejects(logIn(server.path, details, "pw-eve"), { name: "LoginRejected" });
 });
 
 test("a password goes to a server in clear only where the connection allows it", async () => {
@@ -39,7 +39,7 @@ test("a password goes to a server in clear only where the connection allows it",
     connection_url: `{{username}}:{{password}}@unix(${server.path})/${query}`,
   });
   await assert.rejects(logIn(server.path, at(""), "pw-ann"), {
-    name: "LoginRefused",
+    name: "LoginRejected",
     message: /^connection_url: .* add allowCleartextPasswords=true/,
   });
   await logIn(server.path, at("?allowCleartextPasswords=true"), "pw-ann");
@@ -92,7 +92,7 @@ describe("MariaDB", { skip: mariadbMissing() }, () => {
       );
       await logIn(server.origin, at("", { username: "eda" }), password);
       await assert.rejects(logIn(server.origin, at("", { username: "eda" }), `${password}!`), {
-        name: "LoginRefused",
+        name: "LoginRejected",
       });
     }
   });
@@ -101,7 +101,7 @@ describe("MariaDB", { skip: mariadbMissing() }, () => {
     await server.query("INSTALL SONAME 'auth_pam'");
     await server.query("CREATE USER pam@'%' IDENTIFIED VIA pam");
     await assert.rejects(logIn(server.origin, at("", { username: "pam" }), "pw"), {
-      name: "LoginRefused",
+      name: "LoginRejected",
       message: /^username: the account logs in with dialog, which Coffer does not support/,
     });
   });

@@ -36,12 +36,12 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     assert.equal((await core.post("database/config/pg", { ...login2, rotation_period: "1h" })).status, 204);
     core.startLeaderTasks();
     core.clock.advanceSeconds(3700);
-    const isRefused = () =>
+    const isRejected = () =>
       server.query("SELECT 1", login2).then(
         () => undefined,
         () => true,
       );
-    await core.node.turns.during(until("the password has changed automatically", isRefused));
+    await core.node.turns.during(until("the password has changed automatically", isRejected));
     await stopped(core);
     assert.deepEqual((await core.post("database/reload/postgresql-database-plugin")).data, {
       connections: ["pg"],
@@ -74,14 +74,14 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     const config = { ...address, allowed_roles: "*", self_managed: true };
     assert.equal((await core.post("database/config/own", config)).status, 204);
     const role = { db_name: "own", username: "hermit", rotation_period: "1h" };
-    const refused = async (changes: object) => {
+    const rejected = async (changes: object) => {
       const { errors } = await core.post("database/static-roles/hermit", { ...role, ...changes });
       assert.equal((await core.get("database/static-roles/hermit")).status, 404);
       return errors[0] ?? "";
     };
-    assert.equal(await refused({}), "password: the current password of the account is missing");
+    assert.equal(await rejected({}), "password: the current password of the account is missing");
     assert.match(
-      await refused({ password: "guessed" }),
+      await rejected({ password: "guessed" }),
       /^username, password: the server rejected the login/,
     );
     const made = await core.post("database/static-roles/hermit", { ...role, self_managed_password: "known" });
@@ -205,16 +205,16 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     await server.query("CREATE ROLE chief LOGIN PASSWORD 'of prod'");
     const role = { db_name: "pg", username: "chief", rotation_period: "1h", skip_import_rotation: true };
     assert.equal((await core.post("database/static-roles/dev-x", role)).status, 204);
-    const refusal = ['"dev-x" is not an allowed role'];
-    assert.deepEqual((await core.post("database/static-roles/dev-x", { db_name: "prod" })).errors, refusal);
+    const rejection = ['"dev-x" is not an allowed role'];
+    assert.deepEqual((await core.post("database/static-roles/dev-x", { db_name: "prod" })).errors, rejection);
     assert.equal((await core.get("database/static-roles/dev-x")).data.db_name, "pg");
     await core.post("database/config/pg", { allowed_roles: "other" });
-    assert.deepEqual((await core.post("database/rotate-role/dev-x")).errors, refusal);
+    assert.deepEqual((await core.post("database/rotate-role/dev-x")).errors, rejection);
     core.startLeaderTasks();
     core.clock.advanceSeconds(3700);
-    const isRefused = () =>
+    const isRejected = () =>
       core.logger.messages("warn").some((one) => one.startsWith("could not change a password")) || undefined;
-    await core.node.turns.during(until("the change that was due is refused", isRefused));
+    await core.node.turns.during(until("the change that was due is refused", isRejected));
     await server.query("SELECT 1", { username: "chief", password: "of prod" });
     await stopped(core);
     await server.query("DROP ROLE chief");
@@ -250,8 +250,8 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     const moved = await core.post("database/static-roles/recluse", { db_name: "self" });
     assert.deepEqual(moved.errors, ["password: the current password of the account is missing"]);
     assert.equal((await core.post("database/config/pg", self)).status, 204);
-    const refused = await core.post("database/rotate-role/recluse");
-    assert.match(refused.errors[0] ?? "", /^password is missing: a new server address was added/);
+    const rejected = await core.post("database/rotate-role/recluse");
+    assert.match(rejected.errors[0] ?? "", /^password is missing: a new server address was added/);
     assert.equal((await core.post("database/static-roles/recluse", { password })).status, 204);
     assert.equal((await core.post("database/rotate-role/recluse")).status, 204);
     await server.query("DROP ROLE recluse");

@@ -18,7 +18,7 @@ async function logIn(port: number, words: string, more: Record<string, string> =
   const settings = plugin.settingsOf({ username: "ann", connection_url, ...more });
   const pool = new SessionPool({
     clock: { wallMs: Date.now, pause: async () => {} },
-    outside: connectOnlyTo([`tcp://127.0.0.1:${port}`]),
+    egress: connectOnlyTo([`tcp://127.0.0.1:${port}`]),
     connect: (line) => plugin.connect(settings, "pw-ann", line),
     maxIdle: 0,
     maxLifetimeMs: 0,
@@ -26,7 +26,7 @@ async function logIn(port: number, words: string, more: Record<string, string> =
   await pool.use({ signal: AbortSignal.timeout(TIME_MS), remainingMs: () => TIME_MS }, async () => {});
 }
 
-const refused = (reason: RegExp) => ({ name: "LoginRefused", message: reason });
+const rejected = (reason: RegExp) => ({ name: "LoginRejected", message: reason });
 
 test("a server that asks for the password in clear does not get it where require_auth forbids that", async () => {
   let received = "";
@@ -44,7 +44,7 @@ test("a server that asks for the password in clear does not get it where require
     "require_auth=!password,!none",
     "channel_binding=require",
   ]) {
-    await assert.rejects(logIn(port, `sslmode=disable&${words}`), { name: "LoginRefused" });
+    await assert.rejects(logIn(port, `sslmode=disable&${words}`), { name: "LoginRejected" });
   }
   assert.match(received, /ann/);
   assert.doesNotMatch(received, /pw-ann/);
@@ -71,11 +71,11 @@ describe("logins at PostgreSQL", { skip: postgresqlMissing() }, () => {
     await logIn(server.port, "require_auth=none,md5");
     await assert.rejects(
       logIn(server.port, "require_auth=scram-sha-256"),
-      refused(/^connection_url: the server does not request a password, which require_auth does not allow$/),
+      rejected(/^connection_url: the server does not request a password, which require_auth does not allow$/),
     );
     await assert.rejects(
       logIn(server.port, "sslmode=require&channel_binding=require"),
-      refused(/does not bind the login to its certificate/),
+      rejected(/does not bind the login to its certificate/),
     );
   });
 
@@ -83,12 +83,12 @@ describe("logins at PostgreSQL", { skip: postgresqlMissing() }, () => {
     await server.admit("hostnossl all all 127.0.0.1/32 scram-sha-256");
     await logIn(server.port, "");
     await logIn(server.port, "sslmode=prefer");
-    await assert.rejects(logIn(server.port, "sslmode=require"), refused(/no pg_hba\.conf entry/));
+    await assert.rejects(logIn(server.port, "sslmode=require"), rejected(/no pg_hba\.conf entry/));
   });
 
   test("a server that admits nobody is asked for the reason once", async () => {
     await server.admit();
-    await assert.rejects(logIn(server.port, ""), refused(/no pg_hba\.conf entry .*SSL encryption$/));
+    await assert.rejects(logIn(server.port, ""), rejected(/no pg_hba\.conf entry .*SSL encryption$/));
   });
 
   test("hostaddr is where the server is, and host whose certificate it has", async () => {

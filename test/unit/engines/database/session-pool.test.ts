@@ -5,14 +5,14 @@ import { test } from "node:test";
 import { widthOf } from "#engines/database/config/connection-record.ts";
 import type { Session } from "#engines/database/plugins/plugin.ts";
 import { SessionPool } from "#engines/database/plugins/session-pool.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 
 const time = { signal: new AbortController().signal, remainingMs: () => 30_000 };
 
 test("after a session without an answer, no other one of the same time is tried", async () => {
   const opened: Session[] = [];
   const pool = new SessionPool({
-    outside: { openSocket: () => new PassThrough(), exchange: () => assert.fail("there is no HTTP") },
+    egress: { openSocket: () => new PassThrough(), exchange: () => assert.fail("there is no HTTP") },
     clock: { pause: async () => {}, wallMs: Date.now },
     maxIdle: 4,
     maxLifetimeMs: 0,
@@ -26,7 +26,7 @@ test("after a session without an answer, no other one of the same time is tried"
   await Promise.all([1, 2, 3].map(() => pool.use(time, async () => {})));
   assert.equal(opened.length, 3);
   const lost = pool.use(time, () => Promise.reject(new Error("the machine is gone")));
-  await assert.rejects(lost, (error) => error instanceof OutsideError);
+  await assert.rejects(lost, (error) => error instanceof EgressError);
   const next = await pool.use(time, async (session) => session);
   assert.equal(opened.indexOf(next), 3);
   pool.close();

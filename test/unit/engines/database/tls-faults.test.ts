@@ -25,7 +25,7 @@ interface Fault<S> {
   readonly said: RegExp;
 }
 
-async function refusal(server: Server, changes: ConnectionDetails): Promise<Error> {
+async function rejection(server: Server, changes: ConnectionDetails): Promise<Error> {
   const { plugin_name: type, password: _known, ...details } = server.config;
   const plugin = pluginOf(String(type));
   const settings = plugin.settingsOf({ ...details, ...changes });
@@ -34,7 +34,7 @@ async function refusal(server: Server, changes: ConnectionDetails): Promise<Erro
   );
   const pool = new SessionPool({
     clock: { wallMs: Date.now, pause: async () => {} },
-    outside: connectOnlyTo(places),
+    egress: connectOnlyTo(places),
     connect: (line) => plugin.connect(settings, "root-pw", line),
     maxIdle: 1,
     maxLifetimeMs: 0,
@@ -59,7 +59,7 @@ function faultsOf<S extends Server>(
     });
     after(() => server[Symbol.asyncDispose]());
     for (const { of, details, said } of faults) {
-      test(of, async () => assert.match((await refusal(server, details(server))).message, said));
+      test(of, async () => assert.match((await rejection(server, details(server))).message, said));
     }
   });
 }

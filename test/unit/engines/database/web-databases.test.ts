@@ -54,14 +54,14 @@ runDatabaseContract(
 
     test("wrong settings are refused by name", async () => {
       const core = await databaseCore(server().origin);
-      const refusal = async (changes: object) => {
+      const rejection = async (changes: object) => {
         const { errors } = await core.post("database/config/other", { ...server().config, ...changes });
         return errors[0] ?? "";
       };
-      assert.equal(await refusal({ url: "" }), '"url" must be provided');
-      assert.match(await refusal({ ca_cert: "/etc/ca.pem" }), /^ca_cert: expected certificates as PEM/);
-      assert.match(await refusal({ ca_path: "/etc/certs" }), /^ca_path is not supported: /);
-      assert.match(await refusal({ ca_cert: "" }), /x509: certificate signed by unknown authority/);
+      assert.equal(await rejection({ url: "" }), '"url" must be provided');
+      assert.match(await rejection({ ca_cert: "/etc/ca.pem" }), /^ca_cert: expected certificates as PEM/);
+      assert.match(await rejection({ ca_path: "/etc/certs" }), /^ca_path is not supported: /);
+      assert.match(await rejection({ ca_cert: "" }), /x509: certificate signed by unknown authority/);
     });
   },
 );

@@ -21,7 +21,7 @@ runEngineContract({
   name: "gcp",
   engine: gcpEngine,
   mount: { path: "gcp/", type: "gcp" },
-  outside: () => standIn(ORIGINS, iam.address),
+  egress: () => standIn(ORIGINS, iam.address),
   samples: { ...config, ...account, name: "main", secret_type: "service_account_key" },
   async prepare(core) {
     await core.post("gcp/config", config);

@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { gcpEngine } from "#engines/gcp/gcp-engine.ts";
-import { OutsideError, type OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import { EgressError, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
 import { asTimePasses, whileTimePasses } from "#test/core-harness/as-time-passes.ts";
@@ -30,11 +30,11 @@ async function configured(options: CoreOptions = {}): Promise<TestCore> {
       { path: "sys/", type: "system" },
       { path: "gcp/", type: "gcp" },
     ],
-    outside: () => standIn(ORIGINS, iam.address),
+    egress: () => standIn(ORIGINS, iam.address),
     ...options,
   });
-  const { tokens, outside } = core.thread;
-  paths.push(...leasePaths([outside.leases, tokens.leases]));
+  const { tokens, effectServices } = core.thread;
+  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
   // A turn is a millisecond of the core's clock, and the fake needs real ones.
   core.node.turns.onTurn(() => setTimeout(1));
   core.clock.advanceMs(Date.now() - core.clock.wallMs());
@@ -126,13 +126,13 @@ test("a role set whose account was deleted by hand can be deleted too", async ()
 test("a role set whose making was broken off by an outage is made when that ends", async () => {
   const way = standIn(ORIGINS, iam.address);
   let isAway = false;
-  const exchange = async (request: OutsideExchangeRequest) => {
-    if (isAway) throw new OutsideError("unreachable", "Google Cloud cannot be reached");
-    const answer = await way.exchange(request);
-    isAway = answer.status === 200 && request.method === "POST" && request.url.endsWith("/serviceAccounts");
-    return answer;
+  const exchange = async (request: EgressExchangeRequest) => {
+    if (isAway) throw new EgressError("unreachable", "Google Cloud cannot be reached");
+    const response = await way.exchange(request);
+    isAway = response.status === 200 && request.method === "POST" && request.url.endsWith("/serviceAccounts");
+    return response;
   };
-  const core = await configured({ outside: () => ({ ...way, exchange }) });
+  const core = await configured({ egress: () => ({ ...way, exchange }) });
   core.startLeaderTasks();
   const known = iam.accounts.size;
   const roleset = { project: "web", bindings: PUBLISHER, secret_type: "service_account_key" };
@@ -154,7 +154,7 @@ test("a scope that there is none of is refused at once", async () => {
   assert.equal((await core.post("gcp/static-account/robot", account)).status, 204);
   const { errors } = await core.get("gcp/static-account/robot/token");
   assert.match(errors.join(), /invalid_scope/);
-  assert.equal(iam.refusedStatements, 1);
+  assert.equal(iam.rejectedStatements, 1);
   await core.delete("gcp/static-account/robot");
 });
 
@@ -215,7 +215,7 @@ test("identity tokens take the place of the key, and a key that of identity toke
 
 test("what cannot be is refused with its reason", async () => {
   const core = await configured();
-  const refusals: [path: string, sent: Record<string, unknown>, reason: RegExp][] = [
+  const rejections: [path: string, sent: Record<string, unknown>, reason: RegExp][] = [
     ["roleset/a", { project: "web", token_scopes: SCOPE }, /bindings are required/],
     ["roleset/a", { project: "web", bindings: PUBLISHER }, /token_scopes must be provided/],
     ["roleset/a", { bindings: PUBLISHER, token_scopes: SCOPE }, /project argument is required/],
@@ -236,7 +236,7 @@ test("what cannot be is refused with its reason", async () => {
     ],
     ["config", { credentials: '{"type":"authorized_user"}' }, /expected the key file/],
   ];
-  for (const [path, sent, reason] of refusals) {
+  for (const [path, sent, reason] of rejections) {
     const { status, errors } = await core.post(`gcp/${path}`, sent);
     assert.ok(status >= 400, path);
     assert.match(errors.join(), reason);

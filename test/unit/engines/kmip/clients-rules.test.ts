@@ -72,8 +72,8 @@ test("an answer to 1.0 has no field of a later version, and one connection may m
   const key = await aKey(client);
   await ask(client, "activate", [id(key)], 0);
   for (const version of [0, 4, 2] as const) {
-    const answer = decodeItem(await send(client, writeRequest(version, OPERATION.locate, [])));
-    const header = need(answer, "responseHeader");
+    const response = decodeItem(await send(client, writeRequest(version, OPERATION.locate, [])));
+    const header = need(response, "responseHeader");
     assert.deepEqual(find(header, "protocolVersion")?.value, versionItem(version).value);
     assert.deepEqual(
       header.items.map(({ tag }) => tag),
@@ -142,10 +142,10 @@ test("in a batch, the object of Create, Register or a Locate with one hit is tha
       versionItem(0),
       item.integer("batchCount", entries.length),
     );
-    const answer = decodeItem(
+    const response = decodeItem(
       await send(client, encodeItem(item.structure("requestMessage", header, ...entries))),
     );
-    const results = findAll(answer, "batchItem");
+    const results = findAll(response, "batchItem");
     assert.deepEqual(
       results.map((one) => numberOf(one, "resultStatus")),
       entries.map(() => 0),
@@ -265,6 +265,6 @@ test("unknown header fields are no error: every libkmip client sends some", asyn
     item.structure("requestHeader", ...(header?.items ?? []), ...more),
     entry,
   );
-  const answer = decodeItem(await send(client, encodeItem(message)));
-  assert.equal(numberOf(find(answer, "batchItem"), "resultStatus"), 0);
+  const response = decodeItem(await send(client, encodeItem(message)));
+  assert.equal(numberOf(find(response, "batchItem"), "resultStatus"), 0);
 });

@@ -43,14 +43,14 @@ for (const name of CLIENTS) {
     const client = await aClient();
     const given = new Map<string, Uint8Array>();
     for (const { title, request, response } of recorded(name)) {
-      const answer = decodeItem(await send(client, translated(request, given)));
-      const results = findAll(answer, "batchItem");
+      const received = decodeItem(await send(client, translated(request, given)));
+      const results = findAll(received, "batchItem");
       // Also what other servers have refused.
       for (const result of results)
         assert.equal(numberOf(result, "resultStatus"), 0, `${title}: ${textOf(result, "resultMessage")}`);
       assert.equal(results.length, readRequest(request).operations.length, title);
-      assert.deepEqual(versionIn(answer), versionIn(decodeItem(response)), title);
-      const values = returnedIn(answer);
+      assert.deepEqual(versionIn(received), versionIn(decodeItem(response)), title);
+      const values = returnedIn(received);
       returnedIn(decodeItem(response)).forEach((old, at) => void given.set(old.toHex(), values[at] ?? old));
       // A recording has each kind of message once, but MongoDB activates both of its keys.
       if (title.includes(" Create(") && name.startsWith("mongodb"))

@@ -47,8 +47,8 @@ async function statuses(
       item.structure("requestPayload", ...content),
     ),
   );
-  const answer = await send(client, encodeItem(item.structure("requestMessage", header, ...items)));
-  return findAll(decodeItem(answer), "batchItem").map((entry) => numberOf(entry, "resultStatus"));
+  const response = await send(client, encodeItem(item.structure("requestMessage", header, ...items)));
+  return findAll(decodeItem(response), "batchItem").map((entry) => numberOf(entry, "resultStatus"));
 }
 
 test("a batch goes on, stops or is undone when an operation fails, as its client wants it", async () => {

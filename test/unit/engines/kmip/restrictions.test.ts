@@ -123,8 +123,8 @@ const aLargeKey = (client: Client): Promise<string> =>
 test("the attributes that one message copies are limited, and a rejected message changes nothing", async () => {
   const client = await aClient();
   const key = await aLargeKey(client);
-  const refusal = /at most 20000 attributes in total/;
-  await assert.rejects(sendBatch(client, 100, OPERATION.rekey, [id(key)]), refusal);
+  const rejection = /at most 20000 attributes in total/;
+  await assert.rejects(sendBatch(client, 100, OPERATION.rekey, [id(key)]), rejection);
   assert.deepEqual(await located(client), [key]);
   // One object counts once, however often it changes.
   await sendBatch(client, 100, OPERATION.modifyAttribute, [id(key), custom("x-1", "new")]);
@@ -188,8 +188,8 @@ test("a listener with an RSA CA has an RSA certificate, for clients without ECDS
   assert.equal((await done(core.get("kmip/config"))).tls_ca_key_type, "rsa");
   const { barrier, cache, mounts } = core.thread;
   const thread = { store: core.store, barrier, cache, logTimeMs: () => core.clock.logTimeMs() };
-  const { settings } = localMountData(thread, mounts.at("root", "kmip/") ?? assert.fail("no mount"));
-  const certificates = (await wantedListeners(settings)).map(
+  const { cachedStorage } = localMountData(thread, mounts.at("root", "kmip/") ?? assert.fail("no mount"));
+  const certificates = (await wantedListeners(cachedStorage)).map(
     ({ identity }) => new X509Certificate(identity.certificate),
   );
   assert.deepEqual(

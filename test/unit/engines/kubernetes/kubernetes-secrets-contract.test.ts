@@ -15,7 +15,7 @@ runEngineContract({
   name: "kubernetes",
   engine: kubernetesSecretsEngine,
   mount: { path: "kubernetes/", type: "kubernetes" },
-  outside: () => apiEverywhere(() => ({ status })),
+  egress: () => apiEverywhere(() => ({ status })),
   samples: { ...config, ...role, name: "main", kubernetes_namespace: "apps", ttl: "1h" },
   async prepare(core) {
     await core.post("kubernetes/config", config);

@@ -1,9 +1,9 @@
 // Shared by the tests of kv.
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import { START_MS } from "#test/core-harness/test-clock.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 /** A core with kv v2 at `secret/`. */
 export function withKv(more: CoreOptions = {}): Promise<TestCore> {
@@ -28,11 +28,11 @@ export function version(number: number, more: object = {}): object {
   };
 }
 
-export function readVersion(core: TestCore, path: string, asked: number): Promise<TestAnswer> {
+export function readVersion(core: TestCore, path: string, asked: number): Promise<TestResponse> {
   return core.request({ method: "GET", path: `secret/data/${path}`, query: { version: String(asked) } });
 }
 
-export function patch(core: TestCore, path: string, body: object): Promise<TestAnswer> {
+export function patch(core: TestCore, path: string, body: object): Promise<TestResponse> {
   return core.request({ method: "PATCH", path, body: body as Record<string, unknown> });
 }
 

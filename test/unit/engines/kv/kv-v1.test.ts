@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
-import { writeAnswer } from "#http-api/write-answer.ts";
+import { writeResponse } from "#http-api/write-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
@@ -34,10 +34,10 @@ test("values come back as the bytes that went in, whatever their members are cal
   const body = Object.fromEntries(names.map((name) => [name, raw]));
   Object.defineProperty(body, "__proto__", { value: raw, enumerable: true });
   await core.post("kv/a", body as never);
-  const answer = writeAnswer(
+  const response = writeResponse(
     await core.thread.pipeline.handle(asRequest({ method: "GET", path: "kv/a" }, core.rootToken)),
   );
-  const text = new TextDecoder().decode(answer.body as Uint8Array);
+  const text = new TextDecoder().decode(response.body as Uint8Array);
   for (const name of names)
     assert.ok(text.includes(`${JSON.stringify(name)}:{ "n": 9007199254740993, "n": 1e400 }`), text);
 });

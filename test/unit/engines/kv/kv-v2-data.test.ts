@@ -2,7 +2,7 @@
 // 2.6.2.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { writeAnswer } from "#http-api/write-answer.ts";
+import { writeResponse } from "#http-api/write-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -45,13 +45,13 @@ test("a value comes back as the bytes that went in", async () => {
   const text =
     '{ "big" : 9007199254740993,"exponent":1e400,"twice":1,"twice":2,"2":0,"1":0,"\\u0041":"\\/" }';
   await core.post("secret/data/a", { data: new RawJson(utf8(text)) as never });
-  const answer = await textOfAnswer(core, "secret/data/a");
-  assert.ok(answer.includes(`"data":${text},"metadata"`), answer);
+  const response = await textOfResponse(core, "secret/data/a");
+  assert.ok(response.includes(`"data":${text},"metadata"`), response);
 });
 
-async function textOfAnswer(core: TestCore, path: string): Promise<string> {
+async function textOfResponse(core: TestCore, path: string): Promise<string> {
   const request = asRequest({ method: "GET", path }, core.rootToken);
-  const { body } = writeAnswer(await core.thread.pipeline.handle(request));
+  const { body } = writeResponse(await core.thread.pipeline.handle(request));
   return new TextDecoder().decode(body as Uint8Array);
 }
 
@@ -70,7 +70,7 @@ for (const size of [4095, 4096, 4097, 200_000]) {
   });
 }
 
-const refusedWrites: [string, object, string][] = [
+const rejectedWrites: [string, object, string][] = [
   ["no data", {}, "no data provided"],
   ["data under another name", { x: 1 }, "no data provided"],
   ["text for data", { data: "text" }, expectedObject("data")],
@@ -87,7 +87,7 @@ function expectedObject(field: string): string {
   return `Field validation failed: error converting input for field "${field}": expected an object`;
 }
 
-for (const [what, body, message] of refusedWrites) {
+for (const [what, body, message] of rejectedWrites) {
   test(`a write with ${what} is refused and writes nothing`, async () => {
     const core = await withKv();
     const { status, errors } = await core.post("secret/data/a", body as never);
@@ -133,8 +133,8 @@ for (const where of ["secret/config", "secret/metadata/a"]) {
     const core = await withKv();
     await core.post(where, { cas_required: true });
     const body = { data: { x: 1 } };
-    const refused = await core.post("secret/data/a", body);
-    assert.deepEqual(refused.errors, ["check-and-set parameter required for this call"]);
+    const rejected = await core.post("secret/data/a", body);
+    assert.deepEqual(rejected.errors, ["check-and-set parameter required for this call"]);
     assert.equal((await core.post("secret/data/a", { ...body, options: { cas: 0 } })).status, 200);
     assert.deepEqual((await patch(core, "secret/data/a", body)).errors, [
       "check-and-set parameter required for this call",

@@ -188,7 +188,7 @@ test("a duration that a client names as null stays what it is; a patch takes it 
   assert.equal(await after(), "0s");
 });
 
-const refused: [string, unknown, RegExp][] = [
+const rejected: [string, unknown, RegExp][] = [
   ["65 members", many(65), /at most 64 keys, provided 65/],
   [
     "a name of 129 bytes",
@@ -207,7 +207,7 @@ const refused: [string, unknown, RegExp][] = [
   ["text for the map", "text", /expected an object/],
   ["a list for the map", ["a=b"], /expected an object/],
 ];
-for (const [what, custom_metadata, reason] of refused) {
+for (const [what, custom_metadata, reason] of rejected) {
   test(`custom metadata with ${what} is refused`, async () => {
     const core = await withKv();
     const { status, errors } = await core.post("secret/metadata/a", { custom_metadata });
@@ -266,8 +266,8 @@ test("metadata's own check-and-set, asked for by the mount or the key", async ()
 test("a mistyped setting is named, also where there is nothing else to say", async () => {
   const core = await withKv();
   const warnings = ["Endpoint ignored these unrecognized parameters: [max_version]"];
-  const answer = await core.post("secret/metadata/a", { max_version: 2 });
-  assert.deepEqual([answer.status, answer.warnings, answer.data], [200, warnings, null]);
+  const response = await core.post("secret/metadata/a", { max_version: 2 });
+  assert.deepEqual([response.status, response.warnings, response.data], [200, warnings, null]);
   assert.match(
     `${(await core.post("secret/config", { max_version: 2 })).errors}`,
     /did you mean max_versions/,

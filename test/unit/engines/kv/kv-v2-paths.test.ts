@@ -55,10 +55,10 @@ for (const [method, verb] of verbs) {
   test(`a ${method} on a path of version 1 is told what to ask instead`, async () => {
     const core = await withKv();
     const body = method === "POST" || method === "PATCH" ? { body: { x: 1 } } : {};
-    const answer = await core.request({ method, path: "secret/a", ...body });
-    assert.equal(answer.status, 404);
-    assert.equal(answer.data, null);
-    assert.deepEqual(answer.warnings, [
+    const response = await core.request({ method, path: "secret/a", ...body });
+    assert.equal(response.status, 404);
+    assert.equal(response.data, null);
+    assert.deepEqual(response.warnings, [
       "Invalid path for a versioned K/V secrets engine. See the API docs for the appropriate API endpoints to use. " +
         `If using the Vault CLI, use 'vault kv ${verb}' for this operation.`,
     ]);

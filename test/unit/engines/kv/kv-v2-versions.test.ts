@@ -37,8 +37,8 @@ test("values of any size are kept, read, destroyed and removed alike, wherever t
     text: `${number}`.repeat(5000).slice(0, sizes[number - 1]),
   });
   const valuesOf = async (numbers: readonly number[]): Promise<unknown[]> => {
-    const answers = await Promise.all(numbers.map((number) => readVersion(core, "a", number)));
-    return answers.map(({ data }) => data.data);
+    const responses = await Promise.all(numbers.map((number) => readVersion(core, "a", number)));
+    return responses.map(({ data }) => data.data);
   };
   for (let number = 1; number <= sizes.length; number++) {
     await core.post("secret/data/a", { data: secretOf(number) });
@@ -232,19 +232,19 @@ test("64 writers of one key get contiguous versions", async () => {
     return undefined;
   });
   const startMs = core.clock.monotonicMs();
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 64 }, (_, writer) =>
       (threads[writer % 2] ?? core).post("secret/data/a", { data: { writer } }),
     ),
   );
   assert.ok(proposals <= 64 * 4, `${proposals} proposals: more than three retries for each success`);
   assert.ok(core.clock.monotonicMs() - startMs < 2000, "nobody waits longer than two seconds");
-  const numbers = answers.map(({ data }) => data.version).sort((a, b) => a - b);
+  const numbers = responses.map(({ data }) => data.version).sort((a, b) => a - b);
   assert.deepEqual(
     numbers,
     Array.from({ length: 64 }, (_, i) => i + 1),
   );
-  for (const [writer, { data }] of answers.entries()) {
+  for (const [writer, { data }] of responses.entries()) {
     assert.deepEqual((await readVersion(core, "a", data.version)).data.data, { writer });
   }
 });
@@ -252,10 +252,10 @@ test("64 writers of one key get contiguous versions", async () => {
 test("of writers that all replace the same version, one wins", async () => {
   const core = await withKv();
   const options = { cas: 0 };
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 20 }, (_, writer) => core.post("secret/data/a", { data: { writer }, options })),
   );
-  assert.equal(answers.filter(({ status }) => status === 200).length, 1);
-  assert.equal(answers.filter(({ status }) => status === 400).length, 19);
+  assert.equal(responses.filter(({ status }) => status === 200).length, 1);
+  assert.equal(responses.filter(({ status }) => status === 400).length, 19);
   assert.equal((await core.get("secret/metadata/a")).data.current_version, 1);
 });

@@ -1,7 +1,7 @@
 // ldap passes the contract tests of all engines. Answers of two cores are compared, so passwords are not random here.
 
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
-import type { Directory } from "#sdk/logical/outside.ts";
+import type { Directory } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { runEngineContract } from "../../../conformance/engine-contract.ts";
 
@@ -29,7 +29,7 @@ runEngineContract({
   name: "ldap",
   engine: { ...ldapSecretsEngine, open },
   mount: { path: "ldap/", type: "ldap" },
-  outside: () => ({ ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) }),
+  egress: () => ({ ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) }),
   samples: { ...config, ...role, ...robot, ...library, name: "main" },
   async prepare(core) {
     await core.post("ldap/config", config);

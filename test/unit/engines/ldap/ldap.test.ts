@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { asTimePasses } from "#test/core-harness/as-time-passes.ts";
 import { engineCore } from "#test/core-harness/engine-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -41,9 +41,9 @@ describe("ldap", { skip: slapdMissing() }, () => {
   after(() => slapd[Symbol.asyncDispose]());
 
   const bind = (name: string, password: string) =>
-    new MountOutside().withDirectory(serverAt(slapd.url), (directory) => directory.bind(name, password));
+    new MountEgress().withDirectory(serverAt(slapd.url), (directory) => directory.bind(name, password));
   const entry = async (rdn: string) =>
-    await new MountOutside().withDirectory(serverAt(slapd.url), async (directory) => {
+    await new MountEgress().withDirectory(serverAt(slapd.url), async (directory) => {
       await directory.bind(ADMIN.binddn, ADMIN.bindpass);
       const wanted = { scope: "entry", filter: "(objectClass=*)", attributes: [], pageSize: 0 } as const;
       return (await directory.search(`${rdn},${PEOPLE}`, wanted))[0];
@@ -123,11 +123,11 @@ describe("ldap", { skip: slapdMissing() }, () => {
     for (const ways of [[way.url], [way.url, slapd.url]]) {
       const core = await configured(ways);
       await core.post("ldap/role/lost", { ...ROLE, username_template: "lost" });
-      way.losesAnswer = true;
+      way.losesResponse = true;
       const { status } = await core.get("ldap/creds/lost");
       assert.equal(status, 409);
       await asTimePasses(core, 20, async () => (await entry("uid=lost")) === undefined);
-      way.losesAnswer = true;
+      way.losesResponse = true;
       const role = { username: "shared1", rotation_period: "1d" };
       assert.equal((await core.post("ldap/static-role/shared1", role)).status, 409);
       await asTimePasses(core, 20, async () => (await core.get("ldap/static-cred/shared1")).status === 200);
@@ -277,9 +277,9 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await core.post("ldap/library/busy", { service_account_names: "shared1" });
     const ask = () => core.post("ldap/library/busy/check-out");
     for (let loan = 0; loan < 2; loan++) {
-      const answers = await Promise.all([ask(), ask()]);
-      assert.deepEqual(answers.map(({ status }) => status).sort(), [200, 400]);
-      const { lease_id, data } = answers.find(({ status }) => status === 200)?.body ?? {};
+      const responses = await Promise.all([ask(), ask()]);
+      assert.deepEqual(responses.map(({ status }) => status).sort(), [200, 400]);
+      const { lease_id, data } = responses.find(({ status }) => status === 200)?.body ?? {};
       const returned = await (loan === 0
         ? core.post("ldap/library/busy/check-in")
         : core.post("sys/leases/revoke", { lease_id }));
@@ -319,8 +319,8 @@ describe("ldap", { skip: slapdMissing() }, () => {
     const other = await core.post("auth/token/create", { policies: ["root"] });
     const token = other.auth.client_token;
     const wanted = { service_account_names: "shared1" };
-    const refused = await core.post("ldap/library/own/check-in", wanted, token);
-    assert.match(refused.errors[0] ?? "", /wasn't checked out by the caller/);
+    const rejected = await core.post("ldap/library/own/check-in", wanted, token);
+    assert.match(rejected.errors[0] ?? "", /wasn't checked out by the caller/);
     const managed = await core.post("ldap/library/manage/own/check-in", wanted, token);
     assert.deepEqual(managed.data.check_ins, ["shared1"]);
     await stopped(core);

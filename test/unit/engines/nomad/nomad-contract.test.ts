@@ -11,7 +11,7 @@ runEngineContract({
   name: "nomad",
   engine: nomadEngine,
   mount: { path: "nomad/", type: "nomad" },
-  outside: () => apiEverywhere(({ method }) => (method === "GET" ? [] : made)),
+  egress: () => apiEverywhere(({ method }) => (method === "GET" ? [] : made)),
   samples: { ...access, ...role, name: "main", ttl: "1h" },
   async prepare(core) {
     await core.post("nomad/config/access", access);

@@ -42,11 +42,11 @@ test("a list of tokens that ends in its middle is no empty one: the token stays 
   const core = await configured();
   await core.post("nomad/role/web", { policies: "reader" });
   const { body } = await core.get("nomad/creds/web");
-  server.cutsAnswers = true;
+  server.cutsResponses = true;
   const { status, errors } = await core.post("sys/leases/revoke", { lease_id: body.lease_id });
   assert.deepEqual([status, server.tokens.size], [502, 1]);
   assert.match(errors[0] ?? "", /Nomad at 127\.0\.0\.1:\d+ did not return valid JSON/);
-  server.cutsAnswers = false;
+  server.cutsResponses = false;
   await asTimePasses(core, 600, () => server.tokens.size === 0);
   await stopped(core);
 });
@@ -54,7 +54,7 @@ test("a list of tokens that ends in its middle is no empty one: the token stays 
 test("a token whose creation got no answer is deleted", async () => {
   const core = await configured();
   await core.post("nomad/role/web", { policies: "reader" });
-  server.losesAnswer = true;
+  server.losesResponse = true;
   assert.equal((await core.get("nomad/creds/web")).status, 409);
   await asTimePasses(core, 10, () => server.tokens.size === 0);
   await stopped(core);

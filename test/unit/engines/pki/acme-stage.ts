@@ -8,7 +8,7 @@ import { done, withRole } from "./pki-stage.ts";
 /** At `pki/acme`. */
 export function withAcme(hosts: Hosts, config: object = {}): Promise<TestCore> {
   const outside = () => connectOnlyTo([], { proofPorts: hosts.ports });
-  return withRole({}, { outside }).then(async (core) => {
+  return withRole({}, { egress: outside }).then(async (core) => {
     await done(core.post("pki/config/cluster", { path: ACME_BASE }));
     const settings = {
       enabled: true,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHmac, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { after, before, test } from "node:test";
 import { keyText } from "#engines/pki/acme/external-binding.ts";
-import { type AcmeAnswer, AcmeClient, prove } from "#test/acme/acme-client.ts";
+import { AcmeClient, type AcmeResponse, prove } from "#test/acme/acme-client.ts";
 import { Hosts } from "#test/acme/hosts.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { runTool } from "../../../compatibility/foreign-tool.ts";
@@ -15,7 +15,7 @@ before(async () => {
 });
 after(() => hosts[Symbol.asyncDispose]());
 
-const problem = ({ body }: AcmeAnswer): string => String(body?.type).split(":").at(-1) ?? "";
+const problem = ({ body }: AcmeResponse): string => String(body?.type).split(":").at(-1) ?? "";
 
 async function registered(core: TestCore, directory?: string): Promise<AcmeClient> {
   const client = new AcmeClient(core, directory);
@@ -90,9 +90,9 @@ test("wildcards need a record in the DNS, and roles limit what can be ordered", 
     authorization.challenges.map((one: { type: string }) => one.type),
     ["dns-01"],
   );
-  const refused = await client.order("www.example.com");
-  assert.equal(problem(refused), "rejectedIdentifier");
-  assert.match(refused.body.detail, /role web: allowed_domains = \[example\.org\]/);
+  const rejected = await client.order("www.example.com");
+  assert.equal(problem(rejected), "rejectedIdentifier");
+  assert.match(rejected.body.detail, /role web: allowed_domains = \[example\.org\]/);
   assert.equal((await new AcmeClient(core).register()).status, 404);
   for (const misspelt of [
     { allowed_roles: "wbe" },

@@ -46,8 +46,8 @@ test("an intermediate issues below its root, with the whole chain", { skip }, as
 test("a CA needs a name, but no common name; its signing request needs neither", async () => {
   const core = await withPki();
   const nameless = { ...ROOT, common_name: "" };
-  const refused = await core.post("pki/root/generate/internal", nameless);
-  assert.deepEqual(refused.errors, ["a CA requires a name: set common_name or organization"]);
+  const rejected = await core.post("pki/root/generate/internal", nameless);
+  assert.deepEqual(rejected.errors, ["a CA requires a name: set common_name or organization"]);
   const root = await done(core.post("pki/root/generate/internal", { ...nameless, organization: "Example" }));
   assert.equal(new X509Certificate(root.certificate).subject, "O=Example");
   const { csr } = await done(core.post("below/intermediate/generate/internal", { key_type: "ec" }));
@@ -238,8 +238,8 @@ test("a revoked issuer never issues again, and none does what its certificate do
   const change = (method: "PATCH" | "POST", body: object) =>
     core.request({ method, path: "pki/issuer/default", body: body as never });
   for (const method of ["PATCH", "POST"] as const) {
-    const refused = await change(method, { usage: "issuing-certificates" });
-    assert.match(refused.errors[0] ?? "", /the issuer is revoked/);
+    const rejected = await change(method, { usage: "issuing-certificates" });
+    assert.match(rejected.errors[0] ?? "", /the issuer is revoked/);
     const { usage } = await done(change(method, { issuer_name: "old" }));
     assert.equal(usage.includes("issuing-certificates"), false);
   }
@@ -249,8 +249,8 @@ test("a revoked issuer never issues again, and none does what its certificate do
 test("a patch keeps the algorithm of revocation lists, a whole update without one resets it", async () => {
   const core = await withRole();
   const change = async (method: "PATCH" | "POST", body: object) => {
-    const answer = core.request({ method, path: "pki/issuer/default", body: body as never });
-    return (await done(answer)).revocation_signature_algorithm;
+    const response = core.request({ method, path: "pki/issuer/default", body: body as never });
+    return (await done(response)).revocation_signature_algorithm;
   };
   const algorithm = "ECDSAWithSHA512";
   assert.equal(await change("POST", { revocation_signature_algorithm: algorithm }), algorithm);

@@ -41,7 +41,7 @@ async function requestOf({ name = "a.example.org", extensions = [], ...keys }: R
 const names = (given: object): Uint8Array =>
   extension("2.5.29.17", writeSubjectNames({ ...NO_NAMES, ...given }) ?? new Uint8Array());
 
-async function refusal(path: string, body: object): Promise<string> {
+async function rejection(path: string, body: object): Promise<string> {
   const { status, errors } = await core.post(path, body as never);
   assert.equal(status, 400, JSON.stringify(body).slice(0, 300));
   return errors.join();
@@ -62,14 +62,14 @@ test("K1, K2, K8: names that only look like allowed ones are refused", async () 
     "a@*.example.org",
     "example.org.evil.org",
   ]) {
-    assert.match(await refusal("pki/issue/web", { common_name: name }), /not allowed by role web/, name);
-    await refusal("pki/sign/web", { csr: await requestOf({ name }) });
+    assert.match(await rejection("pki/issue/web", { common_name: name }), /not allowed by role web/, name);
+    await rejection("pki/sign/web", { csr: await requestOf({ name }) });
   }
 });
 
 test("K3, K4, K5: alternative names of a request keep to the role as well", async () => {
   const sign = async (given: object) =>
-    refusal("pki/sign/web", { csr: await requestOf({ extensions: [names(given)] }) });
+    rejection("pki/sign/web", { csr: await requestOf({ extensions: [names(given)] }) });
   assert.match(await sign({ dns: ["evil.org"] }), /evil\.org not allowed by role web: allowed_domains/);
   assert.match(await sign({ dns: ["192.0.2.1"] }), /not allowed by role web/);
   assert.match(await sign({ emails: ["ann@evil.org"] }), /allowed_domains/);
@@ -81,16 +81,16 @@ test("K3, K4, K5: alternative names of a request keep to the role as well", asyn
     "spiffe://example.org/web/a b",
   ]) {
     const body = { common_name: "a.example.org", uri_sans: [uri] };
-    assert.match(await refusal("pki/issue/uris", body), /uri_sans must contain URIs/);
+    assert.match(await rejection("pki/issue/uris", body), /uri_sans must contain URIs/);
   }
 });
 
 test("K6: a request cannot make its certificate a CA", async () => {
   const ca = await requestOf({ extensions: [basicConstraintsExtension(true)] });
   const usage = await requestOf({ extensions: [keyUsageExtension(["certsign"])] });
-  assert.match(await refusal("pki/sign/web", { csr: ca }), /asks for a CA/);
-  assert.match(await refusal("pki/sign-verbatim", { csr: ca }), /asks for a CA/);
-  assert.match(await refusal("pki/sign-verbatim", { csr: usage }), /CertSign/);
+  assert.match(await rejection("pki/sign/web", { csr: ca }), /asks for a CA/);
+  assert.match(await rejection("pki/sign-verbatim", { csr: ca }), /asks for a CA/);
+  assert.match(await rejection("pki/sign-verbatim", { csr: usage }), /CertSign/);
   const { certificate } = await done(core.post("pki/sign/web", { csr: usage }));
   const has = ({ oid }: Extension) => oid === "2.5.29.15";
   assert.equal(readCertificate(certificate)?.extensions.find(has)?.value.at(-1), 0x88);
@@ -107,14 +107,14 @@ test("K7: domains in another case or alphabet are compared as they are resolved"
   await done(core.post("pki/issue/idn", { common_name: "WWW.BÜCHER.example" }));
   await done(core.post("pki/roles/empty", { ...WEB, allowed_domains: ["", " "], allow_bare_domains: true }));
   for (const name of ["a.", ".", "a", ".example.org"])
-    await refusal("pki/issue/empty", { common_name: name });
+    await rejection("pki/issue/empty", { common_name: name });
 });
 
 test("K9: weak RSA keys are refused", async () => {
   await done(core.post("pki/roles/any", { key_type: "any", allow_any_name: true }));
   const short = await makeKey({ type: "rsa", bits: 1024 });
   assert.match(
-    await refusal("pki/sign/any", { csr: await requestOf({ of: short, signedBy: short }) }),
+    await rejection("pki/sign/any", { csr: await requestOf({ of: short, signedBy: short }) }),
     /1024 bits/,
   );
   const { n } = (await makeKey({ type: "rsa", bits: 2048 })).publicJwk();
@@ -125,23 +125,23 @@ test("K9: weak RSA keys are refused", async () => {
     { kty: "RSA", n: even.toString("base64url"), e: "AQAB" },
   ]) {
     const csr = await requestOf({ of: AsymmetricKey.ofPublicJwk(jwk), signedBy: short });
-    assert.match(await refusal("pki/sign/any", { csr }), /csr/);
+    assert.match(await rejection("pki/sign/any", { csr }), /csr/);
   }
 });
 
 test("K10, K13, K14: requests that are forged, doubled or without end are none", async () => {
   const forged = await requestOf({ signedBy: await makeKey({ type: "ec", bits: 256 }) });
-  assert.match(await refusal("pki/sign/web", { csr: forged }), /signature does not match/);
+  assert.match(await rejection("pki/sign/web", { csr: forged }), /signature does not match/);
   const doubled = await requestOf({
     extensions: [names({ dns: ["a.example.org"] }), names({ dns: ["evil.org"] })],
   });
-  assert.match(await refusal("pki/sign/web", { csr: doubled }), /must be a certificate request/);
+  assert.match(await rejection("pki/sign/web", { csr: doubled }), /must be a certificate request/);
   let nested: Uint8Array = sequence();
   for (let depth = 0; depth < 10_000; depth++) nested = writeDer(0x30, nested);
   const endless = writeDer(0x06, new Uint8Array(5000).fill(0xff));
   for (const der of [nested, endless, sequence(endless, endless, endless), objectId("1.2.3")]) {
     const csr = pemOf("CERTIFICATE REQUEST", der);
-    assert.match(await refusal("pki/sign/web", { csr }), /must be a certificate request/);
+    assert.match(await rejection("pki/sign/web", { csr }), /must be a certificate request/);
   }
 });
 
@@ -156,12 +156,12 @@ test("K11: serial numbers are positive, random and of 20 bytes at most", async (
   }
   assert.equal(serials.size, 50);
   for (const serial of ["", "0x1", "zz", "1".repeat(200)])
-    await refusal("pki/revoke", { serial_number: serial });
+    await rejection("pki/revoke", { serial_number: serial });
 });
 
 test("K12: no certificate ends before it begins, or after its CA", async () => {
   const common_name = "a.example.org";
-  const issue = (more: object) => refusal("pki/issue/web", { common_name, ...more });
+  const issue = (more: object) => rejection("pki/issue/web", { common_name, ...more });
   assert.match(await issue({ not_after: "2099-01-01T00:00:00Z" }), /expiration of the CA/);
   assert.match(await issue({ not_after: "2020-01-01T00:00:00Z" }), /later than not_before/);
   assert.match(await issue({ not_after: "tomorrow" }), /must be a time like/);
@@ -176,7 +176,10 @@ test("CVE-2022-25243: a role for single names gives no wildcard", async () => {
     allow_subdomains: false,
   };
   await done(core.post("pki/roles/bare", role));
-  assert.match(await refusal("pki/issue/bare", { common_name: "*.example.org" }), /allow_subdomains = false/);
+  assert.match(
+    await rejection("pki/issue/bare", { common_name: "*.example.org" }),
+    /allow_subdomains = false/,
+  );
   await done(
     core.post("pki/roles/glob", {
       ...role,
@@ -186,7 +189,7 @@ test("CVE-2022-25243: a role for single names gives no wildcard", async () => {
     }),
   );
   assert.match(
-    await refusal("pki/issue/glob", { common_name: "*.example.org" }),
+    await rejection("pki/issue/glob", { common_name: "*.example.org" }),
     /allow_wildcard_certificates = false/,
   );
 });
@@ -195,7 +198,7 @@ test("GHSA-g892-p242-8g86: a signing request does not pass the role's constraint
   await done(core.post("pki/roles/strict", { ...WEB, allowed_ip_sans_cidr: "10.0.0.0/8" }));
   const address = names({ addresses: [Uint8Array.of(192, 0, 2, 1)] });
   const csr = await requestOf({ extensions: [address] });
-  assert.match(await refusal("pki/sign/strict", { csr }), /192\.0\.2\.1 .*: allowed_ip_sans_cidr = /);
+  assert.match(await rejection("pki/sign/strict", { csr }), /192\.0\.2\.1 .*: allowed_ip_sans_cidr = /);
   const wide = await requestOf({ extensions: [extension("2.5.29.30", sequence(), true)] });
   const { certificate } = await done(core.post("pki/sign/strict", { csr: wide }));
   assert.equal(

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { done, openssl, ROOT, signingRequest, withPki } from "./pki-stage.ts";
 
 /** The certificate that a request's names and times ask for, where its owner is in the right domain. */
@@ -39,7 +39,7 @@ async function withProgram(program: object = PROGRAM): Promise<TestCore> {
   return core;
 }
 
-function issue(core: TestCore, parameters: object = {}): Promise<TestAnswer> {
+function issue(core: TestCore, parameters: object = {}): Promise<TestResponse> {
   const given = { common_name: "web.shop.test", ttl: "1h", ...parameters };
   return core.post("pki/cel/issue/shop", given as never);
 }
@@ -76,7 +76,7 @@ test("a program sees a signing request, whose key it certifies", openssl, async 
   assert.equal(data.private_key, undefined);
 });
 
-const refusals: [string, object, object, RegExp][] = [
+const rejections: [string, object, object, RegExp][] = [
   [
     "in its own words",
     PROGRAM,
@@ -88,7 +88,7 @@ const refusals: [string, object, object, RegExp][] = [
   ["for an end after that of the CA", PROGRAM, { ttl: "100000h" }, /beyond the expiration of the CA/],
   ["for a field that is not there", { expression: "CertTemplate{Nope: 1}" }, {}, /Nope/],
 ];
-for (const [how, program, parameters, reason] of refusals) {
+for (const [how, program, parameters, reason] of rejections) {
   test(`a certificate is refused ${how}`, async () => {
     const { status, errors } = await issue(await withProgram(program), parameters);
     assert.equal(status, 400);

@@ -42,7 +42,7 @@ test("who asks for an address by its common name alone is told where clients loo
 
 test("a refusal names the name, the role and the rule", async () => {
   const core = await withRole({ allowed_domains: "a.example", allow_subdomains: false });
-  const refusal = async (role: object, names: object) => {
+  const rejection = async (role: object, names: object) => {
     await done(
       core.post("pki/roles/web", { key_type: "ec", allowed_domains: "a.example", ...role } as never),
     );
@@ -50,42 +50,45 @@ test("a refusal names the name, the role and the rule", async () => {
   };
   const cn = { common_name: "x.example.org" };
   assert.equal(
-    await refusal({}, cn),
+    await rejection({}, cn),
     "common name x.example.org not allowed by role web: allowed_domains = [a.example]",
   );
-  assert.match((await refusal({}, { common_name: "a.example" })) ?? "", /: allow_bare_domains = false$/);
-  assert.match((await refusal({}, { common_name: "b.a.example" })) ?? "", /: allow_subdomains = false$/);
+  assert.match((await rejection({}, { common_name: "a.example" })) ?? "", /: allow_bare_domains = false$/);
+  assert.match((await rejection({}, { common_name: "b.a.example" })) ?? "", /: allow_subdomains = false$/);
   const any = { allow_any_name: true };
   assert.match(
-    (await refusal(any, { common_name: "a b" })) ?? "",
+    (await rejection(any, { common_name: "a b" })) ?? "",
     /^common name \(not shown, .*\) not allowed by role web: .*visible ASCII/,
   );
-  assert.match((await refusal(any, { common_name: "a_b.example" })) ?? "", /: enforce_hostnames = true$/);
+  assert.match((await rejection(any, { common_name: "a_b.example" })) ?? "", /: enforce_hostnames = true$/);
   const wild = { ...any, allow_wildcard_certificates: false };
   assert.match(
-    (await refusal(wild, { common_name: "*.a.example" })) ?? "",
+    (await rejection(wild, { common_name: "*.a.example" })) ?? "",
     /: allow_wildcard_certificates = false$/,
   );
   const withAddress = { ...cn, ip_sans: "192.0.2.1" };
   assert.match(
-    (await refusal({ ...any, allow_ip_sans: false }, withAddress)) ?? "",
+    (await rejection({ ...any, allow_ip_sans: false }, withAddress)) ?? "",
     /: allow_ip_sans = false$/,
   );
   const network = { ...any, allowed_ip_sans_cidr: "10.0.0.0/8" };
   assert.match(
-    (await refusal(network, withAddress)) ?? "",
+    (await rejection(network, withAddress)) ?? "",
     /192\.0\.2\.1 .*: allowed_ip_sans_cidr = \[10\.0\.0\.0\/8\]$/,
   );
-  assert.match((await refusal(any, { ...cn, uri_sans: "spiffe://x/y" })) ?? "", /: allowed_uri_sans = \[\]$/);
   assert.match(
-    (await refusal(
+    (await rejection(any, { ...cn, uri_sans: "spiffe://x/y" })) ?? "",
+    /: allowed_uri_sans = \[\]$/,
+  );
+  assert.match(
+    (await rejection(
       { ...any, max_ttl: "1h", not_after_bound: "forbid" },
       { ...cn, not_after: "2099-01-01T00:00:00Z" },
     )) ?? "",
     /not_after_bound = forbid/,
   );
   assert.match(
-    (await refusal({ ...any, cn_validations: "email" }, cn)) ?? "",
+    (await rejection({ ...any, cn_validations: "email" }, cn)) ?? "",
     /: cn_validations = \[email\]$/,
   );
 });
@@ -258,11 +261,11 @@ test("issued certificates can be read by everybody, and listed with who got them
 
 test("others that came with a request for a certificate are answered first", async () => {
   const core = await withRole({ no_store: true });
-  const answers: string[] = [];
+  const responses: string[] = [];
   const issued = core
     .post("pki/issue/web", { common_name: "a.example.org" })
-    .then(({ status }) => answers.push(`certificate: ${status}`));
-  process.nextTick(() => answers.push("others"));
+    .then(({ status }) => responses.push(`certificate: ${status}`));
+  process.nextTick(() => responses.push("others"));
   await issued;
-  assert.deepEqual(answers, ["others", "certificate: 200"]);
+  assert.deepEqual(responses, ["others", "certificate: 200"]);
 });

@@ -15,7 +15,7 @@ async function withLeases(): Promise<TestCore> {
     { path: "pki/", type: "pki", config: { maxTtlSeconds: 400_000_000 } },
   ];
   const core = await withRole({ generate_lease: true }, { engines: [system, pkiEngine], mounts });
-  paths.push(...leasePaths([core.thread.outside.leases, core.thread.tokens.leases]));
+  paths.push(...leasePaths([core.thread.effectServices.leases, core.thread.tokens.leases]));
   return core;
 }
 

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { foreignTool, runTool } from "../../../compatibility/foreign-tool.ts";
 
 export const openssl = foreignTool("openssl", ["version"]);
@@ -25,8 +25,8 @@ export function withPki(options: CoreOptions = {}): Promise<TestCore> {
 }
 
 /** The answer's data. Fails for a refusal. */
-export async function done(answer: Promise<TestAnswer>): Promise<TestAnswer["data"]> {
-  const { status, errors, data } = await answer;
+export async function done(response: Promise<TestResponse>): Promise<TestResponse["data"]> {
+  const { status, errors, data } = await response;
   assert.ok(status < 300, `${status} ${errors.join()}`);
   return data;
 }

@@ -111,11 +111,11 @@ test("the default issuer says of another CA's certificates that they are unknown
   const { issuing_ca: issuer, certificate } = await issue(other);
   const question = questionAbout(issuer, certificate);
   const [status, body] = await askOcsp(core, question);
-  const answer = readOcspResponse(Buffer.from(body, "hex"));
-  assert.ok(answer);
-  assert.deepEqual([status, answer.statuses.map((one) => one.status.kind)], [200, ["unknown"]]);
+  const response = readOcspResponse(Buffer.from(body, "hex"));
+  assert.ok(response);
+  assert.deepEqual([status, response.statuses.map((one) => one.status.kind)], [200, ["unknown"]]);
   const own = readCertificate((await issue(core)).issuing_ca);
-  assert.ok(own && isSignedBy(answer.signature, AsymmetricKey.ofCertificate(own.native)));
+  assert.ok(own && isSignedBy(response.signature, AsymmetricKey.ofCertificate(own.native)));
   await done(core.post("pki/issuer/default", { usage: "issuing-certificates" }));
   assert.deepEqual(await askOcsp(core, question), UNAUTHORIZED, "no issuer may answer");
 });

@@ -5,7 +5,7 @@ import type { PkiMount } from "#engines/pki/pki-mount.ts";
 import { ended, newTidy, tidyStatus, tidyStep, writeTidyStatus } from "#engines/pki/tidy/tidy.ts";
 import { autoTidyOf, DEFAULT_OPTIONS, writeAutoTidy } from "#engines/pki/tidy/tidy-config.ts";
 import { readRevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { ACME_BASE, AcmeClient } from "#test/acme/acme-client.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { withEarlierRecords } from "#test/core-harness/with-earlier-records.ts";
@@ -78,14 +78,14 @@ test("a tidy that began automatically and was cancelled waits for the next inter
     read: (_kind: unknown, key: string) => records.get(key),
     write: (_kind: unknown, key: string, value: unknown) => void records.set(key, value),
     list: async () => [],
-  } as unknown as View;
+  } as unknown as StorageView;
   writeAutoTidy(view, { enabled: true, tidy_cert_store: true, interval_duration: 3600 });
   const running = newTidy(view, autoTidyOf(view), 5 * DAY * 1000, true);
   const cancelledMs = running.startedMs + 1000;
   writeTidyStatus(view, ended(running, "Cancelled", cancelledMs));
   const stateAfter = async (seconds: number) => {
     const nowMs = cancelledMs + seconds * 1000;
-    const views = { storage: view, settings: view, nowMs, beginJob: () => true };
+    const views = { storage: view, cachedStorage: view, nowMs, beginJob: () => true };
     await tidyStep({ wallMs: () => nowMs } as PkiMount, views);
     return tidyStatus(view)?.state;
   };
@@ -119,7 +119,7 @@ test("a tidy that an earlier release has begun goes on to its end", async () => 
   await issue(core, "1h", true);
   core.clock.advanceSeconds(5 * DAY);
   const { options, ...status } = newTidy(
-    { read: () => undefined } as unknown as View,
+    { read: () => undefined } as unknown as StorageView,
     { ...DEFAULT_OPTIONS, tidy_cert_store: true, tidy_revoked_certs: true },
     core.clock.logTimeMs(),
     false,

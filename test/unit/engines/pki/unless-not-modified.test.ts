@@ -8,8 +8,8 @@ const HOUR = 3600;
 
 async function ask(core: TestCore, path: string, since?: string) {
   const headers = since === undefined ? {} : { "if-modified-since": since };
-  const answer = await core.request({ method: "GET", path, token: null, headers });
-  return { status: answer.status, since: answer.headers["Last-Modified"] };
+  const response = await core.request({ method: "GET", path, token: null, headers });
+  return { status: response.status, since: response.headers["Last-Modified"] };
 }
 
 for (const path of ["pki/ca", "pki/ca/pem", "pki/ca_chain", "pki/cert/ca", "pki/issuer/default/pem"]) {

@@ -18,7 +18,7 @@ runEngineContract({
   name: "rabbitmq",
   engine: { ...rabbitmqEngine, open },
   mount: { path: "rabbitmq/", type: "rabbitmq" },
-  outside: () => apiEverywhere(({ method }) => (method === "GET" ? undefined : {})),
+  egress: () => apiEverywhere(({ method }) => (method === "GET" ? undefined : {})),
   samples: { ...connection, ...role, name: "main", ttl: "1h", max_ttl: "2h" },
   async prepare(core) {
     await core.post("rabbitmq/config/connection", connection);

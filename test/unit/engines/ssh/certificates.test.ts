@@ -96,8 +96,8 @@ test("an issued private key belongs to its certificate", { skip }, async () => {
 
 test("CVE-2024-7594: a certificate without names needs a role that allows that", async () => {
   const none = await withRole({ default_user: "" });
-  const refused = await none.post("ssh/sign/web", { public_key: USER_KEY, valid_principals: "" });
-  assert.match(refused.errors[0] ?? "", /missing valid_principals/);
+  const rejected = await none.post("ssh/sign/web", { public_key: USER_KEY, valid_principals: "" });
+  assert.match(rejected.errors[0] ?? "", /missing valid_principals/);
   const any = await withRole({ default_user: "", allowed_users: "*" });
   assert.equal((await any.post("ssh/sign/web", { public_key: USER_KEY })).status, 400);
   const allowed = await withRole({ default_user: "", allow_empty_principals: true });

@@ -50,8 +50,8 @@ export async function withRole(
   return core;
 }
 
-async function done(answer: Promise<{ status: number; errors: readonly string[] }>): Promise<void> {
-  const { status, errors } = await answer;
+async function done(response: Promise<{ status: number; errors: readonly string[] }>): Promise<void> {
+  const { status, errors } = await response;
   if (status > 204) throw new Error(errors.join());
 }
 

@@ -84,8 +84,8 @@ test("a code is accepted once, by every thread and after a restart", async () =>
 test("of clients that use a code at once, one succeeds", async () => {
   const core = await withKey();
   const code = await currentCode(core);
-  const answers = await Promise.all(Array.from({ length: 5 }, () => core.post("totp/code/k", { code })));
-  assert.deepEqual(answers.map(({ status }) => status).sort(), [200, 400, 400, 400, 400]);
+  const responses = await Promise.all(Array.from({ length: 5 }, () => core.post("totp/code/k", { code })));
+  assert.deepEqual(responses.map(({ status }) => status).sort(), [200, 400, 400, 400, 400]);
 });
 
 test("CVE-2025-6014, CVE-2025-55000: a used code with blanks or other digits in it stays used", async () => {

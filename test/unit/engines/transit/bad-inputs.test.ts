@@ -18,7 +18,7 @@ import {
 
 const IDENTICAL = { status: 400, errors: ["invalid ciphertext"] };
 
-async function refusal(core: TestCore, path: string, body: object = {}) {
+async function rejection(core: TestCore, path: string, body: object = {}) {
   const { status, errors, data } = await core.post(`transit/${path}`, body as never);
   assert.equal(data, undefined);
   return { status, errors };
@@ -68,8 +68,8 @@ for (const type of [...SYMMETRIC, "rsa-2048"]) {
     const good = await encrypted(core, "a message of some length");
     const bad = damaged(good);
     for (const [what, ciphertext] of Object.entries(bad)) {
-      assert.deepEqual(await refusal(core, "decrypt/k", { ciphertext }), IDENTICAL, what);
-      assert.deepEqual(await refusal(core, "rewrap/k", { ciphertext }), IDENTICAL, what);
+      assert.deepEqual(await rejection(core, "decrypt/k", { ciphertext }), IDENTICAL, what);
+      assert.deepEqual(await rejection(core, "rewrap/k", { ciphertext }), IDENTICAL, what);
     }
     const batch_input = Object.values(bad).map((ciphertext) => ({ ciphertext }));
     const { status, data } = await core.post("transit/decrypt/k", { batch_input });
@@ -90,7 +90,7 @@ test("X1: any change of any byte of a ciphertext is noticed", async () => {
     const copy = Buffer.from(good);
     copy[at] = (copy[at] ?? 0) ^ (1 << (at % 8));
     const ciphertext = `vault:v1:${copy.toString("base64")}`;
-    assert.deepEqual(await refusal(core, "decrypt/k", { ciphertext }), IDENTICAL, `byte ${at}`);
+    assert.deepEqual(await rejection(core, "decrypt/k", { ciphertext }), IDENTICAL, `byte ${at}`);
   }
 });
 
@@ -101,39 +101,39 @@ test("X2: a version below the minimum is refused, until the minimum is lowered a
   await core.post("transit/keys/k/config", { min_decryption_version: 2 });
   const reason = "ciphertext or signature version is disallowed by policy (too old)";
   for (const operation of ["decrypt", "rewrap"]) {
-    assert.deepEqual(await refusal(core, `${operation}/k`, { ciphertext: old }), {
+    assert.deepEqual(await rejection(core, `${operation}/k`, { ciphertext: old }), {
       status: 400,
       errors: [reason],
     });
   }
-  assert.equal((await refusal(core, "encrypt/k", { plaintext: b64("x"), key_version: 1 })).status, 400);
+  assert.equal((await rejection(core, "encrypt/k", { plaintext: b64("x"), key_version: 1 })).status, 400);
   await core.post("transit/keys/k/config", { min_decryption_version: 1 });
   assert.equal(await decrypted(core, old), "old");
 });
 
 test("X3: no caller chooses a nonce", async () => {
   const core = await withKey();
-  const refused = { status: 400, errors: ["provided nonce not allowed for this key"] };
+  const rejected = { status: 400, errors: ["provided nonce not allowed for this key"] };
   const nonce = b64("123456789012");
-  assert.deepEqual(await refusal(core, "encrypt/k", { plaintext: b64("m"), nonce }), refused);
+  assert.deepEqual(await rejection(core, "encrypt/k", { plaintext: b64("m"), nonce }), rejected);
 });
 
 test("X4: a derived key without a context is refused, and so is an empty one", async () => {
   const core = await withKey({ derived: true });
   const ciphertext = await encrypted(core, "m", { context: b64("c") });
   for (const more of [{}, { context: "" }, { context: null }]) {
-    assert.equal((await refusal(core, "encrypt/k", { plaintext: b64("m"), ...more })).status, 400);
-    assert.equal((await refusal(core, "decrypt/k", { ciphertext, ...more })).status, 400);
-    assert.equal((await refusal(core, "datakey/plaintext/k", more)).status, 400);
+    assert.equal((await rejection(core, "encrypt/k", { plaintext: b64("m"), ...more })).status, 400);
+    assert.equal((await rejection(core, "decrypt/k", { ciphertext, ...more })).status, 400);
+    assert.equal((await rejection(core, "datakey/plaintext/k", more)).status, 400);
   }
-  assert.deepEqual(await refusal(core, "decrypt/k", { ciphertext, context: b64("d") }), IDENTICAL);
+  assert.deepEqual(await rejection(core, "decrypt/k", { ciphertext, context: b64("d") }), IDENTICAL);
 });
 
 test("X5: RSA encrypts what OAEP has room for and not a byte more", async () => {
   const core = await withKey({ type: "rsa-2048" });
   const ciphertext = await encrypted(core, "m".repeat(190));
   assert.equal(await decrypted(core, ciphertext), "m".repeat(190));
-  const tooLong = await refusal(core, "encrypt/k", { plaintext: b64("m".repeat(191)) });
+  const tooLong = await rejection(core, "encrypt/k", { plaintext: b64("m".repeat(191)) });
   assert.deepEqual(tooLong, {
     status: 400,
     errors: ["plaintext is too long for the key: at most 190 bytes"],
@@ -187,7 +187,7 @@ test("X7: a batch of 100,000 is worked through, and others are served meanwhile"
 test("X8: random bytes have a limit, which the refusal names", async () => {
   const core = await withTransit();
   for (const bytes of [2 ** 31, 2 ** 40, 0, -1]) {
-    const { status, errors } = await refusal(core, "random", { bytes });
+    const { status, errors } = await rejection(core, "random", { bytes });
     assert.equal(status, 400, String(bytes));
     assert.match(String(errors), /bytes/);
   }
@@ -235,11 +235,11 @@ test("X9: a bad signature is never valid and never an oracle", async () => {
       Buffer.from(signature.map((byte, at) => (at === signature.length - 1 ? byte ^ 1 : byte))),
     ];
     for (const each of tries) {
-      const answer = await core.post(`transit/verify/${type}`, {
+      const response = await core.post(`transit/verify/${type}`, {
         input,
         signature: `vault:v1:${each.toString("base64")}`,
       });
-      assert.deepEqual([answer.status, answer.data], [200, { valid: false }], type);
+      assert.deepEqual([response.status, response.data], [200, { valid: false }], type);
     }
   }
 });

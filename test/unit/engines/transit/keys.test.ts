@@ -112,24 +112,24 @@ test("a caught error, a log line or a shown key never holds key material", async
     const path = type === "hmac" ? "hmac-key" : kind;
     const { data } = await core.get(`transit/export/${path}/${type}`);
     const secret = Buffer.from(data?.keys["1"], "base64").subarray(0, 32);
-    const answers = await everyQuietAnswer(core, type);
-    assertNoLeak(secret, core.logger.lines, answers);
+    const responses = await everyQuietResponse(core, type);
+    assertNoLeak(secret, core.logger.lines, responses);
   }
 });
 
 /** All answers about a key, except exports and backups. */
-async function everyQuietAnswer(core: TestCore, name: string): Promise<string> {
-  const answers: unknown[] = [await core.get(`transit/keys/${name}`), await core.list("transit/keys")];
+async function everyQuietResponse(core: TestCore, name: string): Promise<string> {
+  const responses: unknown[] = [await core.get(`transit/keys/${name}`), await core.list("transit/keys")];
   const body = { plaintext: "%", input: "%", ciphertext: "%", signature: "%", hmac: "%" };
   for (const path of ["encrypt", "decrypt", "rewrap", "datakey/wrapped", "sign", "verify", "hmac"]) {
     for (const given of [body, { ...body, input: b64("m"), plaintext: b64("m") }]) {
-      answers.push(await core.post(`transit/${path}/${name}`, given));
+      responses.push(await core.post(`transit/${path}/${name}`, given));
     }
   }
   for (const path of ["rotate", "config", "trim", "csr", "set-certificate", "import_version"]) {
-    answers.push(await core.post(`transit/keys/${name}/${path}`));
+    responses.push(await core.post(`transit/keys/${name}/${path}`));
   }
-  return inspect(answers, { depth: 10 });
+  return inspect(responses, { depth: 10 });
 }
 
 test("names are those that Vault allows, and may end in a dot or a hyphen", async () => {

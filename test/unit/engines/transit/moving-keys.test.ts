@@ -94,7 +94,7 @@ test("all that is wrong with a wrapped key gets one answer", async () => {
   const core = await withTransit();
   const good = Buffer.from(await wrapped(core, randomBytes(32)), "base64");
   const flipped = (at: number) => Buffer.from(good.map((byte, index) => (index === at ? byte ^ 1 : byte)));
-  const refusals = new Set<string>();
+  const rejections = new Set<string>();
   for (const bytes of [
     good.subarray(0, 512),
     good.subarray(0, -8),
@@ -107,9 +107,9 @@ test("all that is wrong with a wrapped key gets one answer", async () => {
       ciphertext: bytes.toString("base64"),
     });
     assert.equal(status, 400);
-    refusals.add(errors.join());
+    rejections.add(errors.join());
   }
-  assert.equal(refusals.size, 1);
+  assert.equal(rejections.size, 1);
   assert.equal((await core.get("transit/keys/k")).status, 404);
 });
 
@@ -259,8 +259,8 @@ test("a certificate request is signed by the key, and its certificate kept with 
   assert.match(data?.csr, /^-----BEGIN CERTIFICATE REQUEST-----/);
   const foreign = await makeSelfSignedCertificate({ names: ["localhost"], addresses: [] });
   const certificate_chain = foreign.certificatePem;
-  const refused = await core.post("transit/keys/k/set-certificate", { certificate_chain });
-  assert.equal(refused.status, 400, "of another key");
+  const rejected = await core.post("transit/keys/k/set-certificate", { certificate_chain });
+  assert.equal(rejected.status, 400, "of another key");
   const own = await leafCertificate();
   await core.post("transit/keys/own/import", {
     type: "ecdsa-p256",

@@ -111,14 +111,14 @@ test("Ed25519 signs as RFC 8032 says; a derived key has a key pair for each cont
   assert.ok(verify(null, MESSAGE, keyOf(data?.keys["1"].public_key), bytesOf(signature)));
   await made(core, "d", { type: "ed25519", derived: true });
   const context = b64("tenant 7");
-  const answer = await core.post("transit/sign/d", { input, context });
-  assert.ok(verify(null, MESSAGE, keyOf(answer.data?.public_key), bytesOf(answer.data?.signature)));
+  const response = await core.post("transit/sign/d", { input, context });
+  assert.ok(verify(null, MESSAGE, keyOf(response.data?.public_key), bytesOf(response.data?.signature)));
   const shown = await core.request({ method: "GET", path: "transit/keys/d", query: { context } });
-  assert.equal(shown.data?.keys["1"].public_key, answer.data?.public_key);
+  assert.equal(shown.data?.keys["1"].public_key, response.data?.public_key);
   const other = await core.post("transit/verify/d", {
     input,
     context: b64("tenant 8"),
-    signature: answer.data?.signature,
+    signature: response.data?.signature,
   });
   assert.deepEqual(other.data, { valid: false });
 });
@@ -133,9 +133,9 @@ test("Ed25519 refuses the variants that sign a digest or a context", async () =>
     [{ signature_context: b64("tenant 7") }, /signature_context/],
   ] as const) {
     for (const path of ["sign", "verify"]) {
-      const answer = await core.post(`transit/${path}/k`, { input, signature, ...variant });
-      assert.equal(answer.status, 400, `${path} ${problem}`);
-      assert.match(answer.errors.join(), problem);
+      const response = await core.post(`transit/${path}/k`, { input, signature, ...variant });
+      assert.equal(response.status, 400, `${path} ${problem}`);
+      assert.match(response.errors.join(), problem);
     }
   }
   const batch_input = [{ input }, { input, signature_context: b64("tenant 7") }];
@@ -152,15 +152,15 @@ test("authentication codes are HMAC under a key that does nothing else", async (
     const key = Buffer.from(data?.keys["1"], "base64");
     for (const algorithm of HASH_NAMES) {
       const expected = createHmac(opensslName(algorithm), key).update(MESSAGE).digest();
-      for (const answer of [
+      for (const response of [
         await core.post(`transit/hmac/${type}`, { input, algorithm }),
         await core.post(`transit/hmac/${type}/${algorithm}`, { input }),
       ]) {
-        assert.deepEqual(bytesOf(answer.data?.hmac), expected, `${type} ${algorithm}`);
+        assert.deepEqual(bytesOf(response.data?.hmac), expected, `${type} ${algorithm}`);
         const checked = await core.post(`transit/verify/${type}`, {
           input,
           algorithm,
-          hmac: answer.data?.hmac,
+          hmac: response.data?.hmac,
         });
         assert.deepEqual(checked.data, { valid: true });
       }

@@ -56,7 +56,7 @@ for (const settings of [{}, { derived: true }, { derived: true, convergent_encry
     const plaintext = b64("m");
     const context = b64("c");
     const ciphertext = await encrypted(core, "m", { context });
-    const refused = { status: 400, errors: ["provided nonce not allowed for this key"] };
+    const rejected = { status: 400, errors: ["provided nonce not allowed for this key"] };
     for (const [path, body] of [
       ["encrypt/k", { plaintext, context, nonce }],
       ["rewrap/k", { ciphertext, context, nonce }],
@@ -64,7 +64,7 @@ for (const settings of [{}, { derived: true }, { derived: true, convergent_encry
       ["datakey/wrapped/k", { context, nonce }],
     ] as const) {
       const { status, errors } = await core.post(`transit/${path}`, body);
-      assert.deepEqual({ status, errors }, refused, path);
+      assert.deepEqual({ status, errors }, rejected, path);
     }
     for (const [path, item] of [
       ["encrypt/k", { plaintext, context, nonce }],
@@ -72,7 +72,7 @@ for (const settings of [{}, { derived: true }, { derived: true, convergent_encry
     ] as const) {
       const { data } = await core.post(`transit/${path}`, { batch_input: [item, item] });
       const errors = data?.batch_results.map(({ error }: { error: string }) => error);
-      assert.deepEqual(errors, [refused.errors[0], refused.errors[0]], path);
+      assert.deepEqual(errors, [rejected.errors[0], rejected.errors[0]], path);
     }
   });
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
-import { type AwsCredentials, awsRefusal, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
@@ -39,7 +39,7 @@ function ask(account: Account, isRepeatable: boolean) {
       const body = utf8('{"KeyId":"alias/coffer"}');
       return signedRequest({ method: "POST", url: aws.address, headers, body }, scope, credentials, nowMs);
     },
-    refusalOf: (answer) => awsRefusal("the key service", answer),
+    rejectionOf: (response) => awsRejection("the key service", response),
     isRepeatable,
   }));
 }
@@ -70,7 +70,7 @@ test("an engine signs calls with the keys of its mount, through the mount's way 
   const core = await aCore({
     engines: [keysEngine],
     mounts: [{ path: "keys/", type: "keys" }],
-    outside: () => connectOnlyTo([aws.address]),
+    egress: () => connectOnlyTo([aws.address]),
   });
   const { data } = await core.get("keys/key");
   assert.equal(data.Enabled, true);
@@ -95,6 +95,6 @@ for (const [fault, isRepeatable, attempts] of [
     assert.equal(aws.requests.length - before, attempts);
     aws.fault = undefined;
     account.close();
-    context.outside.close();
+    context.egress.close();
   });
 }

@@ -5,13 +5,13 @@ import { test } from "node:test";
 import { decodeJwt, jwtVerify } from "jose";
 import { type AwsIdentity, proveAwsLogin } from "#integrations/clouds/aws/login-identity.ts";
 import { type GcpIdentity, signedGcpLogin } from "#integrations/clouds/gcp/login-identity.ts";
-import type { OutsideExchange } from "#sdk/logical/outside.ts";
+import type { EgressExchange } from "#sdk/logical/egress.ts";
 import { awsEverywhere } from "#test/aws/aws-in-process.ts";
 import { FakeAws, ROLE_ARN } from "#test/aws/fake-aws.ts";
 import { standIn } from "#test/core-harness/stand-in.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 
-const contextWith = (outside: OutsideExchange) => ({ outside, pause: async () => {}, wallMs: Date.now });
+const contextWith = (egress: EgressExchange) => ({ egress, pause: async () => {}, wallMs: Date.now });
 const login = { sessionName: "web", region: "eu-central-1", serverId: "coffer", stsEndpoint: "" };
 
 function signerOf(proof: Readonly<Record<string, string>>): string {

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { serverIdentity } from "#integrations/clouds/server-identity.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 
-const refusal = (status: number) => new ServiceRefusal("the machine", { status, code: "", said: "" });
+const rejection = (status: number) => new ServiceRejection("the machine", { status, code: "", said: "" });
 
 test("a machine that cannot answer now is asked again later, one that refuses is not", async () => {
   const failures = [
-    [new OutsideError("unreachable", "no route"), OutsideError],
-    [refusal(503), OutsideError],
-    [refusal(429), OutsideError],
-    [refusal(400), CredentialError],
+    [new EgressError("unreachable", "no route"), EgressError],
+    [rejection(503), EgressError],
+    [rejection(429), EgressError],
+    [rejection(400), CredentialError],
     [new CredentialError("no file"), CredentialError],
   ] as const;
   for (const [failure, kind] of failures) {

@@ -1,32 +1,32 @@
 // When a call of a cloud is made again.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { callService, ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { callService, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { utf8 } from "#lib/base/bytes.ts";
-import type { OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import type { EgressExchangeResponse } from "#sdk/logical/egress.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 
 /** A call that may not be executed twice, to a service that always answers the same. */
-async function called(answer: Pick<OutsideExchangeAnswer, "status" | "headers">) {
+async function called(response: Pick<EgressExchangeResponse, "status" | "headers">) {
   const waits: number[] = [];
   let calls = 0;
   const exchange = async () => {
     calls++;
-    return { ...answer, bytes: utf8("") };
+    return { ...response, bytes: utf8("") };
   };
   const context = {
-    outside: { exchange, close: () => {} },
+    egress: { exchange, close: () => {} },
     pause: async (ms: number) => void waits.push(ms),
     wallMs: () => NOW_MS,
   };
   const call = {
     request: async () => ({ method: "POST", url: "https://cloud.example" }) as const,
-    refusalOf: ({ status }: OutsideExchangeAnswer) =>
-      new ServiceRefusal("cloud", { status, code: "", said: "" }),
+    rejectionOf: ({ status }: EgressExchangeResponse) =>
+      new ServiceRejection("cloud", { status, code: "", said: "" }),
     isRepeatable: false,
   };
-  await assert.rejects(callService(call, context), ServiceRefusal);
+  await assert.rejects(callService(call, context), ServiceRejection);
   return { calls, waits };
 }
 

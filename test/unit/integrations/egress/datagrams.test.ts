@@ -4,9 +4,9 @@ import { createSocket, Socket } from "node:dgram";
 import { once } from "node:events";
 import { test } from "node:test";
 import { exchangeDatagrams } from "#integrations/egress/datagrams.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 
-const question = { message: new Uint8Array(20), timeoutMs: 5000, isAnswer: () => true };
+const question = { message: new Uint8Array(20), timeoutMs: 5000, isResponse: () => true };
 
 test("a network without a way to the server is the answer, and no error of the process", async (t) => {
   // As Node has it: the callback gets the error, and there is no other event.
@@ -15,7 +15,7 @@ test("a network without a way to the server is the answer, and no error of the p
   );
   const asked = exchangeDatagrams({ ...question, host: "127.0.0.1", port: 1812 });
   await assert.rejects(asked, (error) => {
-    assert.ok(error instanceof OutsideError);
+    assert.ok(error instanceof EgressError);
     assert.equal(error.failure, "unreachable");
     assert.match(error.message, /127\.0\.0\.1:1812 cannot be reached: connect ENETUNREACH/);
     return true;

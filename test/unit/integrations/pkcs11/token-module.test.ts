@@ -44,7 +44,7 @@ const failsAs = (failure: TokenFailure, message: RegExp) => (error: unknown) => 
 };
 
 test("a module that hangs is killed at the deadline, with those who wait behind it, and begins anew", async () => {
-  const { find, notes } = standIn({ answerMs: 100 });
+  const { find, notes } = standIn({ responseMs: 100 });
   assert.deepEqual(await find("any"), []);
   const waiting = [find("hangs"), find("any")];
   for (const one of waiting) await assert.rejects(one, failsAs("away", /did not respond within 0.1 s/));
@@ -68,17 +68,17 @@ test("a token that is gone is looked for in a new session, then in a new process
 
 test("a wrong PIN is sent once, whatever is tried again, in a new process too", async () => {
   const { find, module, notes } = standIn();
-  const refused = failsAs(
+  const rejected = failsAs(
     "PIN refused",
     /the token stand-in rejected the PIN: Coffer does not send it again until it changes/,
   );
-  for (let attempt = 0; attempt < 3; attempt++) await assert.rejects(find("any", "wrong"), refused);
+  for (let attempt = 0; attempt < 3; attempt++) await assert.rejects(find("any", "wrong"), rejected);
   module.close();
-  await assert.rejects(find("any", "wrong"), refused);
+  await assert.rejects(find("any", "wrong"), rejected);
   assert.deepEqual(notes("logins"), ["wrong"]);
   assert.deepEqual(await find("any"), []);
   // Whoever has no right PIN gets nothing from the session that another has opened.
-  await assert.rejects(find("any", "guess"), refused);
+  await assert.rejects(find("any", "guess"), rejected);
   assert.deepEqual(await find("any"), []);
   assert.deepEqual(notes("logins"), ["wrong", "right", "guess", "right"]);
 });

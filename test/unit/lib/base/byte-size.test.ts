@@ -21,7 +21,7 @@ for (const [value, bytes] of accepted) {
   test(`${JSON.stringify(value)} is ${bytes} bytes`, () => assert.equal(parseByteSize(value), bytes));
 }
 
-const refused: [string | number, string][] = [
+const rejected: [string | number, string][] = [
   ["-1", "negative"],
   [-1, "negative"],
   ["-1mb", "negative"],
@@ -38,7 +38,7 @@ const refused: [string | number, string][] = [
   [2 ** 60, "overflow"],
   ["1".repeat(10_000), "syntax"],
 ];
-for (const [value, fault] of refused) {
+for (const [value, fault] of rejected) {
   test(`${JSON.stringify(value).slice(0, 30)} is refused: ${fault}`, () => {
     assert.equal(parseByteSize(value), fault);
     assert.ok(describeByteSizeFault(fault as "syntax").length > 5);

@@ -44,7 +44,7 @@ describe("a duration in seconds", () => {
     test(`${JSON.stringify(value)} is ${seconds}`, () => assert.equal(parseDurationSeconds(value), seconds));
   }
 
-  const refused: [string | number, string][] = [
+  const rejected: [string | number, string][] = [
     ["-1s", "negative"],
     ["-1", "negative"],
     [-1, "negative"],
@@ -82,7 +82,7 @@ describe("a duration in seconds", () => {
     ["9".repeat(100_000), "syntax"],
     [`${"1h".repeat(100_000)}`, "syntax"],
   ];
-  for (const [value, fault] of refused) {
+  for (const [value, fault] of rejected) {
     test(`${JSON.stringify(value).slice(0, 40)} is refused: ${fault}`, () => {
       assert.equal(parseDurationSeconds(value), fault);
       assert.equal(parseDurationMs(value), fault);

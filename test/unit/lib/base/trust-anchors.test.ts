@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, test } from "node:test";
 import { connect } from "node:tls";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { trustAnchors, trustOnly } from "#lib/base/trust-anchors.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
@@ -28,12 +28,12 @@ test("the client trusts it", async () => {
 });
 
 test("so do the ways out of engines and auth methods", async () => {
-  const outside = new MountOutside();
-  assert.equal((await outside.request({ method: "GET", url: `${address}/v1/a`, caPem })).status, 200);
+  const egress = new MountEgress();
+  assert.equal((await egress.request({ method: "GET", url: `${address}/v1/a`, caPem })).status, 200);
   const place = { host: "127.0.0.1", port: front.port };
-  const socket = outside.openSocket({ ...place, tls: { caPem, isUnverified: false } });
+  const socket = egress.openSocket({ ...place, tls: { caPem, isUnverified: false } });
   await once(socket as never, "secureConnect");
-  outside.close();
+  egress.close();
 });
 
 test("the server's own certificate suffices too, as for Vault's program", async () => {
@@ -52,10 +52,10 @@ test("a listener trusts it to certify clients, and no other authority", async ()
     const { pem: cert, keyPem: key } = await authority.issue();
     const socket = connect({ host: "127.0.0.1", port: strict.port, ca: trustAnchors(caPem), cert, key });
     socket.write("GET /v1/a HTTP/1.1\r\nHost: vault\r\nConnection: close\r\n\r\n");
-    let answer = "";
-    socket.on("data", (bytes) => (answer += bytes));
+    let response = "";
+    socket.on("data", (bytes) => (response += bytes));
     await new Promise((resolve) => socket.once("error", resolve).once("close", resolve));
-    return answer.split("\r\n", 1)[0] ?? "";
+    return response.split("\r\n", 1)[0] ?? "";
   };
   assert.equal(await statusFor(intermediate), "HTTP/1.1 200 OK");
   assert.doesNotMatch(await statusFor(stranger), /200/);

@@ -32,7 +32,7 @@ test("a unix socket is plain HTTP to localhost", () => {
 });
 
 test("what is no address is refused with what to write instead, and no password is repeated", () => {
-  const refused: [string, RegExp][] = [
+  const rejected: [string, RegExp][] = [
     ["127.0.0.1:8200", /write it as https:\/\/host:port/],
     ["", /is not an address/],
     ["ftp://host", /unsupported protocol scheme "ftp"/],
@@ -40,7 +40,7 @@ test("what is no address is refused with what to write instead, and no password 
     ["https://user:hunter2@host:8200", /must not contain a user name or password/],
     ["user:hunter2@host", /is not an address/],
   ];
-  for (const [text, expected] of refused) {
+  for (const [text, expected] of rejected) {
     assert.throws(
       () => parseServerAddress(text),
       (error: Error) => {

@@ -7,8 +7,8 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { inspect } from "node:util";
 import { Secret } from "#lib/base/secret.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { stringifyJson } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
 import { type FakeHandler, FakeVault } from "#test/fakes/fake-vault.ts";
@@ -101,13 +101,13 @@ test("big numbers travel both ways unchanged", async () => {
 });
 
 test("a bare 404 is nothing; a 404 with data or warnings is an answer; a 404 with a reason is an error", async () => {
-  const answers: Record<string, unknown> = {
+  const responses: Record<string, unknown> = {
     "/v1/bare": { errors: [] },
     "/v1/deleted": { data: { data: null, metadata: { version: 3 } } },
     "/v1/warned": { warnings: ["wrong path"] },
     "/v1/nomount": { errors: ["no handler for route"] },
   };
-  await using vault = await FakeVault.start(({ url }) => ({ status: 404, json: answers[url] }));
+  await using vault = await FakeVault.start(({ url }) => ({ status: 404, json: responses[url] }));
   using client = clientOf(vault);
   assert.equal(await client.read("bare"), undefined);
   assert.deepEqual((await client.read("deleted"))?.data, { data: null, metadata: { version: 3 } });
@@ -144,7 +144,7 @@ test("an answer that should be JSON and is not is a TransportError", async () =>
   await assert.rejects(client.read("a"), { code: "BAD_ANSWER" });
 });
 
-function answersInTurn(...statuses: number[]): FakeHandler {
+function responsesInTurn(...statuses: number[]): FakeHandler {
   return () => {
     const status = statuses.shift() ?? 200;
     return {
@@ -156,7 +156,7 @@ function answersInTurn(...statuses: number[]): FakeHandler {
 }
 
 test("a read is sent again after 5xx and 412 until the limit", async () => {
-  await using vault = await FakeVault.start(answersInTurn(500, 412));
+  await using vault = await FakeVault.start(responsesInTurn(500, 412));
   using client = clientOf(vault, { retries: 2 });
   assert.deepEqual((await client.read("a"))?.data, {});
   assert.equal(vault.requests.length, 3);
@@ -164,7 +164,7 @@ test("a read is sent again after 5xx and 412 until the limit", async () => {
 
 test("a write whose outcome is unknown is not sent again", async () => {
   for (const status of [409, 500, 502]) {
-    await using vault = await FakeVault.start(answersInTurn(status));
+    await using vault = await FakeVault.start(responsesInTurn(status));
     using client = clientOf(vault, { retries: 2 });
     await assert.rejects(client.write("a", {}), ApiError);
     assert.equal(vault.requests.length, 1, `after ${status}`);
@@ -172,7 +172,7 @@ test("a write whose outcome is unknown is not sent again", async () => {
 });
 
 test("a write is sent again when the caller says that this does no harm", async () => {
-  await using vault = await FakeVault.start(answersInTurn(500));
+  await using vault = await FakeVault.start(responsesInTurn(500));
   using client = clientOf(vault, { retries: 2 });
   await client.envelope({ method: "PUT", path: "transit/encrypt/k", json: {}, repeatable: true });
   assert.equal(vault.requests.length, 2);
@@ -222,7 +222,7 @@ test("a refusal that asks for a longer wait than the time limit is reported as i
 
 test("an answer larger than the limit is refused, and the error names the limit", async () => {
   await using vault = await FakeVault.start(() => ({ text: " ".repeat(2000) }));
-  using client = clientOf(vault, { maxAnswerBytes: 1000 });
+  using client = clientOf(vault, { maxResponseBytes: 1000 });
   await assert.rejects(client.read("a"), /limit of 1000 bytes/);
 });
 

@@ -33,7 +33,7 @@ test("what bcrypt would cut off in silence is refused: over 72 bytes, and zero b
   assert.equal(isRight("\u0000more", empty), false);
 });
 
-const refused = [
+const rejected = [
   "$2x$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW",
   "$2$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW",
   "$2b$03$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW",
@@ -42,7 +42,7 @@ const refused = [
   "$2b$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOe+",
   "",
 ];
-for (const text of refused) {
+for (const text of rejected) {
   test(`${JSON.stringify(text.slice(0, 20))} is no hash to import`, () =>
     assert.equal(bcryptCostOf(text), undefined));
 }

@@ -89,7 +89,7 @@ interface Signed {
 }
 
 /** A key that is none must be refused as well. */
-function orRefused<T>(accepts: (one: T) => Promise<boolean> | boolean): (one: T) => Promise<boolean> {
+function orRejected<T>(accepts: (one: T) => Promise<boolean> | boolean): (one: T) => Promise<boolean> {
   return async (one) => {
     try {
       return await accepts(one);
@@ -108,7 +108,7 @@ function curveKey({ publicKey, point }: Signed): AsymmetricKey {
 test("ECDSA (FIPS 186-5 §6), as DER and as r ‖ s", () =>
   judge<Signed>(
     "ecdsa",
-    orRefused((one) =>
+    orRejected((one) =>
       verifyEcdsa(curveKey(one), hex(one.message), hex(one.signature), {
         hash: one.hash,
         encoding: one.encoding,
@@ -119,7 +119,7 @@ test("ECDSA (FIPS 186-5 §6), as DER and as r ‖ s", () =>
 test("ECDSA over digests that come from elsewhere", () =>
   judge<Signed>(
     "ecdsa",
-    orRefused((one) =>
+    orRejected((one) =>
       verifyEcdsa(curveKey(one), digestOf(one.hash, hex(one.message)), hex(one.signature), {
         hash: "none",
         encoding: one.encoding,

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { after, before, describe, test } from "node:test";
 import { connect as connectTls } from "node:tls";
 import { utf8 } from "#lib/base/bytes.ts";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
 import { badHttpCases, get, IMPATIENT, LIMIT } from "#test/http/bad-http-cases.ts";
 import { aFront, type Front, type FrontOptions } from "#test/http/front.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
@@ -27,9 +27,9 @@ for (const isTls of [false, true]) {
         await using connection = await RawConnection.open(front);
         for (const packet of [send].flat()) await connection.send(packet);
         if (message === "HEAD") {
-          const { status: came, body } = await connection.answer("HEAD");
+          const { status: came, body } = await connection.respond("HEAD");
           assert.deepEqual([came, body], [status, ""]);
-        } else assertRefusal(await connection.answer(), status, message);
+        } else assertRejection(await connection.respond(), status, message);
         assert.equal(front.requests.length, reached, "nothing reached the core");
         assert.deepEqual(front.faults, []);
         if (closes) await connection.closed();
@@ -41,9 +41,9 @@ for (const isTls of [false, true]) {
     test("H1: LIST is what GET with list=true is", async () => {
       await using connection = await RawConnection.open(shared);
       await connection.send("LIST /v1/secret/a HTTP/1.1\r\nHost: vault\r\n\r\n");
-      const real = dataOf(await connection.answer());
+      const real = dataOf(await connection.respond());
       await connection.send(get("", "/v1/secret/a?list=true"));
-      const asked = dataOf(await connection.answer());
+      const asked = dataOf(await connection.respond());
       assert.deepEqual(real, { operation: "list", path: "secret/a/", parameters: {} });
       assert.deepEqual(asked, { operation: "list", path: "secret/a/", parameters: { list: "true" } });
     });
@@ -51,12 +51,12 @@ for (const isTls of [false, true]) {
     test("SCAN is what GET with scan=true is, and no list at once", async () => {
       await using connection = await RawConnection.open(shared);
       await connection.send("SCAN /v1/secret/a HTTP/1.1\r\nHost: vault\r\n\r\n");
-      const real = dataOf(await connection.answer());
+      const real = dataOf(await connection.respond());
       assert.deepEqual(real, { operation: "scan", path: "secret/a/", parameters: {} });
       await connection.send(get("", "/v1/secret/a?scan=true"));
-      assert.deepEqual(dataOf(await connection.answer()), { ...real, parameters: { scan: "true" } });
+      assert.deepEqual(dataOf(await connection.respond()), { ...real, parameters: { scan: "true" } });
       await connection.send(get("", "/v1/secret/a?scan=true&list=true"));
-      assert.equal((await connection.answer()).status, 400);
+      assert.equal((await connection.respond()).status, 400);
     });
 
     test("J12: a byte order mark in front of JSON is passed over, though curl calls the body a form", async () => {
@@ -66,7 +66,7 @@ for (const isTls of [false, true]) {
       const type = "Content-Type: application/x-www-form-urlencoded";
       const head = `POST /v1/secret/a HTTP/1.1\r\nHost: vault\r\n${type}\r\nContent-Length: ${length}`;
       await connection.send(Buffer.from(`${head}\r\n\r\n${body}`));
-      assert.deepEqual(dataOf(await connection.answer()), {
+      assert.deepEqual(dataOf(await connection.respond()), {
         operation: "update",
         path: "secret/a",
         parameters: { a: "b" },
@@ -79,14 +79,14 @@ for (const isTls of [false, true]) {
         `${get("", "/v1/first")}LIST /v1/second HTTP/1.1\r\nHost: vault\r\n\r\n${get("", "/v1/third")}`,
       );
       const paths = [];
-      for (let count = 0; count < 3; count++) paths.push(dataOf(await connection.answer()).path);
+      for (let count = 0; count < 3; count++) paths.push(dataOf(await connection.respond()).path);
       assert.deepEqual(paths, ["first", "second/", "third"]);
     });
 
     test("H14: a header named __proto__ is ignored", async () => {
       await using connection = await RawConnection.open(shared);
       await connection.send(get("__proto__: x\r\nconstructor: y\r\n"));
-      assert.equal((await connection.answer()).status, 200);
+      assert.equal((await connection.respond()).status, 200);
       const headers = shared.requests.at(-1)?.headers;
       assert.equal(headers?.get("toString"), undefined);
       assert.equal(headers?.get("constructor"), "y");
@@ -99,7 +99,7 @@ for (const isTls of [false, true]) {
       const drip = setInterval(() => void connection.send("a"), 50);
       try {
         await connection.send("GET /v1/");
-        assertRefusal(await connection.answer(), 408, "the request took too long to arrive");
+        assertRejection(await connection.respond(), 408, "the request took too long to arrive");
         await connection.closed();
       } finally {
         clearInterval(drip);
@@ -116,7 +116,7 @@ test("H21: a TLS hello on a plain port → 400", async () => {
   assert.match(error.message, /wrong version number|packet length too long|unknown protocol/i);
   await using connection = await RawConnection.open(front);
   await connection.send(Buffer.from("16030100c8010000c40303", "hex"));
-  assertRefusal(await connection.answer(), 400, "malformed request");
+  assertRejection(await connection.respond(), 400, "malformed request");
   await connection.closed();
 });
 
@@ -124,7 +124,7 @@ test("H21: plain HTTP on a TLS port → 400 in clear, in Go's words", async () =
   await using front = await aFront({ tls: true });
   await using connection = await RawConnection.open({ port: front.port });
   await connection.send(get(""));
-  assertRefusal(await connection.answer(), 400, "Client sent an HTTP request to an HTTPS server.");
+  assertRejection(await connection.respond(), 400, "Client sent an HTTP request to an HTTPS server.");
   await connection.closed();
 });
 
@@ -146,8 +146,8 @@ test("a connection that the client resets under its answer is gone soon, over TL
     listener: { idleTimeoutMs: 50 },
     handle({ id: requestId, operation }) {
       const body = new ReadableStream<Uint8Array>({ start: (to) => to.enqueue(utf8("begun")), cancel });
-      const reply = { raw: { contentType: "text/plain", body } };
-      return { requestId, operation, reply, warnings: [], mountType: "system" };
+      const response = { raw: { contentType: "text/plain", body } };
+      return { requestId, operation, response, warnings: [], mountType: "system" };
     },
   });
   const socket = connect(front.port, "127.0.0.1");
@@ -160,7 +160,7 @@ test("a connection that the client resets under its answer is gone soon, over TL
 
 async function stillServes(connection: RawConnection): Promise<number> {
   await connection.send(get("X-Forwarded-For: 10.0.0.1\r\n"));
-  return (await connection.answer()).status;
+  return (await connection.respond()).status;
 }
 
 function dataOf({ body }: { body: string }): { path: string } {

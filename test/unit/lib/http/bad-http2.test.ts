@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { OutgoingHttpHeaders } from "node:http2";
 import { after, before, describe, test } from "node:test";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
 import { IMPATIENT, LIMIT } from "#test/http/bad-http-cases.ts";
 import { aFront, type Front } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
@@ -110,7 +110,7 @@ describe("HTTP/2", () => {
   for (const { id, says, headers, body, status, message } of cases) {
     test(`${id}: ${says} → ${status}, and the connection goes on`, async () => {
       const reached = front.requests.length;
-      assertRefusal(await connection.ask({ ...PATH, ...headers }, body), status, message);
+      assertRejection(await connection.ask({ ...PATH, ...headers }, body), status, message);
       assert.equal(front.requests.length, reached, "nothing reached the core");
       assert.deepEqual(front.faults, []);
       assert.equal((await connection.ask(PATH)).status, 200);
@@ -118,8 +118,8 @@ describe("HTTP/2", () => {
   }
 
   test("H1: LIST is a method", async () => {
-    const answer = await connection.ask({ ...PATH, ":method": "LIST" });
-    assert.equal(JSON.parse(answer.body).data.operation, "list");
+    const response = await connection.ask({ ...PATH, ":method": "LIST" });
+    assert.equal(JSON.parse(response.body).data.operation, "list");
   });
 
   test("H19: a body that does not end → 408, and the connection goes on", async () => {
@@ -137,8 +137,8 @@ describe("HTTP/2", () => {
   });
 
   test("H26: CONNECT → 405, nothing is dialled, and the connection goes on", async () => {
-    const answer = await connection.ask({ ":method": "CONNECT", ":authority": "10.0.0.1:80" });
-    assertRefusal(answer, 405, "unsupported operation");
+    const response = await connection.ask({ ":method": "CONNECT", ":authority": "10.0.0.1:80" });
+    assertRejection(response, 405, "unsupported operation");
     assert.equal((await connection.ask(PATH)).status, 200);
   });
 

@@ -1,16 +1,16 @@
 // Row J of the corpus of bad inputs: JSON bodies. One chosen answer each, over HTTP/1.1, TLS and HTTP/2.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { readFields } from "#core/model/read-fields.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
-import { aFront, anAnswer, echo, type Front } from "#test/http/front.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
+import { aFront, anResponse, echo, type Front } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
-import { type RawAnswer, RawConnection } from "#test/http/raw-connection.ts";
+import { RawConnection, type RawResponse } from "#test/http/raw-connection.ts";
 
 const FAILED = "failed to parse JSON input: ";
 
@@ -22,7 +22,7 @@ interface Case {
   message: string;
 }
 
-const refused = (id: string, says: string, body: string | Uint8Array, message: string): Case => ({
+const rejected = (id: string, says: string, body: string | Uint8Array, message: string): Case => ({
   id,
   says,
   body,
@@ -30,25 +30,25 @@ const refused = (id: string, says: string, body: string | Uint8Array, message: s
   message: `${FAILED}${message}`,
 });
 const tooLarge = (id: string, says: string, body: string, message: string): Case => ({
-  ...refused(id, says, body, message),
+  ...rejected(id, says, body, message),
   status: 413,
 });
 const bytes = (...parts: (string | number[])[]): Uint8Array =>
   Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : Buffer.from(part))));
 
 const cases: Case[] = [
-  refused("J2", "cut off in an object", '{"data":{"a":1}', "expected ','"),
-  refused("J2", "cut off in a string", '{"data":"a', "unterminated string"),
-  refused("J2", "cut off after a name", '{"data"', "expected ':'"),
-  refused("J2", "text behind the document", '{"a":1} x', "unexpected text after the document"),
-  refused("J2", "a second document", '{"a":1}{"a":2}', "unexpected text after the document"),
-  refused(
+  rejected("J2", "cut off in an object", '{"data":{"a":1}', "expected ','"),
+  rejected("J2", "cut off in a string", '{"data":"a', "unterminated string"),
+  rejected("J2", "cut off after a name", '{"data"', "expected ':'"),
+  rejected("J2", "text behind the document", '{"a":1} x', "unexpected text after the document"),
+  rejected("J2", "a second document", '{"a":1}{"a":2}', "unexpected text after the document"),
+  rejected(
     "J3",
     "a million lists in each other",
     `{"a":${"[".repeat(1_000_000)}`,
     "exceeded maximum depth of 500",
   ),
-  refused(
+  rejected(
     "J3",
     "a million objects in each other",
     '{"a":'.repeat(1_000_000),
@@ -84,30 +84,30 @@ const cases: Case[] = [
     `{"a":[${`[${'"x",'.repeat(4_999)}"x"],`.repeat(20)}1]}`,
     "exceeded maximum number of strings: 100000",
   ),
-  refused("J6", "a parameter twice", '{"a":1,"a":2}', "a parameter occurs twice in the request"),
-  refused(
+  rejected("J6", "a parameter twice", '{"a":1,"a":2}', "a parameter occurs twice in the request"),
+  rejected(
     "J6",
     "a parameter twice, once escaped",
     '{"a":1,"\\u0061":2}',
     "a parameter occurs twice in the request",
   ),
   ...["[1]", '"a"', "nulls", "[null]", "5", "true"].map((body) =>
-    refused("J8", `${body} for a document`, body, "expected an object"),
+    rejected("J8", `${body} for a document`, body, "expected an object"),
   ),
-  refused("J10", "NaN", '{"a":NaN}', "unexpected character"),
-  refused("J10", "Infinity", '{"a":-Infinity}', "bad number"),
+  rejected("J10", "NaN", '{"a":NaN}', "unexpected character"),
+  rejected("J10", "Infinity", '{"a":-Infinity}', "bad number"),
   ...["01", "1.", ".5", "+1", "1e", "0x1"].map((number) =>
-    refused("J10", `the number ${number}`, `{"a":${number}}`, numberMessage(number)),
+    rejected("J10", `the number ${number}`, `{"a":${number}}`, numberMessage(number)),
   ),
-  refused("J11", "a lone high surrogate", '{"a":"\\ud800"}', "lone surrogate in a string"),
-  refused("J11", "a lone low surrogate as a name", '{"\\udc00":1}', "lone surrogate in a string"),
-  refused("J11", "surrogates in the wrong order", '{"a":"\\udc00\\ud800"}', "lone surrogate in a string"),
-  refused("J12", "a byte that is not UTF-8", bytes('{"a":"', [0xff], '"}'), "invalid UTF-8"),
-  refused("J12", "an overlong form", bytes('{"a":"', [0xc0, 0xae], '"}'), "invalid UTF-8"),
-  refused("J12", "a surrogate in UTF-8", bytes('{"a":"', [0xed, 0xa0, 0x80], '"}'), "invalid UTF-8"),
-  refused("J12", "UTF-16", bytes([0xff, 0xfe, 0x7b, 0x00]), "expected an object"),
-  refused("J12", "a control character in a string", '{"a":"\u0001"}', "control character in a string"),
-  refused(
+  rejected("J11", "a lone high surrogate", '{"a":"\\ud800"}', "lone surrogate in a string"),
+  rejected("J11", "a lone low surrogate as a name", '{"\\udc00":1}', "lone surrogate in a string"),
+  rejected("J11", "surrogates in the wrong order", '{"a":"\\udc00\\ud800"}', "lone surrogate in a string"),
+  rejected("J12", "a byte that is not UTF-8", bytes('{"a":"', [0xff], '"}'), "invalid UTF-8"),
+  rejected("J12", "an overlong form", bytes('{"a":"', [0xc0, 0xae], '"}'), "invalid UTF-8"),
+  rejected("J12", "a surrogate in UTF-8", bytes('{"a":"', [0xed, 0xa0, 0x80], '"}'), "invalid UTF-8"),
+  rejected("J12", "UTF-16", bytes([0xff, 0xfe, 0x7b, 0x00]), "expected an object"),
+  rejected("J12", "a control character in a string", '{"a":"\u0001"}', "control character in a string"),
+  rejected(
     "J14",
     "a name of 2 MB",
     `{"${"n".repeat(2_000_000)}":1}`,
@@ -141,14 +141,14 @@ const fields = {
 };
 
 /** Reads fields as the core does, under `fields/`; elsewhere what was asked comes back. */
-function core(request: Request): Answer {
+function core(request: Request): CoreResponse {
   if (request.path !== "fields/read") return echo(request);
   const { values, warnings } = readFields({ fields, parameters: request.parameters, captured: new Map() });
   if (values.name === undefined) throw new VaultError("invalid_request", "missing name");
-  return anAnswer(request, values as never, { warnings });
+  return anResponse(request, values as never, { warnings });
 }
 
-type Ask = (path: string, body: string | Uint8Array) => Promise<RawAnswer>;
+type Ask = (path: string, body: string | Uint8Array) => Promise<RawResponse>;
 const transports: [string, (front: Front) => Promise<{ ask: Ask } & AsyncDisposable>, boolean][] = [
   ["HTTP/1.1", overHttp1, false],
   ["HTTP/1.1 over TLS", overHttp1, true],
@@ -167,20 +167,20 @@ for (const [transport, open, tls] of transports) {
       test(`${id}: ${says} → ${status}`, async () => {
         await using connection = await open(front);
         const reached = front.requests.length;
-        assertRefusal(await connection.ask("secret/a", body), status, message);
+        assertRejection(await connection.ask("secret/a", body), status, message);
         assert.equal(front.requests.length, reached);
         assert.deepEqual(front.faults, []);
       });
     }
 
-    async function ask(path: string, body: string): Promise<RawAnswer> {
+    async function ask(path: string, body: string): Promise<RawResponse> {
       await using connection = await open(front);
       return await connection.ask(path, body);
     }
 
     test("J1: nothing where something is needed → 400 that names the field", async () => {
       for (const body of ["", "  \n", "{}"])
-        assertRefusal(await ask("fields/read", body), 400, "missing name");
+        assertRejection(await ask("fields/read", body), 400, "missing name");
     });
 
     test("J8: null is what Go's client sends for no data at all", async () => {
@@ -192,9 +192,9 @@ for (const [transport, open, tls] of transports) {
     test("J7: __proto__ in a body changes nobody's rights", async () => {
       const body =
         '{"__proto__":{"policies":["root"]},"constructor":{"prototype":{"policies":["root"]}},"name":"n"}';
-      const answer = JSON.parse((await ask("fields/read", body)).body);
-      assert.deepEqual(answer.data, { name: "n" });
-      assert.deepEqual(answer.warnings, [
+      const result = JSON.parse((await ask("fields/read", body)).body);
+      assert.deepEqual(result.data, { name: "n" });
+      assert.deepEqual(result.warnings, [
         "Endpoint ignored these unrecognized parameters: [__proto__ constructor]",
       ]);
       assert.equal(({} as Record<string, unknown>).policies, undefined);
@@ -204,7 +204,7 @@ for (const [transport, open, tls] of transports) {
       const { body } = await ask("secret/a", '{"n":9007199254740993,"f":1e400,"z":-0,"d":1.10}');
       assert.match(body, /"parameters":\{"n":9007199254740993,"f":1e400,"z":-0,"d":1\.10\}/);
       for (const number of ["9007199254740993", "1e400", "1.5"]) {
-        assertRefusal(
+        assertRejection(
           await ask("fields/read", `{"count":${number}}`),
           400,
           'Field validation failed: error converting input for field "count": expected an integer',
@@ -222,7 +222,7 @@ for (const [transport, open, tls] of transports) {
         ['{"ttl":"canary"}', "ttl", 'a duration in seconds or like "1h30m"'],
       ]) {
         const message = `Field validation failed: error converting input for field "${field}": expected ${expected}`;
-        assertRefusal(await ask("fields/read", body ?? ""), 400, message);
+        assertRejection(await ask("fields/read", body ?? ""), 400, message);
       }
     });
 
@@ -249,7 +249,7 @@ async function overHttp1(front: Front): Promise<{ ask: Ask } & AsyncDisposable> 
       `POST /v1/${path} HTTP/1.1\r\nHost: vault\r\nContent-Length: ${sent.length}\r\n\r\n`,
     );
     await connection.send(sent);
-    return connection.answer();
+    return connection.respond();
   };
   return { ask, [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose]() };
 }

@@ -2,10 +2,10 @@
 // reaches the core in one canonical form.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
 import { aFront, type Front } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
-import { type RawAnswer, RawConnection } from "#test/http/raw-connection.ts";
+import { RawConnection, type RawResponse } from "#test/http/raw-connection.ts";
 
 const PARENT = "path cannot contain parent references";
 const RELATIVE = "non-canonical path: relative path segment";
@@ -15,7 +15,7 @@ const CONTROL = "path cannot contain control characters";
 const BACKSLASH = "non-canonical path: a backslash must be escaped";
 
 /** Ends of paths, behind `secret/data/app/` and its like. */
-const refused: [id: string, tail: string, message: string][] = [
+const rejected: [id: string, tail: string, message: string][] = [
   ["P1", "../other", PARENT],
   ["P1", "a/..", PARENT],
   ["P1", "..", PARENT],
@@ -91,7 +91,7 @@ const distinct: [id: string, tail: string, path: string][] = [
 const ROUTES = ["secret/data/app/", "secret/metadata/app/", "sys/policies/acl/", "auth/userpass/users/"];
 const METHODS = ["GET", "DELETE", "LIST", "POST"];
 
-type Ask = (method: string, target: string) => Promise<RawAnswer>;
+type Ask = (method: string, target: string) => Promise<RawResponse>;
 
 for (const transport of ["HTTP/1.1", "HTTP/1.1 over TLS", "HTTP/2"]) {
   describe(transport, () => {
@@ -107,12 +107,13 @@ for (const transport of ["HTTP/1.1", "HTTP/1.1 over TLS", "HTTP/2"]) {
       await front[Symbol.asyncDispose]();
     });
 
-    for (const [id, tail, message] of refused) {
+    for (const [id, tail, message] of rejected) {
       const shown = tail.length > 60 ? `${tail.slice(0, 20)}… (${tail.length} letters)` : tail;
       test(`${id}: ${shown} → 400 ${message}`, async () => {
         const reached = front.requests.length;
         for (const route of ROUTES) {
-          for (const method of METHODS) assertRefusal(await ask(method, `/v1/${route}${tail}`), 400, message);
+          for (const method of METHODS)
+            assertRejection(await ask(method, `/v1/${route}${tail}`), 400, message);
         }
         assert.equal(front.requests.length, reached, "nothing reached the core");
       });
@@ -128,7 +129,7 @@ for (const transport of ["HTTP/1.1", "HTTP/1.1 over TLS", "HTTP/2"]) {
     }
 
     test("P7: an escaped slash at the very front → 400", async () => {
-      assertRefusal(await ask("GET", "/v1/%2fsecret/data/a"), 400, EMPTY);
+      assertRejection(await ask("GET", "/v1/%2fsecret/data/a"), 400, EMPTY);
     });
 
     for (const [target, location] of [
@@ -138,9 +139,9 @@ for (const transport of ["HTTP/1.1", "HTTP/1.1 over TLS", "HTTP/2"]) {
       test(`P7: who asks for ${target} is sent to ${location}, and nothing reached the core`, async () => {
         const reached = front.requests.length;
         for (const method of METHODS) {
-          const answer = await ask(method, target);
-          assertRefusal(answer, 307, EMPTY);
-          assert.equal(answer.headers.location, location);
+          const response = await ask(method, target);
+          assertRejection(response, 307, EMPTY);
+          assert.equal(response.headers.location, location);
         }
         assert.equal(front.requests.length, reached);
       });
@@ -158,12 +159,12 @@ for (const transport of ["HTTP/1.1", "HTTP/1.1 over TLS", "HTTP/2"]) {
         "/v2/a",
         "/v1%2fa",
       ])
-        assertRefusal(await ask("GET", target), 404, "");
+        assertRejection(await ask("GET", target), 404, "");
     });
 
     test("P17: list=true&list=false and other words → 400, empty and absent are no list", async () => {
       for (const query of ["list=true&list=false", "list=x", "list=yes", "list=2"])
-        assertRefusal(await ask("GET", `/v1/secret/a?${query}`), 400, "");
+        assertRejection(await ask("GET", `/v1/secret/a?${query}`), 400, "");
       for (const [query, operation] of [
         ["list=1", "list"],
         ["list=t", "list"],
@@ -191,14 +192,14 @@ for (const transport of ["HTTP/1.1", "HTTP/1.1 over TLS", "HTTP/2"]) {
           ["a;b", "c#d"],
         ],
       );
-      assertRefusal(await ask("GET", "/v1/a?x=%zz"), 400, "query has a malformed percent-escape");
-      assertRefusal(await ask("GET", "/v1/a?x=%ff"), 400, "query is not valid UTF-8");
+      assertRejection(await ask("GET", "/v1/a?x=%zz"), 400, "query has a malformed percent-escape");
+      assertRejection(await ask("GET", "/v1/a?x=%ff"), 400, "query is not valid UTF-8");
       const many = Array.from({ length: 1001 }, (_, at) => `p${at}`).join("&");
-      assertRefusal(await ask("GET", `/v1/a?${many}`), 400, "a query has at most 1000 parameters");
+      assertRejection(await ask("GET", `/v1/a?${many}`), 400, "a query has at most 1000 parameters");
     });
 
     test("a write to a path that ends in a slash → 400", async () => {
-      assertRefusal(await ask("POST", "/v1/secret/a/"), 400, "cannot write to a path ending in '/'");
+      assertRejection(await ask("POST", "/v1/secret/a/"), 400, "cannot write to a path ending in '/'");
     });
   });
 }
@@ -207,8 +208,8 @@ test("P6: a backslash as it is → 400 over HTTP/1.1", async () => {
   await using front = await aFront();
   const [ask, connection] = await overHttp1(front);
   await using _ = connection;
-  assertRefusal(await ask("GET", "/v1/secret/a\\b"), 400, BACKSLASH);
-  assertRefusal(await ask("GET", "/v1/secret/..\\b"), 400, BACKSLASH);
+  assertRejection(await ask("GET", "/v1/secret/a\\b"), 400, BACKSLASH);
+  assertRejection(await ask("GET", "/v1/secret/..\\b"), 400, BACKSLASH);
 });
 
 test("P10: bytes beyond ASCII that are not escaped → 400", async () => {
@@ -228,8 +229,8 @@ test("P16: the absolute form of another host is a path like any other; nothing i
   await using _ = connection;
   assert.equal((await ask("GET", "http://169.254.169.254/v1/secret/a?x=1")).status, 200);
   assert.equal(front.requests.at(-1)?.path, "secret/a");
-  assertRefusal(await ask("GET", "http://10.0.0.1/latest/meta-data"), 404, "");
-  assertRefusal(await ask("GET", "http://10.0.0.1"), 404, "");
+  assertRejection(await ask("GET", "http://10.0.0.1/latest/meta-data"), 404, "");
+  assertRejection(await ask("GET", "http://10.0.0.1"), 404, "");
 });
 
 async function overHttp1(front: Front): Promise<[Ask, AsyncDisposable]> {
@@ -237,7 +238,7 @@ async function overHttp1(front: Front): Promise<[Ask, AsyncDisposable]> {
   const ask: Ask = async (method, target) => {
     const length = method === "POST" ? "Content-Length: 0\r\n" : "";
     await connection.send(`${method} ${target} HTTP/1.1\r\nHost: vault\r\n${length}\r\n`);
-    return connection.answer();
+    return connection.respond();
   };
   return [ask, connection];
 }

@@ -31,8 +31,8 @@ test("a client's certificate is seen over HTTP/1.1 and HTTP/2", async () => {
   const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const options = { cert, key, ca: cert };
   await new Promise((resolve, reject) => {
-    const sent = request(origin, { ...options, agent: false }, (answer) =>
-      answer.resume().on("end", resolve),
+    const sent = request(origin, { ...options, agent: false }, (response) =>
+      response.resume().on("end", resolve),
     );
     sent.on("error", reject).end();
   });

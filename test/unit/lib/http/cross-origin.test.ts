@@ -28,10 +28,10 @@ describe("a front", () => {
   });
 
   async function ask(method: string, headers: Record<string, string>) {
-    const answer = await client.send({ method, path: "/v1/kv/a", headers });
-    const shown = answer.text === "" ? /^(access-control|vary|content-length)/ : /^(access-control|vary)/;
-    const ofCors = Object.entries(answer.headers).filter(([name]) => shown.test(name));
-    return { status: answer.status, headers: Object.fromEntries(ofCors), text: answer.text };
+    const response = await client.send({ method, path: "/v1/kv/a", headers });
+    const shown = response.text === "" ? /^(access-control|vary|content-length)/ : /^(access-control|vary)/;
+    const ofCors = Object.entries(response.headers).filter(([name]) => shown.test(name));
+    return { status: response.status, headers: Object.fromEntries(ofCors), text: response.text };
   }
 
   const allowed = { "access-control-allow-origin": PAGE, vary: "Origin" };
@@ -58,16 +58,16 @@ describe("a front", () => {
   ] as const) {
     test(`${what} gets ${status}`, async () => {
       rules = given;
-      const answer = await ask(method, headers);
-      assert.deepEqual([answer.status, answer.headers], [status, expected]);
-      if (status === 403) assert.deepEqual(JSON.parse(answer.text), { errors: ["origin not allowed"] });
+      const response = await ask(method, headers);
+      assert.deepEqual([response.status, response.headers], [status, expected]);
+      if (status === 403) assert.deepEqual(JSON.parse(response.text), { errors: ["origin not allowed"] });
     });
   }
 
   test("a page of this server itself is served, whichever others may call", async () => {
     rules = one;
-    const answer = await ask("PUT", { Origin: `http://127.0.0.1:${front.port}` });
-    assert.deepEqual([answer.status, answer.headers], [200, {}]);
+    const response = await ask("PUT", { Origin: `http://127.0.0.1:${front.port}` });
+    assert.deepEqual([response.status, response.headers], [200, {}]);
   });
 
   test("who names no origin costs no look at the rules", async () => {

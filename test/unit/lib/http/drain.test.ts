@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { test } from "node:test";
-import { aFront, anAnswer } from "#test/http/front.ts";
+import { aFront, anResponse } from "#test/http/front.ts";
 import { until } from "#test/until.ts";
 
 const REQUEST = "GET /v1/secret/a HTTP/1.1\r\nHost: localhost\r\nX-Vault-Token: t\r\n\r\n";
@@ -45,16 +45,16 @@ for (const tls of [false, true]) {
 }
 
 test("a request that is under way when the listener closes gets its answer", async () => {
-  let answer = (): void => {};
+  let respond = (): void => {};
   await using front = await aFront({
-    handle: (request) => new Promise((resolve) => (answer = () => resolve(anAnswer(request, { a: 1 })))),
+    handle: (request) => new Promise((resolve) => (respond = () => resolve(anResponse(request, { a: 1 })))),
   });
   const client = connect(front.port, "127.0.0.1").setEncoding("utf8");
   client.write(REQUEST);
   await until("it has arrived", () => front.requests[0]);
   const closed = front.listener.close(10_000);
   // Longer than silent connections are left alone.
-  setTimeout(() => answer(), 400);
+  setTimeout(() => respond(), 400);
   assert.match(String(await once(client, "data")), /"a":1/);
   await closed;
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
 import { aFront } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
@@ -12,17 +12,17 @@ test("a server may be called by its IPv6 address, however that is written", asyn
   await using connection = await RawConnection.open(front);
   for (const host of SPELLINGS) {
     await connection.send(`GET /v1/secret/a HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
-    assert.equal((await connection.answer()).status, 200, host);
+    assert.equal((await connection.respond()).status, 200, host);
   }
   await connection.send("GET /v1/secret/a HTTP/1.1\r\nHost: [::1::2]\r\n\r\n");
-  assertRefusal(await connection.answer(), 400, "malformed request");
+  assertRejection(await connection.respond(), 400, "malformed request");
 });
 
 test("so it may over HTTP/2", async () => {
   await using front = await aFront({ tls: true });
   await using connection = await Http2Connection.open(front);
   for (const host of SPELLINGS) {
-    const answer = await connection.ask({ ":path": "/v1/secret/a", ":authority": host });
-    assert.equal(answer.status, 200, host);
+    const response = await connection.ask({ ":path": "/v1/secret/a", ":authority": host });
+    assert.equal(response.status, 200, host);
   }
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
-import { aFront, anAnswer } from "#test/http/front.ts";
+import { aFront, anResponse } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
 import { until } from "#test/until.ts";
 
@@ -10,7 +10,7 @@ test("40 unread answers of 0.9 MB leave the connection to other requests, and ar
   const text = "x".repeat(900_000);
   await using front = await aFront({
     tls: true,
-    handle: (request) => anAnswer(request, { text: request.path === "kv/large" ? text : "small" }),
+    handle: (request) => anResponse(request, { text: request.path === "kv/large" ? text : "small" }),
   });
   await using client = await Http2Connection.open(front);
   // As Go's client has it: what is not read of one answer stops no other one.

@@ -20,7 +20,7 @@ test("the first answer over TLS does not wait until the client has acknowledged 
     await using connection = await RawConnection.open(front);
     const startedMs = performance.now();
     await connection.send(GET);
-    assert.equal((await connection.answer()).status, 200);
+    assert.equal((await connection.respond()).status, 200);
     times.push(performance.now() - startedMs);
   }
   assert.ok(Math.min(...times) < LIMIT_MS, times.map((ms) => ms.toFixed(0)).join(" "));
@@ -33,7 +33,7 @@ test("a sealed node ends the connection, so that the client's next one can lead 
   await using front = await aFront({ handle });
   await using connection = await RawConnection.open(front);
   await connection.send(GET);
-  const { status, headers } = await connection.answer();
+  const { status, headers } = await connection.respond();
   assert.deepEqual([status, headers.connection], [503, "close"]);
 });
 
@@ -49,7 +49,7 @@ for (const tls of [false, true]) {
       await using connection = await RawConnection.open(front);
       await connection.send(GET);
       connection.socket.end();
-      assert.equal((await connection.answer()).status, 200);
+      assert.equal((await connection.respond()).status, 200);
       await connection.closed();
     });
 
@@ -66,7 +66,7 @@ for (const tls of [false, true]) {
       await using front = await aFront({ tls });
       await using connection = await RawConnection.open(front);
       await connection.send(GET);
-      await connection.answer();
+      await connection.respond();
       const { localPort = 0 } = connection.socket;
       await until("the timer", () =>
         timerOf(front.port, localPort) === KEEP_ALIVE_TIMER ? true : undefined,
@@ -81,7 +81,7 @@ for (const tls of [false, true]) {
         ["/", 307],
       ] as const) {
         await connection.send(`OPTIONS ${target} HTTP/1.1\r\nHost: vault\r\n\r\n`);
-        assert.equal((await connection.answer()).status, status);
+        assert.equal((await connection.respond()).status, status);
       }
     });
   });

@@ -57,7 +57,7 @@ for (const [says, header] of [
     await connection.closed();
     await using next = await RawConnection.open(front);
     await next.send(GET);
-    assert.equal((await next.answer()).status, 200);
+    assert.equal((await next.respond()).status, 200);
   });
 }
 
@@ -73,11 +73,11 @@ describe("a listener", () => {
       await connection.send(bytes.subarray(0, cut));
       await new Promise((resolve) => setImmediate(resolve));
       await connection.send(bytes.subarray(cut));
-      for (const _ of [LIST, GET]) assert.equal((await connection.answer()).status, 200);
+      for (const _ of [LIST, GET]) assert.equal((await connection.respond()).status, 200);
     }
     await using plain = await RawConnection.open(front);
     await plain.send(LIST);
-    assert.equal((await plain.answer()).status, 200);
+    assert.equal((await plain.respond()).status, 200);
     assert.deepEqual(addressOf(front), [...Array(8).fill("203.0.113.7"), "127.0.0.1"]);
   });
 
@@ -102,7 +102,7 @@ describe("a listener", () => {
     for (const [at, start] of starts.entries()) {
       await using connection = await RawConnection.open(front);
       await connection.send(Buffer.concat([Buffer.from(start), Buffer.from(GET)]));
-      assert.equal((await connection.answer()).status, 400);
+      assert.equal((await connection.respond()).status, 400);
       assert.equal(noticed, Math.min(at, 1));
     }
   });
@@ -142,7 +142,7 @@ describe("a listener", () => {
         await using connection = await RawConnection.open(front);
         await connection.send(Buffer.concat([binary(0x21, 0x11, TCP4), Buffer.from(GET)]));
         if (seen === undefined) await connection.closed();
-        else assert.equal((await connection.answer()).status, 200);
+        else assert.equal((await connection.respond()).status, 200);
       }
       assert.deepEqual(addressOf(front), seen === undefined ? [] : [seen, seen]);
     }

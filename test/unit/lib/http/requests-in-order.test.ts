@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { aFront, anAnswer } from "#test/http/front.ts";
+import { aFront, anResponse } from "#test/http/front.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
 
 const ask = (method: string, path: string, body = ""): string =>
@@ -18,14 +18,14 @@ for (const tls of [false, true]) {
           for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
           isWritten = true;
         }
-        return anAnswer(request, { sawWrite });
+        return anResponse(request, { sawWrite });
       },
     });
     await using client = await RawConnection.open(front);
     await client.send(ask("POST", "a", '{"x":1}') + ask("GET", "a") + ask("GET", "b"));
-    await client.answer();
+    await client.respond();
     for (const path of ["a", "b"]) {
-      assert.deepEqual(JSON.parse((await client.answer()).body).data, { sawWrite: true }, path);
+      assert.deepEqual(JSON.parse((await client.respond()).body).data, { sawWrite: true }, path);
     }
   });
 }
@@ -36,7 +36,7 @@ test("a body in chunks that came with the request before it is read in its turn"
   const chunked = "POST /v1/kv/b HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n7\r\n";
   await client.send(`${ask("POST", "a", '{"x":1}')}${chunked}{"y":2}\r\n0\r\n\r\n`);
   for (const parameters of [{ x: 1 }, { y: 2 }]) {
-    assert.deepEqual(JSON.parse((await client.answer()).body).data.parameters, parameters);
+    assert.deepEqual(JSON.parse((await client.respond()).body).data.parameters, parameters);
   }
 });
 
@@ -47,7 +47,7 @@ test("a client that goes away takes along what it has asked behind a request und
     async handle(request) {
       begun.resolve();
       if (request.path === "kv/first") await released.promise;
-      return anAnswer(request, {});
+      return anResponse(request, {});
     },
   });
   const client = await RawConnection.open(front);
@@ -57,7 +57,7 @@ test("a client that goes away takes along what it has asked behind a request und
   await using other = await RawConnection.open(front);
   for (const path of ["third", "fourth"]) {
     await other.send(ask("GET", path));
-    await other.answer();
+    await other.respond();
     // Only now: by the third's answer the listener knows that the first's client is gone.
     released.resolve();
   }

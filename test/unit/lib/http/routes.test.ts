@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
-import type { AnswerExchange } from "#lib/http/exchange.ts";
+import type { ExchangeHandler } from "#lib/http/exchange.ts";
 import { aFront } from "#test/http/front.ts";
 
 const page =
-  (text: string): AnswerExchange =>
+  (text: string): ExchangeHandler =>
   () => ({ status: 200, contentType: "text/html", body: utf8(text) });
 
 test("a route takes its path or all below its folder, the first that fits wins, and /v1/ stays the API's", async () => {
@@ -17,8 +17,8 @@ test("a route takes its path or all below its folder, the first that fits wins, 
   ]);
   await using front = await aFront({ app: { routes } });
   const textAt = async (path: string): Promise<string> => {
-    const answer = await fetch(`http://127.0.0.1:${front.port}${path}`);
-    return answer.ok ? answer.text() : String(answer.status);
+    const response = await fetch(`http://127.0.0.1:${front.port}${path}`);
+    return response.ok ? response.text() : String(response.status);
   };
   assert.equal(await textAt("/ui/"), "page");
   assert.equal(await textAt("/ui/secrets/kv?x=1"), "page");

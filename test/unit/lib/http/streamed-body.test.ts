@@ -2,11 +2,11 @@
 // wants it.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { assertRefusal } from "#test/http/assert-refusal.ts";
-import { aFront, anAnswer } from "#test/http/front.ts";
+import { assertRejection } from "#test/http/assert-rejection.ts";
+import { aFront, anResponse } from "#test/http/front.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
 import { until } from "#test/until.ts";
 
@@ -16,10 +16,10 @@ const LENGTH = 60_000;
 const HEAD = `POST /v1/sys/storage/raft/snapshot HTTP/1.1\r\nHost: vault\r\nContent-Length: ${LENGTH}\r\n\r\n`;
 const TOO_LATE = "the request took too long to arrive";
 
-async function countBytes(request: Request): Promise<Answer> {
+async function countBytes(request: Request): Promise<CoreResponse> {
   let bytes = 0;
   for await (const chunk of request.rawBody ?? []) bytes += chunk.length;
-  return anAnswer(request, { bytes });
+  return anResponse(request, { bytes });
 }
 
 for (const tls of [false, true]) {
@@ -39,7 +39,7 @@ for (const tls of [false, true]) {
       });
       await connection.send("a".repeat(LENGTH - sent));
       for (const expected of [LENGTH, 0]) {
-        const { status, body } = await connection.answer();
+        const { status, body } = await connection.respond();
         assert.deepEqual([status, JSON.parse(body).data], [200, { bytes: expected }]);
         if (expected > 0) await connection.send("GET /v1/a HTTP/1.1\r\nHost: vault\r\n\r\n");
       }
@@ -49,7 +49,7 @@ for (const tls of [false, true]) {
       await using front = await aFront({ tls, listener, handle: countBytes });
       await using connection = await RawConnection.open(front);
       await connection.send(`${HEAD}aaa`);
-      assertRefusal(await connection.answer(), 408, TOO_LATE);
+      assertRejection(await connection.respond(), 408, TOO_LATE);
       await connection.closed();
     });
 
@@ -66,13 +66,13 @@ for (const tls of [false, true]) {
     });
 
     test("an upload that was refused unread has no more time than other requests", async () => {
-      const handle = (): Answer => {
+      const handle = (): CoreResponse => {
         throw new VaultError("permission_denied", "permission denied");
       };
       await using front = await aFront({ tls, listener, handle });
       await using connection = await RawConnection.open(front);
       await connection.send(HEAD);
-      assertRefusal(await connection.answer(), 403, "permission denied");
+      assertRejection(await connection.respond(), 403, "permission denied");
       await until("the end of the connection", async () => {
         await connection.send("a");
         return connection.isClosed || undefined;

@@ -15,7 +15,7 @@ async function secretsOf(name: string, content: string | Uint8Array): Promise<Re
   return Object.fromEntries(secrets.map(({ path, data }) => [path, data]));
 }
 
-async function refuses(fault: Fault, reading: Promise<SecretFile>): Promise<void> {
+async function rejects(fault: Fault, reading: Promise<SecretFile>): Promise<void> {
   await assert.rejects(reading, { name: "UnreadableFile", fault });
 }
 
@@ -77,8 +77,8 @@ test("KeePass' XML gives its entries without their old versions, attachments and
     { name: "Portal: scan.pdf", why: "attachment" },
     { name: "Trashed", why: "deleted" },
   ]);
-  await refuses("not valid", read("db.xml", xml.replace("</Root>", "")));
-  await refuses("KeePass database", read("db.kdbx", Buffer.from("03d9a29a67fb4bb5", "hex")));
+  await rejects("not valid", read("db.xml", xml.replace("</Root>", "")));
+  await rejects("KeePass database", read("db.kdbx", Buffer.from("03d9a29a67fb4bb5", "hex")));
 });
 
 const VAULT = {
@@ -144,12 +144,12 @@ function locked(text: string, password: string): string {
 test("an encrypted export of Bitwarden opens with its password", async () => {
   const file = locked(JSON.stringify(VAULT), "correct horse");
   assert.equal((await read("export.json", file, "correct horse")).secrets.length, 2);
-  await refuses("needs a password", read("export.json", file));
-  await refuses("wrong password", read("export.json", file, "wrong"));
+  await rejects("needs a password", read("export.json", file));
+  await rejects("wrong password", read("export.json", file, "wrong"));
   const ofAccount = { encrypted: true, encKeyValidation_DO_NOT_EDIT: "2.a|b|c", folders: [], items: [] };
-  await refuses("encrypted for one account", read("export.json", JSON.stringify(ofAccount)));
+  await rejects("encrypted for one account", read("export.json", JSON.stringify(ofAccount)));
   const byArgon = JSON.stringify({ ...JSON.parse(file), kdfType: 1 });
-  await refuses("encrypted with Argon2", read("export.json", byArgon, "correct horse"));
+  await rejects("encrypted with Argon2", read("export.json", byArgon, "correct horse"));
 });
 
 test("1Password's vaults become folders, with all fields of their items", async () => {
@@ -177,7 +177,7 @@ test("1Password's vaults become folders, with all fields of their items", async 
     { path: "Team-IT/Web", data: { username: "ann", password: "pw", url: "https://web.example", ...own } },
   ]);
   assert.deepEqual(leftOut, [{ name: "Plan: plan.pdf", why: "attachment" }]);
-  await refuses("spreadsheet", read("passwords.xlsx", zip("[Content_Types].xml", "x")));
+  await rejects("spreadsheet", read("passwords.xlsx", zip("[Content_Types].xml", "x")));
 });
 
 test("settings stay as they are written, and a file without names of secrets gives its own", async () => {
@@ -195,6 +195,6 @@ test("settings stay as they are written, and a file without names of secrets giv
   const { secrets, leftOut } = await read("all.json", '{"a/b":{"n":12345678901234567890,"e":""},"x":"y"}');
   assert.equal(JSON.stringify(secrets[0]?.data), '{"n":12345678901234567890,"e":""}');
   assert.deepEqual([secrets[1], leftOut], [{ path: "all", data: { x: "y" } }, []]);
-  await refuses("not valid", read("all.json", '{"a": '));
-  await refuses("nothing in it", read("empty.env", "# nothing\n"));
+  await rejects("not valid", read("all.json", '{"a": '));
+  await rejects("nothing in it", read("empty.env", "# nothing\n"));
 });

@@ -27,7 +27,7 @@ const REQUESTS: readonly (readonly [data: Readonly<Record<string, string>>, isIn
 for (const [data, isIn] of REQUESTS) {
   test(`the certificate in the file ${isIn ? "has" : "lacks"} the names ${Object.values(data).join(", ")}`, () => {
     const found = certificateIn(`${pem}\n${keyPem}`, { kind: "certificate", path: "pki/issue/web", data });
-    assert.equal(found?.answer.certificate, isIn ? `${pem}\n` : undefined);
+    assert.equal(found?.response.certificate, isIn ? `${pem}\n` : undefined);
   });
 }
 
@@ -61,7 +61,7 @@ for (const [name, san, parameters, isKept] of CSRS) {
     });
     const data = { ...parameters, csr: request.toString("pem") };
     const found = certificateIn(pem, { kind: "certificate", path: "pki/sign/web", data });
-    assert.equal(found?.answer.certificate, isKept ? `${pem}\n` : undefined);
+    assert.equal(found?.response.certificate, isKept ? `${pem}\n` : undefined);
   });
 }
 

@@ -6,7 +6,7 @@ import { VaultFetcher, type VaultRequest } from "#lib/templates/vault/fetcher.ts
 import { portsOf } from "#test/templates/render.ts";
 
 const DELETED = '{"data":{"data":null,"metadata":{"deletion_time":"2020-01-01T00:00:00Z"}}}';
-const REPLIES: Readonly<Record<string, readonly [status: number, body: string]>> = {
+const RESPONSES: Readonly<Record<string, readonly [status: number, body: string]>> = {
   "GET sys/internal/ui/mounts/app/a%20b/c": [
     200,
     '{"data":{"path":"app/","type":"kv","options":{"version":"2"}}}',
@@ -27,7 +27,7 @@ function fetcherWithLog(): { fetcher: VaultFetcher; log: string[] } {
   const log: string[] = [];
   const send = async ({ method, path }: VaultRequest) => {
     log.push(`${method} ${path}`);
-    const [status, body] = REPLIES[`${method} ${path}`] ?? [404, '{"errors":[]}'];
+    const [status, body] = RESPONSES[`${method} ${path}`] ?? [404, '{"errors":[]}'];
     return { status, body: Buffer.from(body) };
   };
   return { fetcher: new VaultFetcher(send, () => Date.UTC(2026, 0)), log };
@@ -38,9 +38,9 @@ const read = (path: string, query = ""): VaultDependency => ({ kind: "read", pat
 describe("what a template needs of Vault", () => {
   test("is read where the version of the engine keeps it, and the engine is asked for once", async () => {
     const { fetcher, log } = fetcherWithLog();
-    const answer = await fetcher.fetch(read("app/a b/c", "version=2"));
-    assert.ok(answer.kind === "secret" && answer.isKv2);
-    assert.equal(answer.secret?.leaseDurationSeconds, 60);
+    const response = await fetcher.fetch(read("app/a b/c", "version=2"));
+    assert.ok(response.kind === "secret" && response.isKv2);
+    assert.equal(response.secret?.leaseDurationSeconds, 60);
     await fetcher.fetch(read("app/a b/c", "version=2"));
     assert.equal(log.filter((line) => line.startsWith("GET sys/")).length, 1);
   });
@@ -78,8 +78,8 @@ describe("what a template needs of Vault", () => {
     const template = new Template(
       '{{ with secret "identity/oidc/.well-known/keys" }}{{ toJSON .Data.keys }}{{ end }}',
     );
-    const answer = await fetcherWithLog().fetcher.fetch(read("identity/oidc/.well-known/keys"));
-    const { output } = template.render({ ...portsOf(), vaultAnswer: () => answer });
+    const response = await fetcherWithLog().fetcher.fetch(read("identity/oidc/.well-known/keys"));
+    const { output } = template.render({ ...portsOf(), vaultResponse: () => response });
     assert.equal(Buffer.from(output).toString(), '[{"kid":"k1"}]');
   });
 
@@ -89,8 +89,8 @@ describe("what a template needs of Vault", () => {
     );
     const [dependency] = template.render(portsOf()).missing;
     assert.ok(dependency);
-    const answer = await fetcherWithLog().fetcher.fetch(dependency);
-    const { output } = template.render({ ...portsOf(), vaultAnswer: () => answer });
+    const response = await fetcherWithLog().fetcher.fetch(dependency);
+    const { output } = template.render({ ...portsOf(), vaultResponse: () => response });
     assert.equal(Buffer.from(output).toString(), "CERT\nKEY\nCA\n[CA\n ROOT\n]");
   });
 });

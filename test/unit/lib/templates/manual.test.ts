@@ -4,13 +4,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Template } from "#lib/templates/template.ts";
-import { portsWith, secretAnswer } from "#test/templates/fake-answers.ts";
+import { portsWith, secretResponse } from "#test/templates/fake-responses.ts";
 
 const manual = readFileSync(join(import.meta.dirname, "../../../../docs/integrate/templates.md"), "utf8");
 const EXAMPLE = /```gotemplate\n(.*?)```\n\n```text\n(.*?)```/gs;
 
-const database = secretAnswer('{"data":{"url":"postgres://db/orders","pool":12}}', true);
-const kafka = secretAnswer('{"data":{"brokers":["k1:9092","k2:9092"]}}', true);
+const database = secretResponse('{"data":{"url":"postgres://db/orders","pool":12}}', true);
+const kafka = secretResponse('{"data":{"brokers":["k1:9092","k2:9092"]}}', true);
 const names = { kind: "names", names: ["database", "kafka"], folder: "app/data/orders/" } as const;
 const ports = portsWith({
   "vault.list(app/orders)": names,

@@ -4,7 +4,7 @@ import { isBcryptPassword } from "#lib/crypto/bcrypt.ts";
 import { TemplateError } from "#lib/templates/language/template-error.ts";
 import { Template } from "#lib/templates/template.ts";
 import { nameOfDependency } from "#lib/templates/vault/dependency.ts";
-import { portsWith, secretAnswer } from "#test/templates/fake-answers.ts";
+import { portsWith, secretResponse } from "#test/templates/fake-responses.ts";
 import { portsOf, renderText } from "#test/templates/render.ts";
 
 const names = (dependencies: readonly Parameters<typeof nameOfDependency>[0][]): string[] =>
@@ -17,12 +17,12 @@ describe("a template that reads secrets", () => {
   test("says what it still needs, each thing once", () => {
     const twice = new Template(`${text}${text}`);
     assert.deepEqual(names(twice.render(portsOf()).missing), ["vault.read(kv/db)"]);
-    const answers = { "vault.read(kv/db)": secretAnswer('{"user":"ann"}') };
-    assert.deepEqual(names(twice.render(portsWith(answers)).missing), ["vault.read(kv/log)"]);
+    const responses = { "vault.read(kv/db)": secretResponse('{"user":"ann"}') };
+    assert.deepEqual(names(twice.render(portsWith(responses)).missing), ["vault.read(kv/log)"]);
   });
 
   test("leaves what it read as it was", () => {
-    const ports = portsWith({ "vault.read(kv/db)": secretAnswer('{"user":"ann"}') });
+    const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"user":"ann"}') });
     const template = new Template(
       '{{ with secret "kv/db" }}{{ .Data.user }}{{ $_ := sprig_set .Data "user" "eve" }}{{ end }}',
     );
@@ -31,7 +31,7 @@ describe("a template that reads secrets", () => {
   });
 
   test("counts up to a secret's number", () => {
-    const ports = portsWith({ "vault.read(kv/db)": secretAnswer('{"replicas":3}') });
+    const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"replicas":3}') });
     const template = new Template(
       '{{ with secret "kv/db" }}{{ range loop .Data.replicas }}{{ . }}{{ end }}{{ end }}',
     );
@@ -40,7 +40,7 @@ describe("a template that reads secrets", () => {
 
   test("CVE-2022-38149, GHSA-444v: does not tell in an error what it read, in whatever depth", () => {
     const ports = portsWith({
-      "vault.read(kv/db)": secretAnswer('{"data":{"list":["hunter2hunter2","a1"]}}'),
+      "vault.read(kv/db)": secretResponse('{"data":{"list":["hunter2hunter2","a1"]}}'),
     });
     for (const index of [0, 1]) {
       const template = new Template(
@@ -52,7 +52,7 @@ describe("a template that reads secrets", () => {
 });
 
 test("a short value is hidden where it stands alone, and not within the words of an error", () => {
-  const ports = portsWith({ "vault.read(kv/db)": secretAnswer('{"pin":1234,"a":"a","word":"over"}') });
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"pin":1234,"a":"a","word":"over"}') });
   const failing = (loop: string) => () =>
     new Template(`{{ with secret "kv/db" }}{{ range ${loop} }}{{ end }}{{ end }}`).render(ports);
   assert.throws(failing(".Data.pin"), /range can't iterate over \[redacted\]$/);
@@ -62,12 +62,15 @@ test("a short value is hidden where it stands alone, and not within the words of
 describe("a folder as one map", () => {
   const ports = portsWith({
     "vault.list(app/shop)": { kind: "names", names: ["db", "gone", "old/", "web"], folder: "app/data/shop/" },
-    "vault.read(app/data/shop/db if it exists)": secretAnswer(
+    "vault.read(app/data/shop/db if it exists)": secretResponse(
       '{"data":{"url":"pg://h?a=b&c","pool":12}}',
       true,
     ),
     "vault.read(app/data/shop/gone if it exists)": { kind: "secret", secret: undefined, isKv2: true },
-    "vault.read(app/data/shop/web if it exists)": secretAnswer('{"data":{"motto":"it\'s $5\\nonly"}}', true),
+    "vault.read(app/data/shop/web if it exists)": secretResponse(
+      '{"data":{"motto":"it\'s $5\\nonly"}}',
+      true,
+    ),
   });
   const render = (text: string): string => Buffer.from(new Template(text).render(ports).output).toString();
 
@@ -113,7 +116,7 @@ test("the last line of a YAML text has a break only if it is there", () => {
 });
 
 describe("a template that would not end", () => {
-  const refused: [what: string, text: string, reason: RegExp][] = [
+  const rejected: [what: string, text: string, reason: RegExp][] = [
     ["loops for years", "{{ range loop 1000000000000 }}{{ end }}", /more than \d+ steps/],
     [
       "writes without end",
@@ -145,7 +148,7 @@ describe("a template that would not end", () => {
     ["opens block after block", "{{ if 1 }}".repeat(100_000), /blocks are nested/],
     ["opens parentheses", `{{ ${"(".repeat(100_000)} }}`, /expression depth/],
   ];
-  for (const [what, text, reason] of refused) {
+  for (const [what, text, reason] of rejected) {
     test(`is ended when it ${what}`, () => {
       assert.throws(
         () => renderText(text, { limits: { steps: 200_000, outputBytes: 1_000_000 } }),

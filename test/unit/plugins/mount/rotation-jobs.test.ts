@@ -30,7 +30,8 @@ function plugin(stored = new Map<string, Uint8Array>()) {
 }
 
 async function settleDue(jobs: RotationJobs, isChanged: boolean): Promise<void> {
-  for (const job of await jobs.due()) await jobs.settle(job, isChanged ? jobs.changedNow(job) : undefined);
+  for (const job of await jobs.due())
+    await jobs.commitOutcome(job, isChanged ? jobs.changedNow(job) : undefined);
 }
 
 test("a credential is due after its period, and again after each change", async () => {
@@ -76,7 +77,7 @@ test("a schedule that the plugin changes while it is asked stays", async () => {
   const [asked] = await jobs.due();
   assert.ok(asked);
   await jobs.register({ ...WANTED, periodSeconds: 600 });
-  await jobs.settle(asked, jobs.changedNow(asked));
+  await jobs.commitOutcome(asked, jobs.changedNow(asked));
   assert.deepEqual([await dueAfter(659), await dueAfter(660)], [false, true]);
 });
 

@@ -29,8 +29,8 @@ async function printed(script: string): Promise<string> {
   } as const;
   const plugins = { directory, users: findPluginUsers({ first: 60_700, last: 60_709 }, logger) };
   const options = { plugins, logger, monotonicMs: () => performance.now() };
-  const refusal = await startPlugin(program, options).catch((error: Error) => error.message);
-  return /it printed "(.*)"/.exec(String(refusal))?.[1] ?? String(refusal);
+  const rejection = await startPlugin(program, options).catch((error: Error) => error.message);
+  return /it printed "(.*)"/.exec(String(rejection))?.[1] ?? String(rejection);
 }
 
 const needsRoot = { skip: process.getuid?.() === 0 ? false : "only root may start programs as other users" };

@@ -130,7 +130,7 @@ describe("§5.3: log replication", () => {
         commit: 0,
       });
       const [hintIndex, hintTerm] = hint;
-      const answer = {
+      const response = {
         kind: "append-response",
         from: 1,
         to: 2,
@@ -140,7 +140,7 @@ describe("§5.3: log replication", () => {
         hintIndex,
         hintTerm,
       };
-      assert.deepEqual(node.settle(), [answer]);
+      assert.deepEqual(node.settle(), [response]);
     });
   }
 

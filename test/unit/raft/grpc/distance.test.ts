@@ -5,7 +5,7 @@ import { Distance } from "#raft/grpc/distance.ts";
 
 function after(...roundTripsMs: number[]): boolean {
   const distance = new Distance();
-  for (const ms of roundTripsMs) distance.answered(ms);
+  for (const ms of roundTripsMs) distance.responded(ms);
   return distance.isFar;
 }
 

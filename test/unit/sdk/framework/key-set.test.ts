@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
-import { type Outside, OutsideError } from "#sdk/logical/outside.ts";
+import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 
 const MINUTE_MS = 60_000;
@@ -23,15 +23,15 @@ for (const kind of ["keys", "document"]) {
     let asked = 0;
     const request = async () => {
       asked++;
-      if (isAway) throw new OutsideError("timed out", "no answer within 10 s");
+      if (isAway) throw new EgressError("timed out", "no answer within 10 s");
       return { status: 200, text, contentType: "application/json" };
     };
     let nowMs = 0;
     t.mock.method(performance, "now", () => nowMs);
-    const outside = { request } as unknown as Outside;
+    const egress = { request } as unknown as Egress;
     const [keys, issuer] = [
-      new KeySet(outside, new RecordingLogger()),
-      new PublishedIssuer(outside, new RecordingLogger()),
+      new KeySet(egress, new RecordingLogger()),
+      new PublishedIssuer(egress, new RecordingLogger()),
     ];
     const logIn = async () => {
       const claims =
@@ -69,7 +69,7 @@ for (const [members, isUsed] of [
     const text = JSON.stringify({ keys: [{ ...(await exportJWK(publicKey)), kid: "a", ...members }] });
     const logger = new RecordingLogger();
     const warn = t.mock.method(logger, "warn");
-    const keys = new KeySet({ request: async () => ({ status: 200, text }) } as unknown as Outside, logger);
+    const keys = new KeySet({ request: async () => ({ status: 200, text }) } as unknown as Egress, logger);
     for (const _ of [1, 2]) {
       const claims = await keys.verify(token, ["ES256"], { url: URL, caPem: "" }, false);
       assert.equal(claims?.sub, isUsed ? "ann" : undefined);

@@ -100,11 +100,11 @@ test("a hash that fails fails alone", async () => {
 
 test("for an unknown user a hash is made all the same (CVE-2025-6011, CVE-2025-54999)", async () => {
   const { queue, scheme } = aQueue(5000);
-  const answers = Promise.all(
+  const responses = Promise.all(
     Array.from({ length: 2000 }, (_, at) => queue.verify(password("x"), at % 2 ? "wrong" : undefined)),
   );
   await scheme.finishAll();
-  assert.ok((await answers).every((isRight) => !isRight));
+  assert.ok((await responses).every((isRight) => !isRight));
   const [hashes, checks] = ["hash x", "check x"].map(
     (what) => scheme.asked.filter((asked) => asked === what).length,
   );

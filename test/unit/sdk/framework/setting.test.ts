@@ -38,8 +38,8 @@ test("an old name is good as long as today's is not sent", () => {
 
 test("an answer has the names and the order of the fields", () => {
   const shown = settings.describe({ ...settings.first, place: "here" });
-  const answer = { groups: null, default_ttl: 60, note: 0, place: "here", kind: "person" };
-  assert.equal(JSON.stringify(shown), JSON.stringify(answer));
+  const response = { groups: null, default_ttl: 60, note: 0, place: "here", kind: "person" };
+  assert.equal(JSON.stringify(shown), JSON.stringify(response));
   assert.ok(!("place" in settings.describe(settings.first)), "empty ones may be left out");
 });
 

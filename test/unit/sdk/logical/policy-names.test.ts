@@ -5,10 +5,10 @@ import {
   holdsRoot,
   normalizePolicyName,
   normalizePolicyNames,
-  refuseRoot,
+  rejectRoot,
 } from "#sdk/logical/policy-names.ts";
 
-const refused = (reason: RegExp) => (error: unknown) =>
+const rejected = (reason: RegExp) => (error: unknown) =>
   error instanceof VaultError && error.code === "invalid_request" && reason.test(error.message);
 
 /** Names that are root or look like it (CVE-2025-5999). */
@@ -40,8 +40,8 @@ const ROOTS = [
 test("CVE-2024-9180, CVE-2025-5999, CVE-2025-54996, CVE-2025-64761: no spelling of root gets past assignment", () => {
   for (const spelling of ROOTS) {
     assert.throws(
-      () => refuseRoot(normalizePolicyNames(["dev", spelling])),
-      refused(/cannot assign policy "root"|policy name/),
+      () => rejectRoot(normalizePolicyNames(["dev", spelling])),
+      rejected(/cannot assign policy "root"|policy name/),
       JSON.stringify(spelling),
     );
   }
@@ -62,9 +62,9 @@ test("root is told apart after normalisation, by a check of its own", () => {
 
 test("internal policies are not assigned either", () => {
   for (const name of ["response-wrapping", "Control-Group"]) {
-    assert.throws(() => refuseRoot(normalizePolicyNames([name])), refused(/cannot assign policy/));
+    assert.throws(() => rejectRoot(normalizePolicyNames([name])), rejected(/cannot assign policy/));
   }
-  assert.deepEqual(refuseRoot(normalizePolicyNames(["a", "default"])), ["a", "default"]);
+  assert.deepEqual(rejectRoot(normalizePolicyNames(["a", "default"])), ["a", "default"]);
 });
 
 test("GHSA-mjch: a name cannot lead out of its namespace or hide an escape", () => {
@@ -82,7 +82,7 @@ test("GHSA-mjch: a name cannot lead out of its namespace or hide an escape", () 
     ".",
     "..",
   ]) {
-    assert.throws(() => normalizePolicyName(name), refused(/policy name/), JSON.stringify(name));
+    assert.throws(() => normalizePolicyName(name), rejected(/policy name/), JSON.stringify(name));
   }
 });
 
@@ -110,9 +110,9 @@ test("normalising twice changes nothing", () => {
 });
 
 test("names have a length and lists a size", () => {
-  assert.throws(() => normalizePolicyName("a".repeat(257)), refused(/longer than 256/));
+  assert.throws(() => normalizePolicyName("a".repeat(257)), rejected(/longer than 256/));
   assert.throws(
     () => normalizePolicyNames(Array.from({ length: 1025 }, (_, at) => `p${at}`)),
-    refused(/more than 1024/),
+    rejected(/more than 1024/),
   );
 });

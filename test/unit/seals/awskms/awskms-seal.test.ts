@@ -212,8 +212,8 @@ test("a clock that is wrong by an hour is noticed by the service's, and keys are
   aws.skewMs = 0;
   await assertWorks(seal);
   seal.reload(settingsFor(aws, { keys: keys("another secret") }));
-  const refused = await seal.checkHealth();
-  assert.match(refused.healthy ? "" : refused.reason, /400 InvalidSignatureException/);
+  const rejected = await seal.checkHealth();
+  assert.match(rejected.healthy ? "" : rejected.reason, /400 InvalidSignatureException/);
   seal.reload(settingsFor(aws, { keys: keys() }));
   await assertWorks(seal);
   await seal.close();

@@ -17,7 +17,7 @@ const disks: [string, Disk, string][] = [
   ["simulated", new SimulatedDisk(), ""],
 ];
 
-function refusal(errno: string): (error: unknown) => boolean {
+function rejection(errno: string): (error: unknown) => boolean {
   return (error) => error instanceof DiskError && error.errno === errno && error.message.includes(error.path);
 }
 
@@ -113,19 +113,19 @@ for (const [name, disk, root] of disks) {
     test("refuses with the operating system's reason and the file's name", () => {
       const directory = fresh();
       disk.open(`${directory}/a`, "create").close();
-      assert.throws(() => disk.open(`${directory}/a`, "create"), refusal("EEXIST"));
-      assert.throws(() => disk.open(`${directory}/no`, "read"), refusal("ENOENT"));
-      assert.throws(() => disk.open(`${directory}/no`, "write"), refusal("ENOENT"));
-      assert.throws(() => disk.open(`${directory}/no/a`, "create"), refusal("ENOENT"));
-      assert.throws(() => disk.unlink(`${directory}/no`), refusal("ENOENT"));
-      assert.throws(() => disk.rename(`${directory}/no`, `${directory}/b`), refusal("ENOENT"));
-      assert.throws(() => disk.makeDirectory(directory), refusal("EEXIST"));
-      assert.throws(() => disk.makeDirectory(`${directory}/no/inner`), refusal("ENOENT"));
-      assert.throws(() => disk.list(`${directory}/no`), refusal("ENOENT"));
-      assert.throws(() => disk.syncDirectory(`${directory}/no`), refusal("ENOENT"));
+      assert.throws(() => disk.open(`${directory}/a`, "create"), rejection("EEXIST"));
+      assert.throws(() => disk.open(`${directory}/no`, "read"), rejection("ENOENT"));
+      assert.throws(() => disk.open(`${directory}/no`, "write"), rejection("ENOENT"));
+      assert.throws(() => disk.open(`${directory}/no/a`, "create"), rejection("ENOENT"));
+      assert.throws(() => disk.unlink(`${directory}/no`), rejection("ENOENT"));
+      assert.throws(() => disk.rename(`${directory}/no`, `${directory}/b`), rejection("ENOENT"));
+      assert.throws(() => disk.makeDirectory(directory), rejection("EEXIST"));
+      assert.throws(() => disk.makeDirectory(`${directory}/no/inner`), rejection("ENOENT"));
+      assert.throws(() => disk.list(`${directory}/no`), rejection("ENOENT"));
+      assert.throws(() => disk.syncDirectory(`${directory}/no`), rejection("ENOENT"));
       const file = disk.open(`${directory}/a`, "write");
       file.close();
-      assert.throws(() => file.sync(), refusal("EBADF"));
+      assert.throws(() => file.sync(), rejection("EBADF"));
     });
   });
 }

@@ -104,9 +104,9 @@ test("a damaged manifest is damage of the state, and names the folder", async (t
 });
 
 function areWhole(check: TableCheck | undefined): boolean | undefined {
-  let answer = check?.step();
-  while (check && answer === undefined) answer = check.step();
-  return answer;
+  let response = check?.step();
+  while (check && response === undefined) response = check.step();
+  return response;
 }
 
 test("tables are compared beside a store that replaces them: damage does not hide under new checksums", async (t) => {

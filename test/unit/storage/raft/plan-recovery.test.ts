@@ -38,12 +38,12 @@ test("after a clean stop nothing is replayed", () => {
 });
 
 test("a state that is behind its checkpoint, ahead of its log, or of another log is refused", () => {
-  const refused: [{ index: number; term: number }, RegExp][] = [
+  const rejected: [{ index: number; term: number }, RegExp][] = [
     [{ index: 9, term: 2 }, /durable up to 10/],
     [{ index: 21, term: 2 }, /the log ends at 20/],
     [{ index: 14, term: 1 }, /entry 14 of term 1 is another one in the log/],
   ];
-  for (const [applied, message] of refused) {
+  for (const [applied, message] of rejected) {
     assert.throws(
       () => planRecovery(found({ applied })),
       (error) => error instanceof StateDamageError && message.test(error.message),

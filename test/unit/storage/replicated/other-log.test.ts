@@ -80,26 +80,26 @@ async function write(at: Running, nodes: readonly Running[], value: string, chec
   const batch = new ProposalBatch();
   const id = { origin: 1, sequence: ++sequence, sentAtMs: at.node.clock.nowMs() };
   batch.add(1, { epoch: 0, checks, writes: [{ key: KEY, value: utf8(value) }], id }, 4096);
-  const answers = {
+  const responses = {
     committed: (_call: number, version: number) => void told.push({ kind: "committed", version }),
     other: (_call: number, outcome: Outcome) => void told.push(outcome),
     gate: () => {},
   };
-  at.node.submit(answers, batch.take(), undefined);
+  at.node.submit(responses, batch.take(), undefined);
   await pass(nodes);
   return told[0] ?? assert.fail("nobody has answered");
 }
 
 async function mayRead(at: Running, nodes: readonly Running[]): Promise<boolean | undefined> {
   let isOpen: boolean | undefined;
-  const answers = {
+  const responses = {
     committed: () => {},
     other: () => {},
     gate: (_gate: number, open: boolean) => {
       isOpen = open;
     },
   };
-  at.node.submit(answers, undefined, 1);
+  at.node.submit(responses, undefined, 1);
   await pass(nodes);
   return isOpen;
 }

@@ -12,7 +12,7 @@ function waitingReads() {
     readIndex: () => (hasLeader ? { kind: "pending", context: ++contexts } : { kind: "dropped" }),
     nowMs: () => nowMs,
   });
-  const answers = {
+  const responses = {
     committed: () => {},
     other: () => {},
     gate: (gate: number, isOpen: boolean) => void told.push([gate, isOpen]),
@@ -23,7 +23,7 @@ function waitingReads() {
     /** One read a turn. */
     ask(...gates: number[]) {
       for (const gate of gates) {
-        reads.add(answers, gate);
+        reads.add(responses, gate);
         reads.submit();
       }
     },

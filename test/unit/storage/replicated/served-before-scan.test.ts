@@ -15,14 +15,14 @@ async function killed() {
     isUrgent?: () => boolean;
   } = {};
   const told: string[] = [];
-  const refuse = (): never => assert.fail("nothing is applied");
+  const reject = (): never => assert.fail("nothing is applied");
   const applier = new Applier({
     port: {
       getRaw: (key) => store.getRaw(key),
-      write: refuse,
-      flush: refuse,
-      restore: refuse,
-      install: refuse,
+      write: reject,
+      flush: reject,
+      restore: reject,
+      install: reject,
       check: (done) => {
         calls.check = done;
       },
@@ -39,9 +39,9 @@ async function killed() {
     isVerified: false,
     isAwaited: () => true,
     payloadOf: () => undefined,
-    onVisible: refuse,
-    onReplacing: refuse,
-    onReplaced: refuse,
+    onVisible: reject,
+    onReplacing: reject,
+    onReplaced: reject,
     onSound: () => told.push("sound"),
     onVerified: () => told.push("verified"),
   });

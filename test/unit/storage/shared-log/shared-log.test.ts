@@ -192,13 +192,13 @@ async function torture(seed: number) {
 }
 
 test("whatever happens to nodes and store: what was said to be committed is there, what was not is not, on every node", async () => {
-  const sums = { committed: 0, reads: 0, standbyReads: 0, lost: 0, late: 0, refused: 0 };
+  const sums = { committed: 0, reads: 0, standbyReads: 0, lost: 0, late: 0, rejected: 0 };
   for (let seed = 1; seed <= 12; seed++) {
     const { cluster, writes, counts } = await torture(seed);
     const [first, ...others] = cluster.nodes as [SimulatedNode, ...SimulatedNode[]];
     for (const { failures, store } of cluster.nodes) {
       assert.deepEqual(failures, [], `seed ${seed}`);
-      for (const kind of ["lost", "late", "refused"] as const) sums[kind] += store.counts[kind];
+      for (const kind of ["lost", "late", "rejected"] as const) sums[kind] += store.counts[kind];
     }
     for (const { state } of others) assert.deepEqual(state.entries(), first.state.entries(), `seed ${seed}`);
     for (const { key, told } of writes) {

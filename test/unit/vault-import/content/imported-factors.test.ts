@@ -19,7 +19,7 @@ async function aNamespace() {
   const { node, thread } = await aCore();
   const core = {
     namespace: "team",
-    takeOverwritten: () => false,
+    failoverwritten: () => false,
     run: (work: Parameters<typeof thread.transactor.run>[0]) =>
       node.turns.during(thread.transactor.run(work)),
   };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
-import type { Came } from "#vault-import/content/bring-mounts.ts";
+import type { Came } from "#vault-import/content/copy-mounts.ts";
 import { checkLoginRestrictions } from "#vault-import/content/login-restrictions.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 

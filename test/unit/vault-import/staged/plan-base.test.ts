@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { CheckFailedError } from "#backup/propose-confirmed.ts";
 import { StagedStore } from "#backup/staging/staged-store.ts";
 import { tokenKey } from "#core/state/token-entry.ts";
-import { childrenGuardKey } from "#core/tokens/token-records.ts";
+import { childrenGenerationKey } from "#core/tokens/token-records.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
@@ -17,7 +17,7 @@ const SECRET = "logical/root/kv/db";
 const SECRET_ID = `logical/root/approle/secret-id/${"0".repeat(32)}/id`;
 const SALT = "settings/root/approle/salt";
 const PARENT = tokenKey("parent");
-const GUARD = childrenGuardKey("childless");
+const GUARD = childrenGenerationKey("childless");
 
 /** A plan that writes a secret, a secret ID and a salt, and has read the token and the absent guard. */
 async function aPlan() {

@@ -32,7 +32,7 @@ export class OwnToken implements AsyncDisposable {
 
   /** @throws CliError */
   static async create(
-    call: Pick<Call<FlagSet>, "client" | "requestAnswer" | "warn">,
+    call: Pick<Call<FlagSet>, "client" | "requestResponse" | "warn">,
     { purpose, name, policies }: TokenWish,
   ): Promise<OwnToken> {
     const request = {
@@ -43,7 +43,7 @@ export class OwnToken implements AsyncDisposable {
       display_name: name,
     };
     const failure = `Error creating a token for ${purpose}, with ${policies.join(", ")}`;
-    const made = await call.requestAnswer(failure, (client) => client.post("auth/token/create", request));
+    const made = await call.requestResponse(failure, (client) => client.post("auth/token/create", request));
     const text = made.auth?.clientToken ?? "";
     if (text === "") throw new CliError("The server's response contains no token", 2);
     const client = (await call.client()).with({ token: Secret.ofText(text), retries: 5 });

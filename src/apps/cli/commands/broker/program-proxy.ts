@@ -32,7 +32,7 @@ export async function reachSharedProxy(
   const relay = await Relay.start({
     proxy: { url: url.href, ca: furtherCa || undefined },
     admits: isOfSameUser,
-    onRefused: (reason) => logger.warn("cannot use the proxy", { reason }),
+    onRejected: (reason) => logger.warn("cannot use the proxy", { reason }),
   });
   return stack.use(relay).port;
 }

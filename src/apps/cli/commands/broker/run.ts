@@ -103,9 +103,9 @@ function warnOf(call: RunCall, given: Environment, services: readonly UsableServ
 
 /** By their names. */
 async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap<string, UsableService>> {
-  const answer = await call.read("Error reading the services", `${mount}/usable`);
+  const response = await call.read("Error reading the services", `${mount}/usable`);
   const all = new Map(
-    Object.entries(objectOf(answer?.data?.services))
+    Object.entries(objectOf(response?.data?.services))
       .filter((entry): entry is [string, JsonObject] => isJsonObject(entry[1]))
       .map(([name, service]) => [name, usableService(service)]),
   );
@@ -130,7 +130,7 @@ function usableService(service: JsonObject): UsableService {
 }
 
 async function brokerAuthority(call: RunCall, mount: string): Promise<string> {
-  const { data } = await call.requestAnswer("Error reading the broker's CA certificate", (client) =>
+  const { data } = await call.requestResponse("Error reading the broker's CA certificate", (client) =>
     client.read(`${mount}/ca`),
   );
   return String(data?.certificate);

@@ -2,8 +2,8 @@
 // a request between them may send a credential to the hosts of another one.
 
 import type { FlagSet } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { printWarnings } from "../../output/print.ts";

@@ -23,8 +23,8 @@ export const get = defineCommand({
   flags: { ...mountFlag, draft: switchFlag("Read the draft instead of the current release.") },
   async run(call) {
     const path = placeOf(call.argument(0), call.flags.mount).path(call.flags.draft ? "draft" : "data");
-    const answer = await call.read(`Error reading ${path}`, path);
-    const values = answer?.data?.[call.flags.draft ? "items" : "data"];
+    const response = await call.read(`Error reading ${path}`, path);
+    const values = response?.data?.[call.flags.draft ? "items" : "data"];
     if (!isJsonObject(values))
       throw new CliError(`No settings found at ${path}: nothing has been released`, 2);
     const [, item] = call.args;
@@ -85,9 +85,11 @@ export const diff = defineCommand({
     const query = Object.entries({ from, to }).flatMap(([name, value]): [string, string][] =>
       value === undefined ? [] : [[name, String(value)]],
     );
-    const answer = await call.requestAnswer(`Error reading ${path}`, (client) => client.read(path, query));
-    if (call.format !== "table") return await printData(call, answer.data ?? {});
-    const rows = rowsOf(answer.data ?? {});
+    const response = await call.requestResponse(`Error reading ${path}`, (client) =>
+      client.read(path, query),
+    );
+    if (call.format !== "table") return await printData(call, response.data ?? {});
+    const rows = rowsOf(response.data ?? {});
     if (rows.length === 0) printDone(call, "There are no differences.");
     else printTable(call, [["Change", "Item", "Before", "After"], ...rows]);
   },

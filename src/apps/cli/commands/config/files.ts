@@ -104,8 +104,8 @@ export const exportSettings = defineCommand({
     const place = placeOf(call.argument(0), mount);
     const path = place.path("data");
     const query = [["resolve", String(secrets === true)]] as const;
-    const answer = await call.read(`Error reading ${path}`, path, query);
-    const values = answer?.data?.data;
+    const response = await call.read(`Error reading ${path}`, path, query);
+    const values = response?.data?.data;
     if (!isJsonObject(values))
       throw new CliError(`No settings found at ${path}: nothing has been released`, 2);
     const items = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));

@@ -1,8 +1,8 @@
 // Paths of settings: `shop`, `shop/prod` or `shop/prod/database`.
 import { textFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
 import { mountPath } from "../../input/paths.ts";

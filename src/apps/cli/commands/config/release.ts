@@ -34,7 +34,7 @@ export const release = defineCommand({
     };
     return await printEnvelope(
       call,
-      await call.requestAnswer(`Error writing ${path}`, (client) => client.write(path, body)),
+      await call.requestResponse(`Error writing ${path}`, (client) => client.write(path, body)),
     );
   },
 });
@@ -58,7 +58,7 @@ export const rollback = defineCommand({
     const body = { comment, ...(to !== undefined && { to }) };
     return await printEnvelope(
       call,
-      await call.requestAnswer(`Error writing ${path}`, (client) => client.write(path, body)),
+      await call.requestResponse(`Error writing ${path}`, (client) => client.write(path, body)),
     );
   },
 });

@@ -75,9 +75,9 @@ export async function capture(name: string, options: CaptureOptions): Promise<Js
 
 async function sampleOf({ paths, query }: Target, client: VaultClient): Promise<JsonObject> {
   const read = async (path: string): Promise<JsonObject> => {
-    const answer = await client.json({ method: "GET", path, query });
-    if (!isJsonObject(answer)) return {};
-    return isJsonObject(answer.data) ? answer.data : answer;
+    const response = await client.json({ method: "GET", path, query });
+    if (!isJsonObject(response)) return {};
+    return isJsonObject(response.data) ? response.data : response;
   };
   if (typeof paths === "string") return await read(paths);
   const members = Object.entries(paths).map(async ([name, path]) => [name, await read(path)] as const);

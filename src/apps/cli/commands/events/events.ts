@@ -2,8 +2,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { durationFlag, namesFlag, textFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, type JsonObject, objectOf, stringifyJson } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Query } from "#lib/client/server-address.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -20,12 +20,12 @@ interface EventSourceOptions {
 
 const GONE = 410;
 /** A node that has not responded this long after the requested wait is considered lost. */
-const ANSWER_MS = 15_000;
+const RESPONSE_MS = 15_000;
 /** Between two rounds through the nodes. */
 const PAUSE_MS = 500;
 const GIVE_UP_MS = 300_000;
 
-interface Answer {
+interface ServerResponse {
   readonly cursor: string;
   readonly events: readonly JsonObject[];
   readonly nodes: readonly string[];
@@ -49,7 +49,7 @@ class EventSource {
     const abort = (): void => aborted.resolve(undefined);
     signal.addEventListener("abort", abort, { once: true });
     try {
-      const asked = this.#askUntilAnswered(waitSeconds, signal);
+      const asked = this.#retryUntilResponse(waitSeconds, signal);
       // After an interruption nothing awaits this promise, and an unhandled rejection would end the process.
       asked.catch(() => undefined);
       return (await Promise.race([asked, aborted.promise])) ?? [];
@@ -58,15 +58,15 @@ class EventSource {
     }
   }
 
-  async #askUntilAnswered(waitSeconds: number, signal: AbortSignal): Promise<readonly JsonObject[]> {
+  async #retryUntilResponse(waitSeconds: number, signal: AbortSignal): Promise<readonly JsonObject[]> {
     let lostAtMs: number | undefined;
     for (let failures = 0; ; ) {
       const [address = ""] = this.#addresses;
       try {
-        const answer = await this.#ask(address, waitSeconds);
+        const response = await this.#ask(address, waitSeconds);
         if (failures > 0) this.#options.warn(`continuing on ${address}`);
-        this.#follow(answer);
-        return answer.events;
+        this.#follow(response);
+        return response.events;
       } catch (error) {
         if (this.#cursor === "" || signal.aborted || !isLost(error)) throw error;
         lostAtMs ??= performance.now();
@@ -78,12 +78,12 @@ class EventSource {
     }
   }
 
-  async #ask(address: string, waitSeconds: number): Promise<Answer> {
+  async #ask(address: string, waitSeconds: number): Promise<ServerResponse> {
     const { client, path, query } = this.#options;
-    const node = client.with({ address, retries: 0, timeoutMs: waitSeconds * 1000 + ANSWER_MS });
+    const node = client.with({ address, retries: 0, timeoutMs: waitSeconds * 1000 + RESPONSE_MS });
     const terms = [["wait", String(waitSeconds)] as const, ["cursor", this.#cursor] as const];
     try {
-      return answerIn((await node.envelope({ method: "GET", path, query: [...query, ...terms] }))?.data);
+      return responseIn((await node.envelope({ method: "GET", path, query: [...query, ...terms] }))?.data);
     } catch (error) {
       if (!(error instanceof ApiError && error.status === GONE)) throw error;
       this.#options.warn("Some events were missed, because the server no longer had them.");
@@ -93,7 +93,7 @@ class EventSource {
   }
 
   /** The token goes to nodes that the cluster reports, but not over http if the first address is https. */
-  #follow({ cursor, nodes }: Answer): void {
+  #follow({ cursor, nodes }: ServerResponse): void {
     const { client } = this.#options;
     const [address = ""] = this.#addresses;
     const scheme = address.slice(0, address.indexOf(":") + 1);
@@ -104,7 +104,7 @@ class EventSource {
   }
 }
 
-function answerIn(data: unknown): Answer {
+function responseIn(data: unknown): ServerResponse {
   const { cursor, events, nodes = [] } = objectOf(data);
   if (typeof cursor !== "string" || !Array.isArray(events) || !Array.isArray(nodes))
     throw new CliError("the server's response contains no events", 2);

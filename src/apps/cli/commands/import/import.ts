@@ -109,10 +109,10 @@ async function isAccepted(call: ImportCall, id: string): Promise<boolean> {
 
 /** Other users may change data while the plan waits for its confirmation. */
 async function acceptsChanges(call: ImportCall, id: string): Promise<boolean> {
-  const answer = await call.request("Error importing the data", (client) =>
+  const response = await call.request("Error importing the data", (client) =>
     client.with({ timeoutMs: TIMEOUT_MS }).read(`sys/import/${id}/changes`),
   );
-  const { overwritten = [] } = (answer?.data ?? {}) as { readonly overwritten?: readonly string[] };
+  const { overwritten = [] } = (response?.data ?? {}) as { readonly overwritten?: readonly string[] };
   if (overwritten.length === 0) return true;
   const lines = overwritten.map((what) => `  ${what}`);
   call.warn(["Overwritten, although changed in this cluster since the plan:", ...lines].join("\n"));
@@ -218,11 +218,11 @@ async function prepare(call: ImportCall, source: ImportSource, given: JsonObject
       body: () => Readable.from(body()),
     }),
   );
-  const answer = await request.catch((error: unknown) => {
+  const response = await request.catch((error: unknown) => {
     // The request only says that its body has ended early.
     throw fault ? new CliError(`Error reading the old server's data: ${fault.message}`, 2, fault) : error;
   });
-  const data = isJsonObject(answer) ? answer.data : undefined;
+  const data = isJsonObject(response) ? response.data : undefined;
   if (!isJsonObject(data)) throw new CliError("the server's response contains no plan", 2);
   return data;
 }

@@ -40,8 +40,8 @@ export class ServerProgress implements Disposable {
     if (this.#isAsking) return;
     this.#isAsking = true;
     try {
-      const answer = await this.#client.json({ method: "GET", path: this.#path });
-      const data = objectOf(objectOf(answer).data);
+      const response = await this.#client.json({ method: "GET", path: this.#path });
+      const data = objectOf(objectOf(response).data);
       const step = String(data.step ?? "");
       if (step !== this.#step) this.#stepSinceMs = Date.now();
       this.#step = step;

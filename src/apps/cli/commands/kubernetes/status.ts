@@ -10,7 +10,7 @@ import { defineCommand } from "../../command.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { lastFault, OK, type PodSecrets, secretsOfPods } from "./pod-secrets.ts";
 
-const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /** Pods of one service usually have the same problem. */
 const MAX_LOGS = 10;
 const LOG_LINES = 50;
@@ -90,15 +90,15 @@ async function withReasons(
 }
 
 async function items(words: readonly string[], env: Environment): Promise<JsonObject[]> {
-  const answer = parseJson(await kubectl(words, env));
-  const found = isJsonObject(answer) ? answer.items : undefined;
+  const response = parseJson(await kubectl(words, env));
+  const found = isJsonObject(response) ? response.items : undefined;
   return Array.isArray(found) ? found.filter(isJsonObject) : [];
 }
 
 /** @throws CliError with kubectl's message */
 async function kubectl(words: readonly string[], env: Environment): Promise<string> {
   try {
-    const { stdout } = await promisify(execFile)("kubectl", words, { env, maxBuffer: MAX_ANSWER_BYTES });
+    const { stdout } = await promisify(execFile)("kubectl", words, { env, maxBuffer: MAX_RESPONSE_BYTES });
     return stdout;
   } catch (error) {
     const { code, stderr = "" } = error as { code?: unknown; stderr?: string };

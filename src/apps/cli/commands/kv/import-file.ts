@@ -3,8 +3,8 @@ import { stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type FlagSet, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { checkFileSize, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 import {
   AmbiguousFile,

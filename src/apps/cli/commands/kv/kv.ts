@@ -1,8 +1,8 @@
 // `kv`: secrets of a key-value engine. Commands for versions and metadata are in files of their own.
 import { type FlagSet, integerFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -235,10 +235,10 @@ const enableVersioning = defineCommand({
   predict: ["secret mount"],
   async run(call) {
     const path = mountPath(call.argument(0));
-    const answer = await call.post(`Error tuning secrets engine ${path}`, `sys/mounts/${path}tune`, {
+    const response = await call.post(`Error tuning secrets engine ${path}`, `sys/mounts/${path}tune`, {
       options: { version: "2" },
     });
-    printSuccess(call, answer, `Success! Tuned the secrets engine at: ${path}`);
+    printSuccess(call, response, `Success! Tuned the secrets engine at: ${path}`);
   },
 });
 

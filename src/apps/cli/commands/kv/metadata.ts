@@ -138,8 +138,8 @@ const deleteMetadata = defineCommand({
   predict: ["path"],
   async run(call) {
     const path = await metadataPath(call, call.flags.mount);
-    const answer = await call.delete(`Error deleting ${path}`, path);
-    printWarnings(call, answer?.warnings);
+    const response = await call.delete(`Error deleting ${path}`, path);
+    printWarnings(call, response?.warnings);
     printDone(call, `Success! Data deleted (if it existed) at: ${path}`);
   },
 });

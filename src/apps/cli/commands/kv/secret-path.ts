@@ -1,7 +1,7 @@
 // Finds the mount of a secret, its engine's version, and the API paths that follow from both.
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, textOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { cleanPath } from "../../input/paths.ts";

@@ -77,8 +77,8 @@ function versionsCommand(
       const secret = await findSecret(call, call.argument(0), call.flags.mount);
       requireVersions(secret, word === "destroy" ? "Destroy" : "Undelete");
       const path = secret.apiPath(word);
-      const answer = await call.write(`Error writing data to ${path}`, path, { versions });
-      return await printResult(call, answer, `Success! Data written to: ${path}`);
+      const response = await call.write(`Error writing data to ${path}`, path, { versions });
+      return await printResult(call, response, `Success! Data written to: ${path}`);
     },
   });
 }

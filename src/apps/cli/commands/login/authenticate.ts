@@ -93,12 +93,12 @@ async function completeData(call: Call<FlagSet>, method: LoginMethod, data: Json
   const known = variable && setting(call.terminal.environment, variable);
   if (known !== undefined) return { ...data, [secret.name]: known };
   const ask = secret.name === "password" ? askPassword : askHidden;
-  const answer = await ask(
+  const response = await ask(
     call,
     secret.question,
     `use ${method.type === "token" ? "-" : `${secret.name}=-`} to read it from standard input`,
   );
-  return { ...data, [secret.name]: answer };
+  return { ...data, [secret.name]: response };
 }
 
 function namesUserInPath({ fields }: LoginMethod): boolean {

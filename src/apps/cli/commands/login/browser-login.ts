@@ -8,7 +8,7 @@ import { CliError } from "../../cli-error.ts";
 import { cleanPath } from "../../input/paths.ts";
 import type { Terminal } from "../../terminal.ts";
 import { type BrowserSettings, readBrowserSettings, redirectUriOf } from "./browser-settings.ts";
-import { CallbackListener, type ProviderAnswer } from "./callback-listener.ts";
+import { CallbackListener, type ProviderResponse } from "./callback-listener.ts";
 
 const WHAT = "Error authenticating";
 /** The server discards an unfinished login after ten minutes. */
@@ -43,7 +43,7 @@ export async function logInByBrowser(
     if (polling) return await poll(call, begun, polling);
     if (!listener)
       throw new CliError(`${WHAT}: the role is configured for callbackmode=client: omit callbackmode`, 2);
-    return await listener.answer((answer) => finish(call, begun, answer));
+    return await listener.respond((response) => finish(call, begun, response));
   } finally {
     listener?.close();
   }
@@ -56,8 +56,8 @@ async function begin(call: Call<FlagSet>, settings: BrowserSettings): Promise<Be
   const redirectUri = redirectUriOf(settings);
   const body = { role: settings.role, redirect_uri: redirectUri, client_nonce: clientNonce };
   const client = await call.clientWithoutToken();
-  const answer = await call.attempt(WHAT, client.write(`auth/${mount}/oidc/auth_url`, body));
-  const { auth_url: url, state, poll_interval: interval, user_code: userCode } = answer?.data ?? {};
+  const response = await call.attempt(WHAT, client.write(`auth/${mount}/oidc/auth_url`, body));
+  const { auth_url: url, state, poll_interval: interval, user_code: userCode } = response?.data ?? {};
   if (typeof url !== "string" || url === "") {
     throw new CliError(
       `${WHAT}: Unable to authorize role ${JSON.stringify(settings.role)} with redirect_uri ${JSON.stringify(redirectUri)}. Does the role allow it? See the server's log for details.`,
@@ -73,17 +73,17 @@ async function begin(call: Call<FlagSet>, settings: BrowserSettings): Promise<Be
 }
 
 /** Exchanges the provider's response for a token. */
-async function finish(call: Call<FlagSet>, begun: Begun, answer: ProviderAnswer): Promise<Envelope> {
+async function finish(call: Call<FlagSet>, begun: Begun, response: ProviderResponse): Promise<Envelope> {
   const client = await call.clientWithoutToken();
   const { mount, clientNonce } = begun;
   const path = `auth/${mount}/oidc/callback`;
-  const { state, code, idToken, isPosted } = answer;
+  const { state, code, idToken, isPosted } = response;
   if (isPosted) {
     // The server first expects the provider's own request, and responds with a page.
     const json = { state, code, id_token: idToken, client_nonce: clientNonce };
     const posted = client.with({ followRedirects: false });
-    const isAnswered = (status: number) => status < 500;
-    await call.attempt(WHAT, posted.call({ method: "POST", path, json, expected: isAnswered }));
+    const hasResponse = (status: number) => status < 500;
+    await call.attempt(WHAT, posted.call({ method: "POST", path, json, expected: hasResponse }));
   }
   const query = Object.entries({ state, code, client_nonce: clientNonce });
   // A code is valid only once.
@@ -100,7 +100,7 @@ async function poll(
 ): Promise<Envelope> {
   const client = await call.clientWithoutToken();
   const { setTimeout: pause } = await import("node:timers/promises");
-  const { ApiError } = await import("#lib/client/answer.ts");
+  const { ApiError } = await import("#lib/client/response.ts");
   const untilMs = performance.now() + POLLING_MS;
   let pauseMs = seconds * 1000;
   while (performance.now() < untilMs) {

@@ -2,7 +2,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { CliError } from "../../cli-error.ts";
 
-export interface ProviderAnswer {
+export interface ProviderResponse {
   readonly state: string;
   readonly code: string;
   readonly idToken: string;
@@ -21,7 +21,7 @@ const TIMEOUT_MS = 120_000;
 const MAX_BODY_BYTES = 1024 * 1024;
 
 interface Arrival {
-  readonly answer: ProviderAnswer;
+  readonly response: ProviderResponse;
   readonly browser: ServerResponse;
 }
 
@@ -35,10 +35,10 @@ export class CallbackListener {
     this.#arrival = new Promise((resolve) => {
       server.on("request", (incoming: IncomingMessage, browser: ServerResponse) => {
         // Fails for invalid URLs and if the browser disconnects. Another request may still follow.
-        const reading = readAnswer(incoming).catch(() => 400);
-        void reading.then((answer) => {
-          if (typeof answer === "number") browser.writeHead(answer).end();
-          else resolve({ answer, browser });
+        const reading = readResponse(incoming).catch(() => 400);
+        void reading.then((response) => {
+          if (typeof response === "number") browser.writeHead(response).end();
+          else resolve({ response, browser });
         });
       });
     });
@@ -64,10 +64,10 @@ export class CallbackListener {
    * @param finish gets the token; the browser then shows the result
    * @throws CliError after a timeout, or what `finish` throws
    */
-  async answer<T>(finish: (answer: ProviderAnswer) => Promise<T>): Promise<T> {
-    const { answer, browser } = await this.#arrivalInTime();
+  async respond<T>(finish: (response: ProviderResponse) => Promise<T>): Promise<T> {
+    const { response, browser } = await this.#arrivalInTime();
     try {
-      const finished = await finish(answer);
+      const finished = await finish(response);
       await show(browser, "You are logged in. You can close this window and go back to your terminal.");
       return finished;
     } catch (error) {
@@ -105,7 +105,7 @@ async function show(browser: ServerResponse, message: string): Promise<void> {
 }
 
 /** @returns a status code if it is not a provider's response */
-async function readAnswer(incoming: IncomingMessage): Promise<ProviderAnswer | number> {
+async function readResponse(incoming: IncomingMessage): Promise<ProviderResponse | number> {
   const { pathname, searchParams } = new URL(incoming.url ?? "/", "http://localhost");
   if (pathname !== PATH) return 404;
   const isPosted = incoming.method === "POST";

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { aliCloudCredentialsOf, awsCredentialsOf } from "#config/cloud-credentials.ts";
 import { type CloudCredentials, proveByCloud } from "#integrations/clouds/login-proof.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { CliError } from "../../cli-error.ts";
@@ -35,17 +35,17 @@ export async function dataOfCloud(
   const values = Object.fromEntries(
     Object.entries(others).map(([name, value]) => [names[name] ?? name, String(value)]),
   );
-  const outside = new MountOutside({ proxy: proxyOfEnvironment(environment) });
+  const egress = new MountEgress({ proxy: proxyOfEnvironment(environment) });
   try {
     const given = { values, environment, sessionName: "coffer-login" };
-    const context = { outside, pause: async (ms: number) => delay(ms), wallMs: () => Date.now() };
+    const context = { egress, pause: async (ms: number) => delay(ms), wallMs: () => Date.now() };
     const options = { region: String(region), serverId: String(serverId) };
     const proof = await proveByCloud(credentialsOf(cloud, given, options.region), options, context);
     return { ...(role !== "" && { role }), ...proof };
   } catch (error) {
     throw new CliError(`Error authenticating: ${(error as Error).message}`, 2);
   } finally {
-    outside.close();
+    egress.close();
   }
 }
 

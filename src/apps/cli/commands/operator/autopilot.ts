@@ -157,12 +157,12 @@ const setConfig = defineCommand({
     // -min-quorum is min_quorum in the API.
     const settings = Object.entries(call.flags).map(([name, value]) => [name.replaceAll("-", "_"), value]);
     const body = definedMembers(Object.fromEntries(settings));
-    const answer = await call.write(
+    const response = await call.write(
       "Error writing autopilot configuration",
       "sys/storage/raft/autopilot/configuration",
       body,
     );
-    printWarnings(call, answer?.warnings);
+    printWarnings(call, response?.warnings);
   },
 });
 

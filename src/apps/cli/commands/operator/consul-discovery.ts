@@ -8,7 +8,7 @@ import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { consulAddress } from "../import/storages/consul-storage.ts";
-import { JsonServer, refusal } from "../import/storages/json-server.ts";
+import { JsonServer, rejection } from "../import/storages/json-server.ts";
 import type { StorageAccess } from "../import/storages/storage-settings.ts";
 
 /**
@@ -63,9 +63,9 @@ async function placesOf(call: Call<FlagSet>, service: string): Promise<string[]>
   const { environment } = call.terminal;
   const access = accessOf(environment);
   using consul = new JsonServer(access, [consulAddress(access)], await headersOf(environment));
-  const answer = await consul.ask("GET", `/v1/catalog/service/${encodeURIComponent(service)}?stale`);
-  if (answer.status !== 200 || !Array.isArray(answer.json)) throw refusal("Consul", answer);
-  return (answer.json as readonly Json[]).filter(isJsonObject).map(placeOf);
+  const response = await consul.ask("GET", `/v1/catalog/service/${encodeURIComponent(service)}?stale`);
+  if (response.status !== 200 || !Array.isArray(response.json)) throw rejection("Consul", response);
+  return (response.json as readonly Json[]).filter(isJsonObject).map(placeOf);
 }
 
 /** A service without an address of its own has that of its node. */

@@ -32,7 +32,7 @@ export const rotate = defineCommand({
 });
 
 async function readKeyStatus(call: Call<FlagSet>): Promise<JsonObject> {
-  return await call.requestAnswer(
+  return await call.requestResponse(
     "Error reading key status",
     async (client) => (await client.read("sys/key-status"))?.data,
   );

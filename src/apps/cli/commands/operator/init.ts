@@ -1,7 +1,7 @@
 // `operator init`: generates the keys of a new cluster and prints them once.
 import { type FlagSet, type FlagValues, integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -62,18 +62,18 @@ export const init = defineCommand({
     const initializing = client.json({ method: "PUT", path: "sys/init", json: request });
     const made = await call.attempt("Error initializing", initializing);
     if (!isJsonObject(made)) throw new CliError("Error initializing: the server's response is empty", 2);
-    const answer = initMembers(made, request);
-    if (!call.isHumanReadable) return await printData(call, answer, "fixed");
-    printInitAnswer(call, answer, request.recovery_unseals === true);
+    const response = initMembers(made, request);
+    if (!call.isHumanReadable) return await printData(call, response, "fixed");
+    printInitResponse(call, response, request.recovery_unseals === true);
     return 0;
   },
 });
 
 async function printInitStatus(call: Call<FlagSet>): Promise<number> {
-  const answer = await checked(call, "initialization status", (client) =>
+  const response = await checked(call, "initialization status", (client) =>
     client.json({ method: "GET", path: "sys/init" }),
   );
-  const initialized = isJsonObject(answer) && answer.initialized === true;
+  const initialized = isJsonObject(response) && response.initialized === true;
   if (call.format !== "table") await printValue(call, { initialized });
   else call.say(initialized ? "Vault is initialized" : "Vault is not initialized");
   return initialized ? 0 : 2;
@@ -137,21 +137,21 @@ function initMembers(made: JsonObject, request: JsonObject) {
   };
 }
 
-type InitAnswer = ReturnType<typeof initMembers>;
+type InitResponse = ReturnType<typeof initMembers>;
 
 /** For people. Scripts look for "Unseal Key N:", "Recovery Key N:" and "Initial Root Token:" in it. */
-function printInitAnswer(call: Call<FlagSet>, answer: InitAnswer, recoveryUnseals: boolean): void {
-  const { unseal_keys_b64: unsealKeys, recovery_keys_b64: recoveryKeys } = answer;
+function printInitResponse(call: Call<FlagSet>, response: InitResponse, recoveryUnseals: boolean): void {
+  const { unseal_keys_b64: unsealKeys, recovery_keys_b64: recoveryKeys } = response;
   for (const [index, key] of unsealKeys.entries()) call.say(`Unseal Key ${index + 1}: ${key}`);
   for (const [index, key] of recoveryKeys.entries()) call.say(`Recovery Key ${index + 1}: ${key}`);
-  call.say(`\nInitial Root Token: ${answer.root_token}\n`);
-  if (unsealKeys.length > 0) explainUnsealKeys(call, answer);
+  call.say(`\nInitial Root Token: ${response.root_token}\n`);
+  if (unsealKeys.length > 0) explainUnsealKeys(call, response);
   else call.say("Success! Vault is initialized");
-  if (recoveryKeys.length > 0) explainRecoveryKeys(call, answer, recoveryUnseals);
+  if (recoveryKeys.length > 0) explainRecoveryKeys(call, response, recoveryUnseals);
 }
 
-function explainUnsealKeys(call: Call<FlagSet>, answer: InitAnswer): void {
-  const { unseal_shares: shares, unseal_threshold: threshold } = answer;
+function explainUnsealKeys(call: Call<FlagSet>, response: InitResponse): void {
+  const { unseal_shares: shares, unseal_threshold: threshold } = response;
   call.say(`Vault initialized with ${shares} key shares and a key threshold of ${threshold}. Distribute
 the keys above to different key holders: they are not stored anywhere. After
 every restart or seal, ${threshold} of them must be entered with
@@ -161,8 +161,8 @@ Without ${threshold} of these keys the data cannot be recovered. You can generat
 keys with a quorum of the old ones: see "${call.program} operator rekey".`);
 }
 
-function explainRecoveryKeys(call: Call<FlagSet>, answer: InitAnswer, recoveryUnseals: boolean): void {
-  const { recovery_keys_shares: shares, recovery_keys_threshold: threshold } = answer;
+function explainRecoveryKeys(call: Call<FlagSet>, response: InitResponse, recoveryUnseals: boolean): void {
+  const { recovery_keys_shares: shares, recovery_keys_threshold: threshold } = response;
   const unsealing = recoveryUnseals
     ? `if the seal is lost, they unseal with "${call.program} operator unseal -recovery".`
     : "they cannot unseal.";

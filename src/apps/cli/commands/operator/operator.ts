@@ -108,8 +108,8 @@ const members = defineCommand({
   examples: [["List the nodes:", "operator members"]],
   output: "format",
   async run(call) {
-    const answer = await call.readExisting("Error reading members", "sys/ha-status");
-    const nodes = objectsIn(answer?.data?.nodes);
+    const response = await call.readExisting("Error reading members", "sys/ha-status");
+    const nodes = objectsIn(response?.data?.nodes);
     if (call.format !== "table") return await printValue(call, { Nodes: nodes });
     // Redundancy zones are shown only if there are any.
     const shown = MEMBER_COLUMNS.filter(

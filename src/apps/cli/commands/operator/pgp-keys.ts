@@ -12,16 +12,16 @@ export async function readPgpKeys(list: string, flag: string): Promise<string[]>
 }
 
 export async function readPgpKey(path: string, flag: string): Promise<string> {
-  const refused = (reason: string) => new CliError(`invalid value "${path}" for flag -${flag}: ${reason}`);
+  const rejected = (reason: string) => new CliError(`invalid value "${path}" for flag -${flag}: ${reason}`);
   if (path.startsWith("keybase:"))
-    throw refused("Keybase is not supported: save the public key to a file and specify the file");
-  const bytes = await readFileOr(path.replace(/^@/, ""), refused);
+    throw rejected("Keybase is not supported: save the public key to a file and specify the file");
+  const bytes = await readFileOr(path.replace(/^@/, ""), rejected);
   const blocks = readPem(bytes).filter(({ label }) => label.startsWith("PGP "));
   const [key, ...others] = blocks;
-  if (others.length > 0) throw refused(`more than one key found: the file contains ${blocks.length}`);
+  if (others.length > 0) throw rejected(`more than one key found: the file contains ${blocks.length}`);
   if (key?.label === "PGP PRIVATE KEY BLOCK")
-    throw refused("the file contains a private key instead of a public one");
-  if (key && !key.der) throw refused("the file does not contain a valid PGP key");
+    throw rejected("the file contains a private key instead of a public one");
+  if (key && !key.der) throw rejected("the file does not contain a valid PGP key");
   if (key?.der) return encodeBase64(key.der);
   // A key in binary form is not UTF-8 text.
   const text = (decodeText(bytes) ?? "").replace(/\s+/g, "");

@@ -3,8 +3,8 @@
 // envelopes. A server may have closed the first set.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
-import { ApiError } from "#lib/client/answer.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/ask.ts";
@@ -50,17 +50,18 @@ export class QuorumRoute {
 
   /** @returns the answer's members, without an envelope; `{}` when it has none */
   async ask({ method, step, body }: QuorumRequest, what: string): Promise<JsonObject> {
-    const answer = await this.#call.request(what, (client) =>
+    const response = await this.#call.request(what, (client) =>
       client.json({
         method,
         path: this.#paths[step],
         ...(body === undefined ? {} : { json: body }),
       }),
     );
-    if (!isJsonObject(answer)) return {};
-    if (!this.#isEnveloped) return answer;
-    if (!isJsonObject(answer.data)) throw new CliError(`${what}: the server's response contains no data`, 2);
-    return answer.data;
+    if (!isJsonObject(response)) return {};
+    if (!this.#isEnveloped) return response;
+    if (!isJsonObject(response.data))
+      throw new CliError(`${what}: the server's response contains no data`, 2);
+    return response.data;
   }
 }
 

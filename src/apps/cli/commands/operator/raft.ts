@@ -77,10 +77,10 @@ const join = defineCommand({
       retry: flags.retry,
       non_voter: flags["non-voter"],
     };
-    const answer = await call.request("Error joining the node to the Raft cluster", (client) =>
+    const response = await call.request("Error joining the node to the Raft cluster", (client) =>
       client.json({ method: "POST", path: "sys/storage/raft/join", json: body }),
     );
-    const joined = isJsonObject(answer) && answer.joined === true;
+    const joined = isJsonObject(response) && response.joined === true;
     if (!call.isHumanReadable) return await printData(call, { joined });
     call.terminal.out(`Key       Value\n---       -----\nJoined    ${plainText(joined)}\n`);
   },
@@ -140,8 +140,8 @@ function memberCommand({ word, summary, description, example, failure, success }
     output: "format",
     async run(call) {
       const body = { server_id: call.argument(0).trim() };
-      const answer = await call.write(failure, `sys/storage/raft/${word}`, body);
-      printSuccess(call, answer, success);
+      const response = await call.write(failure, `sys/storage/raft/${word}`, body);
+      printSuccess(call, response, success);
     },
   });
 }

@@ -133,15 +133,15 @@ async function submitKey(call: RekeyCall, route: QuorumRoute, name: string): Pro
   if (current.started !== true) throw new CliError("No rekey is in progress. Start one with -init.");
   const question = { name, currentNonce: String(current.nonce ?? ""), givenNonce: call.flags.nonce };
   const body = await readKey(call, question);
-  const answer = await route.ask({ method: "PUT", step: "update", body }, "Error posting unseal key");
-  if (answer.complete !== true) {
+  const response = await route.ask({ method: "PUT", step: "update", body }, "Error posting unseal key");
+  if (response.complete !== true) {
     return await printRekeyStatus(
       call,
       await route.ask({ method: "GET", step: "status" }, "Error getting rekey status"),
     );
   }
-  await printNewKeys(call, { answer, shares: current.n ?? "", threshold: current.t ?? "" });
-  if (call.isHumanReadable && answer.verification_required === true) await showVerification(call, route);
+  await printNewKeys(call, { response, shares: current.n ?? "", threshold: current.t ?? "" });
+  if (call.isHumanReadable && response.verification_required === true) await showVerification(call, route);
 }
 
 async function showVerification(call: RekeyCall, route: QuorumRoute): Promise<undefined> {
@@ -156,8 +156,8 @@ async function verifyKey(call: RekeyCall, route: QuorumRoute, name: string): Pro
   if (current.started !== true) throw new CliError("No rekey is waiting for verification.");
   const question = { name, currentNonce: String(current.nonce ?? ""), givenNonce: call.flags.nonce };
   const body = await readKey(call, question);
-  const answer = await route.ask({ method: "PUT", step: "verify", body }, "Error posting unseal key");
-  if (answer.complete !== true) {
+  const response = await route.ask({ method: "PUT", step: "verify", body }, "Error posting unseal key");
+  if (response.complete !== true) {
     return await showVerification(call, route);
   }
   call.say("Success! Rekey verification is complete. The new keys are valid now.");
@@ -223,25 +223,25 @@ async function printVerification(call: AnyCall, status: JsonObject): Promise<und
 }
 
 interface NewKeys {
-  readonly answer: JsonObject;
+  readonly response: JsonObject;
   readonly shares: Json;
   readonly threshold: Json;
 }
 
-async function printNewKeys(call: AnyCall, { answer, shares, threshold }: NewKeys): Promise<undefined> {
-  if (!call.isHumanReadable) return await printData(call, answer, "fixed");
-  const keys = Array.isArray(answer.keys_base64) ? answer.keys_base64 : [];
-  const fingerprints = Array.isArray(answer.pgp_fingerprints) ? answer.pgp_fingerprints : [];
+async function printNewKeys(call: AnyCall, { response, shares, threshold }: NewKeys): Promise<undefined> {
+  if (!call.isHumanReadable) return await printData(call, response, "fixed");
+  const keys = Array.isArray(response.keys_base64) ? response.keys_base64 : [];
+  const fingerprints = Array.isArray(response.pgp_fingerprints) ? response.pgp_fingerprints : [];
   call.say("");
   for (const [index, key] of keys.entries()) {
     const fingerprint = fingerprints[index];
     const mark = fingerprint === undefined ? "" : ` fingerprint: ${text(fingerprint)}; value`;
     call.say(`Key ${index + 1}${mark}: ${text(key)}`);
   }
-  call.say(`\nOperation nonce: ${text(answer.nonce)}\n`);
+  call.say(`\nOperation nonce: ${text(response.nonce)}\n`);
   const counts = `${text(shares)} key shares and a key threshold of ${text(threshold)}`;
   call.say(
-    answer.verification_required === true
+    response.verification_required === true
       ? `New keys were generated: ${counts}. They are NOT valid yet:
 keep the old keys, and enter the new ones with -verify to activate them.
 They are discarded if you use -cancel or seal the server before that.

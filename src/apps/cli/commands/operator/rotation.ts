@@ -21,13 +21,13 @@ export const rotation = defineCommand({
   flags: { "older-than": integerFlag("Show only items last rotated more than this many days ago.") },
   output: "format",
   async run(call) {
-    const answer = await call.readExisting("Error reading the credentials", "sys/internal/ui/credentials");
-    if (answer?.data?.is_complete === false)
+    const response = await call.readExisting("Error reading the credentials", "sys/internal/ui/credentials");
+    if (response?.data?.is_complete === false)
       call.terminal.err(
         "WARNING! The list is incomplete: it covers at most 50,000 tokens and 10,000 credentials.\n",
       );
     const leastMs = (call.flags["older-than"] ?? 0) * DAY_MS;
-    const items = objectsIn(answer?.data?.credentials)
+    const items = objectsIn(response?.data?.credentials)
       .filter((item) => ageOf(item) >= leastMs)
       .sort((a, b) => ageOf(b) - ageOf(a));
     if (call.format !== "table") return await printValue(call, items);

@@ -6,7 +6,7 @@ import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { plainText } from "../../output/text.ts";
 import type { Terminal } from "../../terminal.ts";
-import { missingWrites, takeOver } from "./site-take-over.ts";
+import { failoverCommand, missingWrites } from "./site-failover.ts";
 import { timeoutFlag, waitLimit } from "./wait-limit.ts";
 
 const FAILURE = "Error moving the primary";
@@ -68,6 +68,6 @@ export const group: CommandGroup = {
     ["Switch the primary to zurich:", "operator site move zurich"],
     ["Fail over to the site of the addressed node:", "operator site failover"],
   ],
-  entries: { failover: takeOver, "missing-writes": missingWrites, move },
+  entries: { failover: failoverCommand, "missing-writes": missingWrites, move },
   aliases: new Map([["take-over", "failover"]]),
 };

@@ -6,7 +6,7 @@ import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
 import { type JsonObject, parseJson } from "#lib/client/json-text.ts";
-import type { ApiAnswer } from "#lib/client/vault-client.ts";
+import type { ApiResponse } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
@@ -181,7 +181,7 @@ interface Upload {
   readonly action: "installing" | "loading";
 }
 
-async function upload(call: Call<FlagSet>, path: string, { size, to, action }: Upload): Promise<ApiAnswer> {
+async function upload(call: Call<FlagSet>, path: string, { size, to, action }: Upload): Promise<ApiResponse> {
   let file: ReadStream | undefined;
   using _progress = new Progress(call.terminal, () => {
     const sentBytes = file?.bytesRead ?? 0;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { StoppedNode } from "#apps/maintenance/recovery/stopped-node.ts";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { describeLog, LOG_REFUSED } from "#storage/log/describe-log.ts";
+import { describeLog, LOG_REJECTED } from "#storage/log/describe-log.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -31,16 +31,16 @@ export const log = defineCommand({
     const inside = join(given, "log");
     const directory = existsSync(inside) ? inside : given;
     if (!existsSync(directory)) throw new CliError(`directory ${given} does not exist`, 1);
-    let isRefused = false;
+    let isRejected = false;
     try {
       for (const line of describeLog(new NodeDisk(), directory)) {
-        isRefused = line.startsWith(LOG_REFUSED);
+        isRejected = line.startsWith(LOG_REJECTED);
         call.terminal.out(`${line}\n`);
       }
     } catch (error) {
       throw new CliError(error instanceof Error ? error.message : String(error), 1, error);
     }
-    return isRefused ? 2 : 0;
+    return isRejected ? 2 : 0;
   },
 });
 

@@ -36,8 +36,8 @@ export const verify = defineCommand({
     const isOver = waitLimit(call.flags.timeout);
     let shown = "";
     for (;;) {
-      const answer = await call.read(what, PATH);
-      const result = answer?.data;
+      const response = await call.read(what, PATH);
+      const result = response?.data;
       if (!result)
         throw new CliError("The cluster has not been checked yet: run this command without -last.", 2);
       const waiting = listOf(result.waiting_for).map((node) => plainText(node));

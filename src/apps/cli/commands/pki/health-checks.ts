@@ -1,6 +1,7 @@
 // The checks of `pki health-check`. Paths that the token cannot read are reported as findings.
-import { ApiError } from "#lib/client/answer.ts";
+
 import { isJsonObject, type Json, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { readRevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
@@ -34,7 +35,7 @@ interface RevocationList {
   readonly path: string;
   readonly nextUpdateMs: number;
   /** Why the server does not return the list. */
-  readonly refusal?: string;
+  readonly rejection?: string;
 }
 
 const DAY_MS = 86_400_000;
@@ -75,7 +76,7 @@ export const HEALTH_CHECKS: readonly HealthCheck[] = [
     run: ({ revocationLists, nowMs }) =>
       revocationLists
         .filter(({ nextUpdateMs }) => nextUpdateMs <= nowMs)
-        .map(({ path, refusal = "the CRL is out of date" }) => finding("critical", path, refusal)),
+        .map(({ path, rejection = "the CRL is out of date" }) => finding("critical", path, rejection)),
   },
   {
     name: "hardware_backed_root",
@@ -233,7 +234,7 @@ export async function readMount(client: VaultClient, mount: string, nowMs: numbe
       return nextUpdateMs === undefined ? [] : [{ path, nextUpdateMs }];
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      return [{ path, nextUpdateMs: 0, refusal: error.errors.join("; ") }];
+      return [{ path, nextUpdateMs: 0, rejection: error.errors.join("; ") }];
     }
   };
   const revocationLists: RevocationList[] = [];

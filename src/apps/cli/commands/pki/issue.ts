@@ -92,7 +92,7 @@ async function issueBelow(call: IssueCall, { parent, mount, data }: Wanted): Pro
     throw new CliError(`${parent} is not the path of an issuer: use a path like pki/issuer/default`);
   }
   const send = (what: string, path: string, body: JsonObject): Promise<Envelope> =>
-    call.requestAnswer(`Error ${what}`, (client) => client.write(path, body));
+    call.requestResponse(`Error ${what}`, (client) => client.write(path, body));
   const type = call.flags.type ?? "internal";
   await readIssuer(call, parent);
   const made = await send(`creating a CSR in ${mount}`, `${mount}/intermediate/generate/${type}`, data);
@@ -120,7 +120,7 @@ async function issueBelow(call: IssueCall, { parent, mount, data }: Wanted): Pro
   if (name) await call.patch(`Error naming ${place}`, place, { issuer_name: name });
   return await printEnvelope(
     call,
-    await call.requestAnswer(`Error reading ${place}`, (client) => client.read(place)),
+    await call.requestResponse(`Error reading ${place}`, (client) => client.read(place)),
   );
 }
 

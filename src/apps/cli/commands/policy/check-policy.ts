@@ -16,11 +16,11 @@ export function checkPolicy(document: HclObject): void {
   const policy = new HclReader(document);
   policy.text("name");
   for (const block of policy.blocks("path", 1)) checkRule(block);
-  refuseUnknownKeys(policy);
+  rejectUnknownKeys(policy);
 }
 
 function checkRule({ labels, object, position }: HclBlock): void {
-  if (labels[0]?.includes("+*")) throw refusal(position, "invalid use of wildcards ('+*' is forbidden)");
+  if (labels[0]?.includes("+*")) throw rejection(position, "invalid use of wildcards ('+*' is forbidden)");
   const rule = new HclReader(object);
   const capabilities = rule.value("capabilities");
   for (const word of capabilities === undefined ? [] : toList(capabilities).values) {
@@ -28,21 +28,21 @@ function checkRule({ labels, object, position }: HclBlock): void {
   }
   const legacyWord = rule.text("policy") ?? "";
   if (legacyWord !== "" && !LEGACY_WORDS.includes(legacyWord))
-    throw refusal(rule.positionOf("policy"), `policy must be one of ${LEGACY_WORDS.join(", ")}`);
+    throw rejection(rule.positionOf("policy"), `policy must be one of ${LEGACY_WORDS.join(", ")}`);
   rule.text("comment");
   for (const key of ["required_parameters", "subscribe_event_types"]) rule.texts(key);
   for (const key of ["allowed_parameters", "denied_parameters"]) rule.blocks(key);
   for (const key of ["min_wrapping_ttl", "max_wrapping_ttl"]) rule.value(key);
-  refuseUnknownKeys(rule);
+  rejectUnknownKeys(rule);
 }
 
-function refuseUnknownKeys(reader: HclReader): void {
+function rejectUnknownKeys(reader: HclReader): void {
   const [unknown] = reader.unread();
   if (unknown === undefined) return;
   const { name, position } = unknown.keys[0];
-  throw refusal(position, `invalid key ${JSON.stringify(name)}`);
+  throw rejection(position, `invalid key ${JSON.stringify(name)}`);
 }
 
-function refusal(position: HclPosition, reason: string): HclError {
+function rejection(position: HclPosition, reason: string): HclError {
   return new HclError("value", position, reason);
 }

@@ -16,10 +16,10 @@ export const list = defineCommand({
   output: "format",
   async run(call) {
     // Every server has policies, so a 404 is an error here, unlike with client.list.
-    const answer = await call.request("Error listing policies", (client) =>
+    const response = await call.request("Error listing policies", (client) =>
       client.envelope({ method: "GET", path: "sys/policies/acl", query: [["list", "true"]] }),
     );
-    const keys = answer?.data?.keys;
+    const keys = response?.data?.keys;
     const names = Array.isArray(keys) ? keys.map((key) => plainText(key)) : [];
     if (call.format !== "table") return await printValue(call, names);
     for (const name of names) call.say(name);
@@ -35,8 +35,8 @@ export const read = defineCommand({
   predict: ["policy"],
   async run(call) {
     const name = policyName(call);
-    const answer = await call.read(`Error reading policy named ${name}`, `sys/policies/acl/${name}`);
-    const policy = answer?.data?.policy;
+    const response = await call.read(`Error reading policy named ${name}`, `sys/policies/acl/${name}`);
+    const policy = response?.data?.policy;
     // The root policy has no text.
     if (policy === undefined || policy === "") throw new CliError(`No policy named: ${name}`, 2);
     if (call.format !== "table") return await printValue(call, { policy });
@@ -59,8 +59,8 @@ export const write = defineCommand({
     const text = await readTextFile(call.terminal, call.argument(1).trim(), "policy file", 2);
     const policy = withLineFeeds(text);
     const name = policyName(call);
-    const answer = await call.write("Error uploading policy", `sys/policies/acl/${name}`, { policy });
-    printSuccess(call, answer, `Success! Uploaded policy: ${name}`);
+    const response = await call.write("Error uploading policy", `sys/policies/acl/${name}`, { policy });
+    printSuccess(call, response, `Success! Uploaded policy: ${name}`);
   },
 });
 
@@ -74,8 +74,8 @@ const deletePolicy = defineCommand({
   predict: ["policy"],
   async run(call) {
     const name = policyName(call);
-    const answer = await call.delete(`Error deleting ${name}`, `sys/policies/acl/${name}`);
-    printSuccess(call, answer, `Success! Deleted policy: ${name}`);
+    const response = await call.delete(`Error deleting ${name}`, `sys/policies/acl/${name}`);
+    printSuccess(call, response, `Success! Deleted policy: ${name}`);
   },
 });
 

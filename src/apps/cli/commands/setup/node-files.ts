@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { formatHostPort } from "#lib/base/host-port.ts";
 
-export interface ClusterAnswers {
+export interface ClusterResponses {
   /** Host names or IP addresses under which nodes and clients reach the machines. */
   readonly machines: readonly string[];
   /** Further names for clients, such as that of a load balancer. */
@@ -25,8 +25,8 @@ function urlOf(machine: string): string {
   return `https://${formatHostPort({ host: machine, port: 8200 })}`;
 }
 
-export function nodeConfiguration(answers: ClusterAnswers, at: number): string {
-  const { machines, unsealing, hasMetrics } = answers;
+export function nodeConfiguration(responses: ClusterResponses, at: number): string {
+  const { machines, unsealing, hasMetrics } = responses;
   const own = machines[at] ?? "";
   const joins = machines
     .filter((_, other) => other !== at)

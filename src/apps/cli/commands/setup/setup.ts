@@ -16,7 +16,7 @@ import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { fileFault } from "../../input/text.ts";
 import {
-  type ClusterAnswers,
+  type ClusterResponses,
   installScript,
   nodeConfiguration,
   nodeNames,
@@ -65,22 +65,24 @@ export const setup = defineCommand({
   output: "plain",
   predict: ["file"],
   async run(call) {
-    const answers = await askAll(call);
+    const responses = await askAll(call);
     const folder = call.argument(0) || (await ask(call, "Output directory", FOLDER));
-    const files = await planFiles(answers, folder);
-    call.say(`\n${nodeNames(answers.machines)[0]}/coffer.hcl; the other nodes differ only in their names:\n`);
-    call.say(nodeConfiguration(answers, 0).replaceAll(/^(?=.)/gm, "    "));
+    const files = await planFiles(responses, folder);
+    call.say(
+      `\n${nodeNames(responses.machines)[0]}/coffer.hcl; the other nodes differ only in their names:\n`,
+    );
+    call.say(nodeConfiguration(responses, 0).replaceAll(/^(?=.)/gm, "    "));
     if (!(await isConfirmed(call, folder, files.length))) {
       call.say("Nothing was written.");
       return 1;
     }
     for (const file of files) await write(join(folder, file.path), file);
-    call.say(nextSteps(answers, folder));
+    call.say(nextSteps(responses, folder));
     return 0;
   },
 });
 
-async function askAll(call: SetupCall): Promise<ClusterAnswers> {
+async function askAll(call: SetupCall): Promise<ClusterResponses> {
   const { machine, "client-name": names, unseal, metrics } = call.flags;
   const machines =
     machine.length > 0 ? machine : words(await ask(call, "Names of the machines (1, 3 or 5)", ""));
@@ -106,8 +108,8 @@ async function ask(call: SetupCall, question: string, otherwise: string): Promis
     throw new CliError("the names of the machines are required: specify each with -machine");
   }
   const suffix = otherwise === "" ? "" : ` [${otherwise}]`;
-  const answer = await call.terminal.ask({ text: `${question}${suffix}: `, hidden: false });
-  return answer.trim() || otherwise;
+  const response = await call.terminal.ask({ text: `${question}${suffix}: `, hidden: false });
+  return response.trim() || otherwise;
 }
 
 function words(text: string): string[] {
@@ -138,7 +140,7 @@ function requireName(name: string): void {
 }
 
 /** @throws CliError */
-async function unsealingOf(call: SetupCall, choice: string): Promise<ClusterAnswers["unsealing"]> {
+async function unsealingOf(call: SetupCall, choice: string): Promise<ClusterResponses["unsealing"]> {
   if (choice === "keys" || choice === "file") return choice;
   const blocks = await readFile(choice, "utf8").catch((error: Error) => {
     throw new CliError(`could not read the seal stanzas: open ${choice}: ${fileFault(error)}`, 1, error);
@@ -151,11 +153,11 @@ async function unsealingOf(call: SetupCall, choice: string): Promise<ClusterAnsw
   return { blocks };
 }
 
-async function planFiles(answers: ClusterAnswers, folder: string): Promise<PlannedFile[]> {
+async function planFiles(responses: ClusterResponses, folder: string): Promise<PlannedFile[]> {
   const authority = await authorityIn(folder);
-  const names = nodeNames(answers.machines);
+  const names = nodeNames(responses.machines);
   const unit = serviceUnit(await readFile(join(programDirectory(), "deploy/systemd/coffer.service"), "utf8"));
-  const hasSealKey = answers.unsealing === "file";
+  const hasSealKey = responses.unsealing === "file";
   const sealKey = hasSealKey
     ? await keptOr(join(folder, "seal.key"), () => `${randomBytes(32).toHex()}\n`)
     : "";
@@ -164,15 +166,15 @@ async function planFiles(answers: ClusterAnswers, folder: string): Promise<Plann
     { path: "ca.key", text: authority.keyPem, mode: OWNER_ONLY },
     ...(hasSealKey ? [{ path: "seal.key", text: sealKey, mode: OWNER_ONLY }] : []),
   ];
-  for (const [at, machine] of answers.machines.entries()) {
-    const hosts = [machine, ...answers.clientNames, "localhost", "127.0.0.1"];
+  for (const [at, machine] of responses.machines.entries()) {
+    const hosts = [machine, ...responses.clientNames, "localhost", "127.0.0.1"];
     const certificate = await issueCertificate(authority, {
       names: hosts.filter((host) => isIP(host) === 0),
       addresses: hosts.filter((host) => isIP(host) !== 0),
       commonName: machine,
     });
     const contents: readonly (readonly [name: string, text: string, mode: number])[] = [
-      ["coffer.hcl", nodeConfiguration(answers, at), 0o644],
+      ["coffer.hcl", nodeConfiguration(responses, at), 0o644],
       ["ca.crt", authority.certificatePem, 0o644],
       ["node.crt", certificate.certificatePem, 0o644],
       ["node.key", certificate.keyPem, OWNER_ONLY],
@@ -218,7 +220,7 @@ async function write(path: string, { text, mode }: PlannedFile): Promise<void> {
   }
 }
 
-function nextSteps({ machines }: ClusterAnswers, folder: string): string {
+function nextSteps({ machines }: ClusterResponses, folder: string): string {
   const names = nodeNames(machines);
   // OpenSSH before 9.0 rejects `scp -r DIR/.`.
   const copies = machines.flatMap((machine, at) => [

@@ -99,7 +99,7 @@ async function withCertificate(
     public_key: await readTextFile(call.terminal, key.publicPath, "the public key"),
     valid_principals: call.flags["valid-principals"] ?? user,
   };
-  const signed = await call.requestAnswer("Error signing the key", (client) =>
+  const signed = await call.requestResponse("Error signing the key", (client) =>
     client.write(`${mountOf(call)}/sign/${role}`, body),
   );
   if (call.flags["no-exec"]) return await printEnvelope(call, signed);
@@ -119,7 +119,7 @@ async function withPassword(call: SshCall, role: string, place: Destination): Pr
       throw new CliError(`${place.host} cannot be resolved to an IP address`);
     },
   );
-  const given = await call.requestAnswer("Error getting a password", (client) =>
+  const given = await call.requestResponse("Error getting a password", (client) =>
     client.write(`${mountOf(call)}/creds/${role}`, { ip, username: place.user }),
   );
   if (call.flags["no-exec"]) return await printEnvelope(call, given);
@@ -160,7 +160,7 @@ async function knownHosts(call: SshCall): Promise<Readonly<Record<string, string
   const hosts = connectionSetting(call, "host-key-hostnames") ?? "*";
   if (!mount) return {};
   const path = `${cleanPath(mount)}/config/ca`;
-  const issuer = await call.requestAnswer(`Error reading ${path}`, (client) => client.read(path));
+  const issuer = await call.requestResponse(`Error reading ${path}`, (client) => client.read(path));
   return { UserKnownHostsFile: `@cert-authority ${hosts} ${textIn(issuer, "public_key").trim()}\n` };
 }
 

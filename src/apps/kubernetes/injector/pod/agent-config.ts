@@ -21,7 +21,7 @@ export interface AgentConfigOptions {
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** @throws Refusal */
+/** @throws Rejection */
 export function agentConfig(options: AgentConfigOptions): Members {
   const { annotations, files, isInit } = options;
   const telemetry = telemetryOf(annotations);

@@ -5,7 +5,7 @@ import { type Annotations, PREFIX } from "./annotations.ts";
 import { agentEnvironment } from "./environment.ts";
 import type { Mode } from "./mode.ts";
 import type { Pod, VolumeMount } from "./pod.ts";
-import { Refusal } from "./refusal.ts";
+import { Rejection } from "./rejection.ts";
 import type { SecretFile } from "./secret-files.ts";
 import { awsTokenMount, type ServiceAccountToken } from "./token-mounts.ts";
 import { CONFIG_FOLDER, homeMount, type InjectedVolumes } from "./volumes.ts";
@@ -22,7 +22,7 @@ export interface AgentOptions {
   readonly serverCa: string;
 }
 
-/** @param isInit for the container that ends when all files are there. @throws Refusal */
+/** @param isInit for the container that ends when all files are there. @throws Rejection */
 export function agentContainer(options: AgentOptions, isInit: boolean): object {
   const { annotations, pod, serverCa, mode } = options;
   const hasConfigMap = annotations.text("agent-configmap") !== "";
@@ -126,13 +126,13 @@ function namesProfileAtContainers({ securityContext, containers }: Pod): boolean
   return !securityContext.seccompProfile && containers.some((one) => one.securityContext?.seccompProfile);
 }
 
-/** @throws Refusal when it should be that of the first container, and neither it nor the pod names one */
+/** @throws Rejection when it should be that of the first container, and neither it nor the pod names one */
 export function userOf(annotations: Annotations, pod: Pod): number {
   if (!annotations.flag("agent-run-as-same-user")) return annotations.wholeNumber("agent-run-as-user");
   const user = pod.containers[0]?.securityContext?.runAsUser ?? pod.securityContext.runAsUser;
-  if (user === 0) throw new Refusal("agent", "container not allowed to run as root");
+  if (user === 0) throw new Rejection("agent", "container not allowed to run as root");
   if (typeof user === "number") return user;
-  throw new Refusal(
+  throw new Rejection(
     "agent",
     "RunAsUser is nil for Container 0's SecurityContext: agent-run-as-same-user needs spec.containers[0].securityContext.runAsUser or spec.securityContext.runAsUser",
   );
@@ -145,17 +145,17 @@ function patched(container: object, annotations: Annotations, name: string): obj
   const changed = structuredClone(container);
   const failure = applyPatch(changed, operations).find((error) => error !== null);
   if (!failure) return changed;
-  throw new Refusal("patch", `failed to apply JSON patch: annotation ${PREFIX}${name}: ${failure.message}`);
+  throw new Rejection("patch", `failed to apply JSON patch: annotation ${PREFIX}${name}: ${failure.message}`);
 }
 
-/** @throws Refusal */
+/** @throws Rejection */
 export function patchOf(text: string, name: string): Operation[] {
   const subject = `error parsing JSON patch for annotation ${PREFIX}${name}`;
   let patch: unknown;
   try {
     patch = JSON.parse(text);
   } catch {
-    throw new Refusal("defaults", `${subject}: write a JSON list of operations`);
+    throw new Rejection("defaults", `${subject}: write a JSON list of operations`);
   }
   const isOperation = (entry: unknown): boolean =>
     typeof entry === "object" &&
@@ -163,5 +163,5 @@ export function patchOf(text: string, name: string): Operation[] {
     "op" in entry &&
     typeof (entry as Operation).path === "string";
   if (Array.isArray(patch) && patch.every(isOperation)) return patch as Operation[];
-  throw new Refusal("defaults", `${subject}: write a JSON list of operations, each with op and path`);
+  throw new Rejection("defaults", `${subject}: write a JSON list of operations, each with op and path`);
 }

@@ -2,7 +2,7 @@
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import { canonicalQuantity } from "./quantity.ts";
-import { Refusal, type Stage } from "./refusal.ts";
+import { Rejection, type Stage } from "./rejection.ts";
 
 export const PREFIX = "vault.hashicorp.com/";
 
@@ -49,7 +49,7 @@ export class Annotations {
     return text === "" ? [] : text.split(",");
   }
 
-  /** False if it is absent or empty. @throws Refusal */
+  /** False if it is absent or empty. @throws Rejection */
   flag(name: string, stage: Stage = "agent"): boolean {
     const text = this.text(name);
     const value = text === "" ? false : parseBoolean(text);
@@ -57,7 +57,7 @@ export class Annotations {
     throw this.#unfit(name, 'write "true" or "false"', stage);
   }
 
-  /** 0 if it is absent or empty. @throws Refusal */
+  /** 0 if it is absent or empty. @throws Rejection */
   wholeNumber(name: string): number {
     const text = this.text(name);
     const value = Number(text);
@@ -65,23 +65,23 @@ export class Annotations {
     throw this.#unfit(name, "write a whole number, such as 1000");
   }
 
-  /** 0 if it is absent or empty. @throws Refusal */
+  /** 0 if it is absent or empty. @throws Rejection */
   share(name: string): number {
     const text = this.text(name);
     if (/^(\d+\.?\d*|\.\d+)?$/.test(text)) return Number(text);
     throw this.#unfit(name, "write a number, such as 0.9");
   }
 
-  /** @returns the text as it stands. @throws Refusal */
+  /** @returns the text as it stands. @throws Rejection */
   duration(name: string): string {
     const fault = parseDurationMs(this.text(name));
     if (typeof fault === "number") return this.text(name);
     const reason = `annotation ${PREFIX}${name} ${describeDurationFault(fault)}`;
     const which = name === "auth-max-backoff" ? "max" : "min";
-    throw new Refusal("defaults", `error parsing ${which} backoff as duration: ${reason}`);
+    throw new Rejection("defaults", `error parsing ${which} backoff as duration: ${reason}`);
   }
 
-  /** As Kubernetes writes it; `undefined` if the text is empty. @throws Refusal */
+  /** As Kubernetes writes it; `undefined` if the text is empty. @throws Rejection */
   quantity(name: string): string | undefined {
     const text = this.text(name);
     if (text === "") return undefined;
@@ -90,10 +90,10 @@ export class Annotations {
     throw this.#unfit(name, "write a quantity, such as 250m, 0.5 or 128Mi", "patch");
   }
 
-  #unfit(name: string, advice: string, stage: Stage = "agent"): Refusal {
+  #unfit(name: string, advice: string, stage: Stage = "agent"): Rejection {
     const text = this.text(name);
     const shown = text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
-    return new Refusal(stage, `annotation ${PREFIX}${name} is ${JSON.stringify(shown)}: ${advice}`);
+    return new Rejection(stage, `annotation ${PREFIX}${name} is ${JSON.stringify(shown)}: ${advice}`);
   }
 }
 

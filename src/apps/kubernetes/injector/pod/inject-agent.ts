@@ -4,7 +4,7 @@ import { Annotations, PREFIX } from "./annotations.ts";
 import { unknownAnnotations } from "./known-annotations.ts";
 import { type Mode, modeOf } from "./mode.ts";
 import type { Container, Pod } from "./pod.ts";
-import { Refusal } from "./refusal.ts";
+import { Rejection } from "./rejection.ts";
 import { secretFiles, unclearCases } from "./secret-files.ts";
 import { serviceAccountToken } from "./token-mounts.ts";
 import { injectedVolumes } from "./volumes.ts";
@@ -33,7 +33,7 @@ export interface Injection {
   readonly warnings: readonly string[];
 }
 
-/** @returns `undefined` for a pod that wants none, or has them. @throws Refusal */
+/** @returns `undefined` for a pod that wants none, or has them. @throws Rejection */
 export function injectAgent(pod: Pod, namespace: string, defaults: InjectionDefaults): Injection | undefined {
   const own = Annotations.of(pod.annotations);
   const isEarly = pod.phase === "" || pod.phase === "Pending";
@@ -41,9 +41,9 @@ export function injectAgent(pod: Pod, namespace: string, defaults: InjectionDefa
     return undefined;
   }
   if (PROTECTED_NAMESPACES.has(namespace)) {
-    throw new Refusal("namespace", `cannot inject into system namespaces: ${namespace}`);
+    throw new Rejection("namespace", `cannot inject into system namespaces: ${namespace}`);
   }
-  if (namespace === "") throw new Refusal("defaults", "kubernetes namespace required");
+  if (namespace === "") throw new Rejection("defaults", "kubernetes namespace required");
   const annotations = own.withDefaults(defaultsFor(pod, own, defaults));
   checkAnnotations(annotations);
   const mode = modeOf(annotations);
@@ -94,7 +94,7 @@ function checkAnnotations(annotations: Annotations): void {
 
 function checkSharing(pod: Pod, annotations: Annotations): void {
   if (!annotations.flag("agent-share-process-namespace") || pod.sharesProcesses !== false) return;
-  throw new Refusal("agent", "shareProcessNamespace explicitly disabled on the pod, refusing to enable it");
+  throw new Rejection("agent", "shareProcessNamespace explicitly disabled on the pod, refusing to enable it");
 }
 
 /** Checks that the agent can log in. With a configmap, its files contain these settings. */
@@ -103,11 +103,11 @@ function checkLogin(annotations: Annotations): void {
   const needed = { "auth-type": "Auth Type", "auth-path": "Auth Path", service: "address" };
   for (const [name, subject] of Object.entries(needed)) {
     if (annotations.text(name) === "")
-      throw new Refusal("validation", `no Vault ${subject} found`, `write ${PREFIX}${name}`);
+      throw new Rejection("validation", `no Vault ${subject} found`, `write ${PREFIX}${name}`);
   }
   const hasRole = annotations.text("role") !== "" || annotations.text("auth-config-role") !== "";
   if (annotations.text("auth-type") === "kubernetes" && !hasRole) {
-    throw new Refusal("validation", "no Vault role found", `write ${PREFIX}role`);
+    throw new Rejection("validation", "no Vault role found", `write ${PREFIX}role`);
   }
 }
 

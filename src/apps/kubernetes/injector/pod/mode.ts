@@ -12,7 +12,7 @@ export interface Mode {
   readonly sharesCache: boolean;
 }
 
-/** @throws Refusal */
+/** @throws Rejection */
 export function modeOf(annotations: Annotations): Mode {
   const hasInit = !annotations.has("agent-pre-populate") || annotations.flag("agent-pre-populate");
   const hasResident = !annotations.flag("agent-pre-populate-only");

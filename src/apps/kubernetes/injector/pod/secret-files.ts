@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { type Annotations, nonEmpty, PREFIX } from "./annotations.ts";
-import { Refusal } from "./refusal.ts";
+import { Rejection } from "./rejection.ts";
 
 /** In this order: `agent-inject-template-file-x` also begins with `agent-inject-template-`. */
 const NAMING = ["agent-inject-secret-", "agent-inject-template-file-", "agent-inject-template-"];
@@ -17,7 +17,7 @@ export interface SecretFile {
   readonly template: object;
 }
 
-/** @throws Refusal */
+/** @throws Rejection */
 export function secretFiles(annotations: Annotations): SecretFile[] {
   const contentsOf = defaultTemplate(annotations.text("agent-inject-default-template"));
   const names = new Set<string>();
@@ -54,7 +54,7 @@ function secretFile(
   const perms = ofSecret("agent-inject-perms");
   if (!/^(0?[0-7]{3,4})?$/.test(perms)) {
     const advice = 'write an octal mode, such as "0440"';
-    throw new Refusal("agent", `annotation ${PREFIX}agent-inject-perms-${name}: ${advice}`);
+    throw new Rejection("agent", `annotation ${PREFIX}agent-inject-perms-${name}: ${advice}`);
   }
   const contents = source === "" ? written || contentsOf(ofSecret("agent-inject-secret")) : "";
   return {
@@ -84,7 +84,7 @@ function defaultTemplate(kind: string): (path: string) => string {
     case "json":
       return (path) => `{{ with secret "${path}" }}{{ .Data | toJSON }}\n{{ end }}`;
     default:
-      throw new Refusal(
+      throw new Rejection(
         "agent",
         `invalid default template type: ${kind.toLowerCase()}`,
         "write map or json in agent-inject-default-template",

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { Annotations } from "./annotations.ts";
 import type { Pod, Volume, VolumeMount } from "./pod.ts";
-import { Refusal } from "./refusal.ts";
+import { Rejection } from "./rejection.ts";
 
 const DEFAULT_FOLDER = "/var/run/secrets/vault.hashicorp.com/serviceaccount";
 /** Part of the folder at which EKS mounts the token for AWS. */
@@ -14,14 +14,14 @@ export interface ServiceAccountToken {
   readonly path: string;
 }
 
-/** @throws Refusal when the pod has no token to log in with */
+/** @throws Rejection when the pod has no token to log in with */
 export function serviceAccountToken(pod: Pod, annotations: Annotations): ServiceAccountToken {
   const volumeName = annotations.text("agent-service-account-token-volume-name");
   const mounts = pod.containers.flatMap(({ volumeMounts }) => volumeMounts ?? []);
   if (volumeName === "") {
     const mount = mounts.find(({ mountPath }) => mountPath.includes("serviceaccount"));
     if (mount) return tokenAt(mount.name, mount.mountPath, "token");
-    throw new Refusal(
+    throw new Rejection(
       "agent",
       "failed to find service account volume mount",
       "remove automountServiceAccountToken: false, or name a volume with a projected token in agent-service-account-token-volume-name",
@@ -29,7 +29,7 @@ export function serviceAccountToken(pod: Pod, annotations: Annotations): Service
   }
   const volume = pod.volumes.find(({ name }) => name === volumeName);
   if (!volume) {
-    throw new Refusal(
+    throw new Rejection(
       "agent",
       `failed to find service account volume "${volumeName}"`,
       "agent-service-account-token-volume-name must name one of the pod's volumes",
@@ -54,7 +54,7 @@ function projectedPath({ name, projected }: Volume): string {
   const paths = projected?.sources?.map(({ serviceAccountToken }) => serviceAccountToken?.path);
   const path = paths?.find((known) => typeof known === "string" && known !== "");
   if (path !== undefined) return path;
-  throw new Refusal(
+  throw new Rejection(
     "agent",
     `failed to find tokenPath for projected volume "${name}"`,
     "this volume needs a source of type serviceAccountToken",

@@ -4,7 +4,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import type { InjectionMetrics } from "#lib/metrics/injection-metrics.ts";
 import { type Injection, type InjectionDefaults, injectAgent } from "../pod/inject-agent.ts";
 import { MalformedReview, membersOf, podOf } from "../pod/pod.ts";
-import { Refusal } from "../pod/refusal.ts";
+import { Rejection } from "../pod/rejection.ts";
 
 export interface ReviewerOptions {
   readonly defaults: InjectionDefaults;
@@ -28,7 +28,7 @@ export class Reviewer {
   }
 
   /** @returns the answer to send. @throws MalformedReview for what is no review */
-  answer(review: unknown): object {
+  respond(review: unknown): object {
     const { kind, apiVersion, request } = membersOf(review, "the review");
     const asked = membersOf(request, "request");
     const response = { uid: textOf(asked.uid), ...this.#evaluate(asked) };
@@ -51,7 +51,7 @@ export class Reviewer {
       const { warnings } = injection;
       return { allowed: true, patch, patchType: "JSONPatch", ...(warnings.length > 0 && { warnings }) };
     } catch (error) {
-      return this.#refusal(subject, error);
+      return this.#rejection(subject, error);
     }
   }
 
@@ -64,12 +64,12 @@ export class Reviewer {
     metrics?.injected(subject.namespace, mode.hasInit && mode.hasResident ? "init_and_sidecar" : one);
   }
 
-  #refusal(subject: Subject, error: unknown): Members {
+  #rejection(subject: Subject, error: unknown): Members {
     const { logger, metrics } = this.#options;
-    if (!(error instanceof Refusal || error instanceof MalformedReview)) throw error;
-    const remedy = error instanceof Refusal ? error.remedy : undefined;
+    if (!(error instanceof Rejection || error instanceof MalformedReview)) throw error;
+    const remedy = error instanceof Rejection ? error.remedy : undefined;
     logger.warn("rejected a pod", { ...subject, reason: error.message, remedy });
-    metrics?.refused(subject.namespace);
+    metrics?.rejected(subject.namespace);
     return {
       allowed: false,
       status: { metadata: {}, message: error.message },

@@ -4,7 +4,7 @@ import type { HostPort } from "#lib/address/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type App, buildApp } from "#lib/http/app.ts";
-import type { AnswerExchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { ExchangeHandler, HttpResponse } from "#lib/http/exchange.ts";
 import { Listener } from "#lib/http/listener.ts";
 import { checkDeclaredLength, readBody } from "#lib/http/read-body.ts";
 import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
@@ -67,7 +67,7 @@ export class WebhookServer {
 
   #app(): App {
     const { settings, logger, metrics } = this.#options;
-    const routes = new Map<string, AnswerExchange>([
+    const routes = new Map<string, ExchangeHandler>([
       ["/mutate", (exchange) => this.#mutate(exchange)],
       ["/health/ready", () => ({ status: 204, contentType: undefined, body: undefined })],
     ]);
@@ -75,11 +75,11 @@ export class WebhookServer {
       routes.set(settings.metricsPath, async () => plain(200, await metrics.text()));
     }
     return buildApp({
-      answer: () => {
+      respond: () => {
         throw new VaultError("not_found", "404 page not found");
       },
       routes,
-      refusal: (error) =>
+      rejection: (error) =>
         error instanceof VaultError
           ? plain(STATUSES[error.code] ?? 400, `${error.message}\n`)
           : plain(500, "internal error\n"),
@@ -88,7 +88,7 @@ export class WebhookServer {
     });
   }
 
-  #mutate: AnswerExchange = ({ incoming }) => {
+  #mutate: ExchangeHandler = ({ incoming }) => {
     const type = incoming.headers["content-type"] ?? "";
     if (type !== "application/json") {
       throw new VaultError("invalid_request", `Invalid content-type: ${JSON.stringify(type)}`);
@@ -97,9 +97,9 @@ export class WebhookServer {
     checkDeclaredLength(incoming, limit);
     const { reviewer, metrics } = this.#options;
     const ended = metrics?.began();
-    const parse = (body: Uint8Array): HttpAnswer => {
+    const parse = (body: Uint8Array): HttpResponse => {
       try {
-        return json(reviewer.answer(parsed(body)));
+        return json(reviewer.respond(parsed(body)));
       } catch (error) {
         if (!(error instanceof MalformedReview)) throw error;
         throw new VaultError("invalid_request", `error decoding admission request: ${error.message}`);
@@ -133,10 +133,10 @@ function parsed(body: Uint8Array): unknown {
   }
 }
 
-function json(value: object): HttpAnswer {
+function json(value: object): HttpResponse {
   return { status: 200, contentType: "application/json", body: Buffer.from(JSON.stringify(value)) };
 }
 
-function plain(status: number, text: string): HttpAnswer {
+function plain(status: number, text: string): HttpResponse {
   return { status, contentType: "text/plain; charset=utf-8", body: Buffer.from(text) };
 }

@@ -9,7 +9,7 @@ import {
   signedGcpLogin,
 } from "#integrations/clouds/gcp/login-identity.ts";
 import type { ClusterClient } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { loginWith, type ServerAccess } from "./server-access.ts";
 
 const SESSION_NAME = "coffer-secrets-operator";
@@ -43,7 +43,7 @@ export function awsLogin({ mount, role }: CloudRole, options: AwsOptions): Serve
   });
 }
 
-/** The role in the annotation of the service account, as EKS defines it. @throws Refusal */
+/** The role in the annotation of the service account, as EKS defines it. @throws Rejection */
 export async function roleOfAccount(cluster: ClusterClient, account: Account): Promise<AwsIdentity> {
   const annotations = await annotationsOf(cluster, account);
   const roleArn = annotations["eks.amazonaws.com/role-arn"];
@@ -73,7 +73,7 @@ export function gcpLogin(
   });
 }
 
-/** The Google service account in the annotation of the Kubernetes one. @throws Refusal */
+/** The Google service account in the annotation of the Kubernetes one. @throws Rejection */
 export async function gkeIdentity(
   client: ClusterClient,
   account: Account,
@@ -95,11 +95,11 @@ async function annotationsOf(
 ): Promise<Readonly<Record<string, string>>> {
   const found = await cluster.serviceAccount(namespace, name);
   if (found) return found.metadata.annotations ?? {};
-  throw new Refusal("VaultClientConfigError", `there is no ServiceAccount ${namespace}/${name}`);
+  throw new Rejection("VaultClientConfigError", `there is no ServiceAccount ${namespace}/${name}`);
 }
 
-function missing({ namespace, name }: Account, annotation: string): Refusal {
-  return new Refusal(
+function missing({ namespace, name }: Account, annotation: string): Rejection {
+  return new Rejection(
     "VaultClientConfigError",
     `the ServiceAccount ${namespace}/${name} has no annotation ${annotation}`,
   );

@@ -4,7 +4,7 @@ import { withoutSlashes } from "#lib/base/slashes.ts";
 import { type LabelSelector, selects } from "../cluster/label-selector.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { matchesPattern } from "../pattern.ts";
-import { OTHER_CONTROLLER, Refusal } from "../refusal.ts";
+import { OTHER_CONTROLLER, Rejection } from "../rejection.ts";
 import { externalLogin } from "./external-login.ts";
 import type { AccessSources } from "./hashicorp-access.ts";
 import type { ServerAccess } from "./server-access.ts";
@@ -24,7 +24,7 @@ export interface Store {
   readonly needsVersion: boolean;
 }
 
-/** @throws Refusal that names the resource to create or to change */
+/** @throws Rejection that names the resource to create or to change */
 export async function externalStore(
   sources: AccessSources,
   reference: StoreReference | undefined,
@@ -34,7 +34,7 @@ export async function externalStore(
   return storeAt({ sources, store, namespace }, providerOf(store));
 }
 
-/** Without a resource that reads from it. @throws Refusal */
+/** Without a resource that reads from it. @throws Rejection */
 export async function storeItself(sources: AccessSources, store: KubernetesObject): Promise<Store> {
   requireOwnController(store);
   return storeAt({ sources, store, namespace: store.metadata.namespace ?? "" }, providerOf(store));
@@ -49,7 +49,7 @@ function providerOf(store: KubernetesObject): Settings {
 function requireOwnController({ kind, metadata, spec }: KubernetesObject): void {
   const { controller = "" } = spec ?? {};
   if (controller !== "" && controller !== "default")
-    throw new Refusal(OTHER_CONTROLLER, `${kind} "${metadata.name}" is for the controller "${controller}"`);
+    throw new Rejection(OTHER_CONTROLLER, `${kind} "${metadata.name}" is for the controller "${controller}"`);
 }
 
 /** @param provider `spec.provider.vault` of a store, or `spec.provider` of a generator */
@@ -98,14 +98,14 @@ async function storeOf(
   namespace: string,
 ): Promise<KubernetesObject> {
   if (kind !== "SecretStore" && kind !== "ClusterSecretStore")
-    throw new Refusal(
+    throw new Rejection(
       "InvalidStoreRef",
       `secretStoreRef.kind is "${kind}": write SecretStore or ClusterSecretStore`,
     );
   const { references } = sources;
   const isClusterScoped = kind === "ClusterSecretStore";
   const store = isClusterScoped ? references.find(kind, name) : references.find(kind, name, namespace);
-  if (!store) throw new Refusal("InvalidStoreRef", `there is no ${kind} "${name}"`);
+  if (!store) throw new Rejection("InvalidStoreRef", `there is no ${kind} "${name}"`);
   requireOwnController(store);
   const { conditions = [] } = store.spec ?? {};
   if (conditions.length > 0 && !(await isAllowed(sources, conditions, namespace)))

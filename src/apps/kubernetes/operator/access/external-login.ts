@@ -9,7 +9,7 @@ const TOKEN_SECONDS = 600;
 /** A token from a Secret is read again after this time, since it may have been replaced. */
 const READ_AGAIN_SECONDS = 600;
 
-/** @param auth of the provider. @throws Refusal that names what is missing */
+/** @param auth of the provider. @throws Rejection that names what is missing */
 export function externalLogin(context: StoreContext, auth: Settings): ServerAccess["logIn"] {
   const logIn = loginOf(context, auth);
   const { namespace } = auth;

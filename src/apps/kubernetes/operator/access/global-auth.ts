@@ -2,14 +2,14 @@
 // (https://developer.hashicorp.com/vault/docs/deploy/kubernetes/vso/api-reference).
 import type { References } from "../cluster/kinds.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 
 const DEFAULT_NAME = "default";
 
 // biome-ignore lint/suspicious/noExplicitAny: as people wrote it
 type Settings = any;
 
-/** @throws Refusal if it does not exist */
+/** @throws Rejection if it does not exist */
 export function globalAuthOf(references: References, auth: KubernetesObject): KubernetesObject {
   const { name = "", namespace = "", allowDefault } = auth.spec.vaultAuthGlobalRef;
   const own = auth.metadata.namespace ?? "";
@@ -20,7 +20,7 @@ export function globalAuthOf(references: References, auth: KubernetesObject): Ku
     const found = references.find("VaultAuthGlobal", wanted, place);
     if (found) return found;
   }
-  throw new Refusal(
+  throw new Rejection(
     "VaultClientConfigError",
     `VaultAuth ${own}/${auth.metadata.name}: there is no VaultAuthGlobal ${places[0]}/${wanted || "(vaultAuthGlobalRef.name is missing)"}`,
   );

@@ -6,7 +6,7 @@ import { parseDurationMs } from "#lib/base/duration.ts";
 import type { ReferenceKind, References } from "../cluster/kinds.ts";
 import type { ClusterClient, KubernetesObject } from "../cluster/objects.ts";
 import type { LegacySettings } from "../legacy/legacy-settings.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { awsLogin, gcpLogin, gkeIdentity, ownAwsIdentity, roleOfAccount } from "./cloud-login.ts";
 import { globalAuthOf, withGlobalAuth } from "./global-auth.ts";
 import { type Credential, loginAt, type ServerAccess, secretField, secretFields } from "./server-access.ts";
@@ -22,7 +22,7 @@ export interface AccessSources {
   readonly legacy: LegacySettings;
 }
 
-/** @throws Refusal that names the resource to create or to change */
+/** @throws Rejection that names the resource to create or to change */
 export async function hashicorpAccess(
   sources: AccessSources,
   owner: KubernetesObject,
@@ -33,7 +33,7 @@ export async function hashicorpAccess(
     from: namespace,
   });
   if (!auth)
-    throw new Refusal("VaultClientConfigError", `there is no VaultAuth ${nameOf(owner.spec.vaultAuthRef)}`);
+    throw new Rejection("VaultClientConfigError", `there is no VaultAuth ${nameOf(owner.spec.vaultAuthRef)}`);
   requireAllowed(sources.references, auth, namespace);
   const whole = mergedAuth(sources.references, auth);
   const { spec } = whole;
@@ -83,8 +83,8 @@ function requireAllowed({ ownNamespace }: References, auth: KubernetesObject, na
   throw authError(auth, `its allowedNamespaces do not contain "${namespace}"`);
 }
 
-function authError({ kind, metadata }: KubernetesObject, reason: string): Refusal {
-  return new Refusal("VaultClientConfigError", `${kind} ${metadata.namespace}/${metadata.name}: ${reason}`);
+function authError({ kind, metadata }: KubernetesObject, reason: string): Rejection {
+  return new Rejection("VaultClientConfigError", `${kind} ${metadata.namespace}/${metadata.name}: ${reason}`);
 }
 
 type Connection = Pick<ServerAccess, "address" | "tls" | "headers" | "timeoutMs" | "key">;
@@ -103,7 +103,7 @@ async function connectionOf(
   return connectionAt(cluster, found);
 }
 
-/** @throws Refusal */
+/** @throws Rejection */
 export async function connectionAt(cluster: ClusterClient, found: KubernetesObject): Promise<Connection> {
   const { spec, metadata } = found;
   const timeoutMs = spec.timeout ? parseDurationMs(spec.timeout) : undefined;

@@ -4,8 +4,8 @@
 // Without it nothing is saved, since people who may read Secrets may not have the rights of these tokens.
 import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { reasonInOneLine } from "#lib/client/answer.ts";
 import { LoginSession, type SavedLogin } from "#lib/client/login-session.ts";
+import { reasonInOneLine } from "#lib/client/response.ts";
 import type { SavedSecret } from "#lib/client/secret-cache.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
@@ -44,10 +44,10 @@ export class SavedSessions implements Disposable {
       const found = await this.#sources.cluster.secret(this.#namespace, nameOf(key));
       const ciphertext = utf8Text(decodeBase64(found?.data?.[FIELD] ?? "") ?? new Uint8Array());
       if (ciphertext === "") return undefined;
-      const answer = await login.with((client) =>
+      const response = await login.with((client) =>
         client.write(`${mount}/decrypt/${keyName}`, { ciphertext }),
       );
-      const plain = decodeBase64(String(answer?.data?.plaintext ?? ""));
+      const plain = decodeBase64(String(response?.data?.plaintext ?? ""));
       return plain && (JSON.parse(utf8Text(plain)) as SavedSession);
     });
   }
@@ -62,8 +62,10 @@ export class SavedSessions implements Disposable {
         return true;
       }
       const plaintext = encodeBase64(utf8(JSON.stringify(session)));
-      const answer = await login.with((client) => client.write(`${mount}/encrypt/${keyName}`, { plaintext }));
-      const data = { [FIELD]: encodeBase64(utf8(String(answer?.data?.ciphertext ?? ""))) };
+      const response = await login.with((client) =>
+        client.write(`${mount}/encrypt/${keyName}`, { plaintext }),
+      );
+      const data = { [FIELD]: encodeBase64(utf8(String(response?.data?.ciphertext ?? ""))) };
       const present = await cluster.secret(this.#namespace, name);
       const secret: Partial<SecretObject> = { apiVersion: "v1", kind: "Secret", data };
       if (present) await cluster.replace(secretPath(this.#namespace, name), { ...present, ...secret });

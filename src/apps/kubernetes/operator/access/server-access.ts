@@ -8,7 +8,7 @@ import { tokenIn } from "#lib/client/login-session.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { ClusterClient } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 
 export interface ServerAccess {
   readonly address: string;
@@ -54,28 +54,28 @@ interface SecretReference {
   readonly name: string;
 }
 
-/** @returns a Secret's fields, `undefined` for missing ones. @throws Refusal if the Secret does not exist */
+/** @returns a Secret's fields, `undefined` for missing ones. @throws Rejection if the Secret does not exist */
 export async function secretFields(
   cluster: ClusterClient,
   { namespace, name }: SecretReference,
   fields: readonly string[],
 ): Promise<readonly (string | undefined)[]> {
   const secret = await cluster.secret(namespace, name);
-  if (!secret) throw new Refusal("MissingSecret", `the Secret ${namespace}/${name} does not exist`);
+  if (!secret) throw new Rejection("MissingSecret", `the Secret ${namespace}/${name} does not exist`);
   return fields.map((field) => {
     const value = secret.data?.[field];
     return value === undefined ? undefined : Buffer.from(value, "base64").toString().trim();
   });
 }
 
-/** @returns a field of a Secret as text. @throws Refusal */
+/** @returns a field of a Secret as text. @throws Rejection */
 export async function secretField(
   cluster: ClusterClient,
   { field, ...reference }: SecretReference & { readonly field: string },
 ): Promise<string> {
   const [value] = await secretFields(cluster, reference, [field]);
   if (value !== undefined) return value;
-  throw new Refusal(
+  throw new Rejection(
     "MissingSecret",
     `the Secret ${reference.namespace}/${reference.name} has no field "${field}"`,
   );

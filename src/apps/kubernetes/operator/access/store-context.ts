@@ -1,6 +1,6 @@
 // Finds the Secrets, ConfigMaps and service accounts that a store or a generator refers to.
 import type { KubernetesObject } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { AccessSources } from "./hashicorp-access.ts";
 import { type Credential, secretField } from "./server-access.ts";
 
@@ -14,8 +14,8 @@ export interface StoreContext {
   readonly namespace: string;
 }
 
-export function storeError({ kind, metadata }: KubernetesObject, reason: string): Refusal {
-  return new Refusal("InvalidProviderConfig", `${kind} ${metadata.name}: ${reason}`);
+export function storeError({ kind, metadata }: KubernetesObject, reason: string): Rejection {
+  return new Rejection("InvalidProviderConfig", `${kind} ${metadata.name}: ${reason}`);
 }
 
 /** The reason if a store of the cluster logs in with what each namespace has, and was asked for none. */
@@ -24,7 +24,7 @@ export const OF_EACH_NAMESPACE = "OfEachNamespace";
 /** Only a ClusterSecretStore may refer to other namespaces. */
 export function namespaceOf({ store, namespace }: StoreContext, selector: Settings): string {
   const found = store.kind === "ClusterSecretStore" ? (selector.namespace ?? namespace) : namespace;
-  if (found === "") throw new Refusal(OF_EACH_NAMESPACE, "the reference has no namespace");
+  if (found === "") throw new Rejection(OF_EACH_NAMESPACE, "the reference has no namespace");
   return found;
 }
 

@@ -5,7 +5,7 @@ import { Backoff, pause } from "#apps/agent/process/backoff.ts";
 import {
   KubernetesError,
   openKubernetes,
-  TooLargeAnswerError,
+  TooLargeResponseError,
 } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { type ClusterClient, type KubernetesObject, pathOf, type ResourceKind } from "./objects.ts";
@@ -42,7 +42,7 @@ const AWAITED_FAILURES = 5;
 /** A watch that ended earlier, without an event, has failed. */
 const SHORTEST_WATCH_MS = 1000;
 
-interface ListAnswer<T> {
+interface ListResponse<T> {
   readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
   /** `null` in an empty list of metadata. */
   readonly items: readonly T[] | null;
@@ -123,7 +123,7 @@ export class ResourceWatch<T extends KubernetesObject> implements Disposable {
     const waitMs = this.#backoff.next();
     // The changes since the last event are forgotten, which is usual: the next list shows them.
     if (error instanceof KubernetesError && error.status === GONE) return waitMs;
-    if (error instanceof TooLargeAnswerError && this.#pageSize > 1) {
+    if (error instanceof TooLargeResponseError && this.#pageSize > 1) {
       this.#pageSize = Math.ceil(this.#pageSize / SMALLER);
       return 0;
     }
@@ -142,10 +142,10 @@ export class ResourceWatch<T extends KubernetesObject> implements Disposable {
     let next = "";
     let from = "";
     do {
-      const answer = await this.#page(next);
-      for (const object of answer.items ?? []) found.set(keyOf(object), this.#named(object));
-      from = answer.metadata.resourceVersion;
-      next = answer.metadata.continue ?? "";
+      const response = await this.#page(next);
+      for (const object of response.items ?? []) found.set(keyOf(object), this.#named(object));
+      from = response.metadata.resourceVersion;
+      next = response.metadata.continue ?? "";
     } while (next !== "");
     for (const [key, object] of this.#objects) if (!found.has(key)) this.#take(object, false);
     for (const object of found.values()) {
@@ -155,16 +155,16 @@ export class ResourceWatch<T extends KubernetesObject> implements Disposable {
     return from;
   }
 
-  async #page(next: string): Promise<ListAnswer<T>> {
+  async #page(next: string): Promise<ListResponse<T>> {
     const { client, kind } = this.#options;
     const versions = this.#version === "" ? kind.versions : [this.#version];
     for (const version of versions) {
       const query = this.#query({ limit: String(this.#pageSize), ...(next !== "" && { continue: next }) });
       const accept = this.#accept("PartialObjectMetadataList");
-      const answer = await client.get<ListAnswer<T>>(this.#path(version) + query, accept, LIST_MS);
-      if (!answer) continue;
+      const response = await client.get<ListResponse<T>>(this.#path(version) + query, accept, LIST_MS);
+      if (!response) continue;
       this.#version = version;
-      return answer;
+      return response;
     }
     this.#version = "";
     throw new UnknownKind();

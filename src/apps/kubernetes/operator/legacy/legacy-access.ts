@@ -4,19 +4,19 @@ import type { AccessSources } from "../access/hashicorp-access.ts";
 import { type Credential, loginAt, ownToken, type ServerAccess } from "../access/server-access.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { matchesPattern } from "../pattern.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 
 const TOKEN_SECONDS = 600;
 
-/** @throws Refusal that names the field, variable or annotation */
+/** @throws Rejection that names the field, variable or annotation */
 export async function legacyAccess(sources: AccessSources, owner: KubernetesObject): Promise<ServerAccess> {
   const { defaultServer, legacy } = sources;
   const { backendType, vaultMountPoint, vaultRole } = owner.spec;
   if (backendType !== "vault")
-    throw new Refusal("InvalidSpec", `backendType "${backendType}" is not supported: only vault is`);
+    throw new Rejection("InvalidSpec", `backendType "${backendType}" is not supported: only vault is`);
   const mount: string = vaultMountPoint || legacy.mount || "kubernetes";
   const role: string = vaultRole || legacy.role;
-  if (role === "") throw new Refusal("InvalidSpec", "vaultRole is missing, and so is DEFAULT_VAULT_ROLE");
+  if (role === "") throw new Rejection("InvalidSpec", "vaultRole is missing, and so is DEFAULT_VAULT_ROLE");
   await requirePermitted(sources, owner, role);
   return {
     ...defaultServer,
@@ -49,12 +49,12 @@ async function requirePermitted(
   for (const [name, values] of asked) {
     const pattern = annotations[name];
     if (!pattern && legacy.needsAnnotations)
-      throw new Refusal("NotPermitted", `the namespace "${namespace}" has no annotation ${name}`);
-    const refused = pattern && values.find((value) => !matchesPattern(pattern, value));
-    if (refused)
-      throw new Refusal(
+      throw new Rejection("NotPermitted", `the namespace "${namespace}" has no annotation ${name}`);
+    const rejected = pattern && values.find((value) => !matchesPattern(pattern, value));
+    if (rejected)
+      throw new Rejection(
         "NotPermitted",
-        `the annotation ${name} of "${namespace}" does not allow "${refused}"`,
+        `the annotation ${name} of "${namespace}" does not allow "${rejected}"`,
       );
   }
 }

@@ -3,9 +3,9 @@
 // API, and a template for the whole Secret.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { fieldAt } from "../sources/field-at.ts";
-import { bytesOf, dataOf, type SourceAnswer, type SourceCall } from "../sources/source.ts";
+import { bytesOf, dataOf, type SourceCall, type SourceResponse } from "../sources/source.ts";
 import type { SecretData, Target } from "../target/target.ts";
 import { isScriptTemplate } from "./script-template.ts";
 
@@ -19,8 +19,8 @@ interface Item {
   readonly isBinary?: boolean;
 }
 
-/** @throws Refusal, ApiError, TransportError */
-export async function readLegacySecret(call: SourceCall): Promise<SourceAnswer> {
+/** @throws Rejection, ApiError, TransportError */
+export async function readLegacySecret(call: SourceCall): Promise<SourceResponse> {
   const { spec } = call.owner;
   const reader = new PathReader(call);
   const data = new Map<string, Uint8Array>();
@@ -66,24 +66,24 @@ class PathReader {
     const fields = isVersion1 ? envelope.data : envelope.data?.data;
     if (isJsonObject(fields)) return fields;
     const advice = isVersion1 ? "" : ": a secret of kv version 1 needs kvVersion: 1";
-    throw new Refusal("MissingProviderSecret", `there is no secret at ${path}${advice}`);
+    throw new Rejection("MissingProviderSecret", `there is no secret at ${path}${advice}`);
   }
 }
 
 async function itemBytes(reader: PathReader, { key, property, isBinary }: Item): Promise<Uint8Array> {
   if (key === undefined)
-    throw new Refusal("InvalidSpec", "data.path is not supported by the vault backend: use key");
+    throw new Rejection("InvalidSpec", "data.path is not supported by the vault backend: use key");
   const fields = await reader.read(key);
   // `a[0].b` and `a.0.b` mean the same.
   const value: Json | undefined =
     property === undefined ? fields : fieldAt(fields, property.replace(/\[["']?([^\]"']+)["']?\]/g, ".$1"));
   if (value === undefined)
-    throw new Refusal("InvalidSpec", `${key} has no "${property}", only ${Object.keys(fields).join(", ")}`);
+    throw new Rejection("InvalidSpec", `${key} has no "${property}", only ${Object.keys(fields).join(", ")}`);
   const bytes = bytesOf(value);
   if (isBinary !== true) return bytes;
   const decoded = decodeBase64(utf8Text(bytes).replace(/\s+/g, ""));
   if (decoded) return decoded;
-  throw new Refusal("InvalidSpec", `"${property}" of ${key} is not Base64: see isBinary`);
+  throw new Rejection("InvalidSpec", `"${property}" of ${key} is not Base64: see isBinary`);
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: as people wrote it
@@ -99,7 +99,7 @@ async function shaped(
   const given = Object.entries(encoded).map(([name, text]) => {
     const bytes = decodeBase64(String(text).trim());
     if (bytes) return [name, bytes] as const;
-    throw new Refusal("InvalidSpec", `template.data.${name} is not Base64: use stringData for plain text`);
+    throw new Rejection("InvalidSpec", `template.data.${name} is not Base64: use stringData for plain text`);
   });
   const plain = Object.entries(stringData).map(([name, text]) => [name, bytesOf(text as Json)] as const);
   return {

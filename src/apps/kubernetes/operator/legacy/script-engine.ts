@@ -11,7 +11,7 @@ import {
   shouldInterruptAfterDeadline,
 } from "quickjs-emscripten-core";
 import { parse, stringify } from "yaml";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { scriptOf } from "./script-template.ts";
 
 /** The engine's own limit does not count all that it takes. */
@@ -86,21 +86,21 @@ export class ScriptEngine implements Disposable {
     return new ScriptEngine((await engine).newRuntime(), data);
   }
 
-  /** @param place where the text stands, for messages. @throws Refusal without a value of `data` */
+  /** @param place where the text stands, for messages. @throws Rejection without a value of `data` */
   render(text: string, place: string): string {
     const context = this.#context;
     const compiled = context.evalCode(scriptOf(text));
     if (compiled.error) {
       using error = compiled.error;
-      throw refusal(place, `${context.dump(error)?.message ?? "it"} is not valid JavaScript`);
+      throw rejection(place, `${context.dump(error)?.message ?? "it"} is not valid JavaScript`);
     }
     using script = compiled.value;
-    const answer = context.callFunction(script, context.undefined, this.#data);
-    if (answer.error) {
-      using error = answer.error;
-      throw refusal(place, reasonOf(context.dump(error), text));
+    const response = context.callFunction(script, context.undefined, this.#data);
+    if (response.error) {
+      using error = response.error;
+      throw rejection(place, reasonOf(context.dump(error), text));
     }
-    using result = answer.value;
+    using result = response.value;
     return context.getString(result);
   }
 
@@ -111,8 +111,8 @@ export class ScriptEngine implements Disposable {
   }
 }
 
-function refusal(place: string, reason: string): Refusal {
-  return new Refusal("InvalidSpec", `${place}: ${reason}`);
+function rejection(place: string, reason: string): Rejection {
+  return new Rejection("InvalidSpec", `${place}: ${reason}`);
 }
 
 /** Messages may quote values: only text of the template itself is shown. */

@@ -4,7 +4,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, type Json, type JsonObject, numberOf, stringifyJson } from "#lib/client/json-text.ts";
 import type { Store } from "../access/external-access.ts";
 import type { ServerCall } from "../access/resource-logins.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { kvPath } from "../sources/kv-path.ts";
 import { jsonObjectIn } from "../sources/source.ts";
 import type { SecretData } from "../target/target.ts";
@@ -31,12 +31,12 @@ export class KvWriter {
     this.#withClient = withClient;
   }
 
-  /** Writes nothing when the server has it already. @throws Refusal, ApiError, TransportError */
+  /** Writes nothing when the server has it already. @throws Rejection, ApiError, TransportError */
   async push({ entry, data }: Push, keepsExisting: boolean): Promise<void> {
     const { secretKey = "", remoteRef } = entry.match;
     const { remoteKey, property = "" } = remoteRef;
     const value = secretKey === "" ? undefined : data.get(secretKey);
-    if (secretKey !== "" && !value) throw new Refusal("Errored", `the Secret has no "${secretKey}"`);
+    if (secretKey !== "" && !value) throw new Rejection("Errored", `the Secret has no "${secretKey}"`);
     const stored = await this.#read(remoteKey);
     if (keepsExisting && stored && (property === "" || property in stored.fields)) return;
     if (stored) await this.#requireOwn(remoteKey, stored);
@@ -65,8 +65,8 @@ export class KvWriter {
   }
 
   async #read(key: string): Promise<StoredSecret | undefined> {
-    const answer = await this.#withClient((client) => client.read(kvPath(this.#store, key, "data")));
-    const { data } = answer ?? {};
+    const response = await this.#withClient((client) => client.read(kvPath(this.#store, key, "data")));
+    const { data } = response ?? {};
     if (!this.#store.isVersion2) {
       const { [METADATA_FIELD]: metadata, ...fields } = data ?? {};
       return data && { fields, metadata, version: 0 };
@@ -82,7 +82,7 @@ export class KvWriter {
 
   async #requireOwn(key: string, stored: StoredSecret): Promise<void> {
     if (await this.#isOwn(key, stored)) return;
-    throw new Refusal(
+    throw new Rejection(
       "Errored",
       `the secret "${key}" was not created by this operator: to let it write there, add the custom metadata managed-by=external-secrets`,
     );
@@ -90,8 +90,8 @@ export class KvWriter {
 
   /** Of kv version 2. */
   async #metadata(key: string): Promise<JsonObject | undefined> {
-    const answer = await this.#withClient((client) => client.read(kvPath(this.#store, key, "metadata")));
-    return answer?.data;
+    const response = await this.#withClient((client) => client.read(kvPath(this.#store, key, "metadata")));
+    return response?.data;
   }
 
   async #write(key: string, fields: JsonObject, stored: StoredSecret | undefined): Promise<void> {
@@ -124,7 +124,7 @@ function textsOf(data: SecretData): JsonObject {
 function objectIn(name: string, bytes: Uint8Array): JsonObject {
   const value = jsonObjectIn(bytes);
   if (value) return value;
-  throw new Refusal("Errored", `"${name}" is not a JSON object: name a property for a single value`);
+  throw new Rejection("Errored", `"${name}" is not a JSON object: name a property for a single value`);
 }
 
 function sameFields(a: JsonObject, b: JsonObject): boolean {

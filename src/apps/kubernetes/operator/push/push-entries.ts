@@ -3,7 +3,7 @@
 import { type LabelSelector, selects } from "../cluster/label-selector.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { matchesPattern } from "../pattern.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { type RewriteRule, restored, rewritten } from "../sources/rewrite-keys.ts";
 import type { SecretData } from "../target/target.ts";
 
@@ -44,7 +44,7 @@ export function statusKeyOf({ match }: PushEntry): string {
   return property ? `${remoteKey}/${property}` : remoteKey;
 }
 
-/** `data` takes precedence over `dataTo`. @throws Refusal */
+/** `data` takes precedence over `dataTo`. @throws Rejection */
 export function pushesTo(
   store: KubernetesObject,
   { spec }: KubernetesObject,
@@ -60,7 +60,7 @@ export function pushesTo(
   const pushes = [...chosen, ...given.map((entry) => ({ entry, data: converted(entry, secret) }))];
   const keys = pushes.map(({ entry }) => statusKeyOf(entry));
   const twice = keys.find((key, at) => keys.indexOf(key) !== at);
-  if (twice !== undefined) throw new Refusal("Errored", `several fields would be sent to "${twice}"`);
+  if (twice !== undefined) throw new Rejection("Errored", `several fields would be sent to "${twice}"`);
   return pushes;
 }
 

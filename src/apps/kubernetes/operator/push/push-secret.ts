@@ -4,11 +4,11 @@ import { externalStore } from "../access/external-access.ts";
 import type { AccessSources } from "../access/hashicorp-access.ts";
 import { type LabelSelector, selectorQuery, selects } from "../cluster/label-selector.ts";
 import { type KubernetesObject, type SecretObject, secretPath } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { templated } from "../sources/external-template.ts";
 import { Generators } from "../sources/generators.ts";
 import { refreshMsOf } from "../sources/refresh-policy.ts";
-import type { ResourceCall, SourceAnswer } from "../sources/source.ts";
+import type { ResourceCall, SourceResponse } from "../sources/source.ts";
 import type { SecretData } from "../target/target.ts";
 import { KvWriter } from "./kv-writer.ts";
 import { type PushEntry, pushesTo, statusKeyOf } from "./push-entries.ts";
@@ -16,8 +16,8 @@ import { type PushEntry, pushesTo, statusKeyOf } from "./push-entries.ts";
 /** What was sent, by kind and name of the store, then by `statusKeyOf`. */
 type Pushed = Readonly<Record<string, Readonly<Record<string, PushEntry>>>>;
 
-/** @throws Refusal, ApiError, TransportError, TemplateError without a value */
-export async function pushSecret(call: ResourceCall, sources: AccessSources): Promise<SourceAnswer> {
+/** @throws Rejection, ApiError, TransportError, TemplateError without a value */
+export async function pushSecret(call: ResourceCall, sources: AccessSources): Promise<SourceResponse> {
   const { spec, status } = call.owner;
   const { deletionPolicy, updatePolicy, template, selector } = spec;
   const before: Pushed = status?.syncedPushSecrets ?? {};
@@ -25,7 +25,7 @@ export async function pushSecret(call: ResourceCall, sources: AccessSources): Pr
   const found = await sourcesOf(call, sources);
   if (found.length === 0 && !selector?.secret?.selector) {
     if (!removes || Object.keys(before).length === 0)
-      throw new Refusal("Errored", `the Secret "${selector?.secret?.name}" does not exist`);
+      throw new Rejection("Errored", `the Secret "${selector?.secret?.name}" does not exist`);
     await removePushed(call, sources, before);
     const message = "the source Secret was deleted, so its copy on the server was deleted too";
     const outcome = { isSuccess: false, reason: "SourceDeleted", message, status: pushedStatus(before, {}) };
@@ -70,7 +70,7 @@ async function sourcesOf(call: ResourceCall, sources: AccessSources): Promise<re
     return found ? [dataIn(found)] : [];
   }
   const selector: LabelSelector | undefined = secret?.selector;
-  if (!selector) throw new Refusal("Errored", "selector names neither a secret nor a generatorRef");
+  if (!selector) throw new Rejection("Errored", "selector names neither a secret nor a generatorRef");
   const labelSelector = selectorQuery(selector);
   followSecrets({ labelSelector });
   const path = `${secretPath(namespace)}?${new URLSearchParams({ labelSelector })}`;
@@ -84,7 +84,7 @@ function dataIn({ data = {} }: SecretObject): SecretData {
   );
 }
 
-/** @throws Refusal if a store does not exist */
+/** @throws Rejection if a store does not exist */
 function storesOf({ owner, references }: ResourceCall): readonly KubernetesObject[] {
   const { namespace } = owner.metadata;
   const stores = new Map<string, KubernetesObject>();
@@ -96,7 +96,7 @@ function storesOf({ owner, references }: ResourceCall): readonly KubernetesObjec
       labelSelector ? selects(labelSelector, metadata.labels) : metadata.name === name,
     );
     if (chosen.length === 0 && !labelSelector)
-      throw new Refusal("Errored", `there is no ${kind} "${name ?? ""}"`);
+      throw new Rejection("Errored", `there is no ${kind} "${name ?? ""}"`);
     for (const store of chosen) stores.set(`${kind}/${store.metadata.name}`, { ...store, kind });
   }
   return [...stores.values()];

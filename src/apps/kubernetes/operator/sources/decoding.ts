@@ -1,8 +1,8 @@
 // Decodes stored values: `decodingStrategy` of External Secrets.
 import { decodeBase64, decodeBase64Url, utf8Text } from "#lib/base/bytes.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 
-/** @throws Refusal without the value */
+/** @throws Rejection without the value */
 export function decoded(bytes: Uint8Array, strategy = "None"): Uint8Array {
   if (strategy === "None") return bytes;
   const text = utf8Text(bytes);
@@ -10,5 +10,5 @@ export function decoded(bytes: Uint8Array, strategy = "None"): Uint8Array {
   const result = plain ?? (strategy === "Base64" ? undefined : decodeBase64Url(text.replace(/=+$/, "")));
   if (result) return result;
   if (strategy === "Auto") return bytes;
-  throw new Refusal("SecretSyncedError", `a value is not ${strategy}: see decodingStrategy`);
+  throw new Rejection("SecretSyncedError", `a value is not ${strategy}: see decodingStrategy`);
 }

@@ -1,9 +1,9 @@
 // VaultDynamicSecret: an account that the server creates for the resource, or one whose password it rotates.
 import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
-import { intervalMs, type SourceAnswer, type SourceCall } from "./source.ts";
+import { intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
 
-export async function readDynamicSecret(call: SourceCall): Promise<SourceAnswer> {
+export async function readDynamicSecret(call: SourceCall): Promise<SourceResponse> {
   const { mount, path, params, requestHTTPMethod, refreshAfter } = call.owner.spec;
   const hasParameters = Object.keys(params ?? {}).length > 0;
   const writes = hasParameters || requestHTTPMethod === "PUT" || requestHTTPMethod === "POST";

@@ -3,7 +3,7 @@
 import { isJsonObject, type Json, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import { externalStore, type StoreReference } from "../access/external-access.ts";
 import type { AccessSources } from "../access/hashicorp-access.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { type Outcome, SYNCED } from "../target/resource-status.ts";
 import type { SecretData } from "../target/target.ts";
 import { decoded } from "./decoding.ts";
@@ -14,7 +14,7 @@ import { Generators } from "./generators.ts";
 import { isMissing, KvReader } from "./kv-reader.ts";
 import { DEFAULT_INTERVAL_MS, isKept, refreshMsOf, writtenVersionOf } from "./refresh-policy.ts";
 import { converted, rewritten } from "./rewrite-keys.ts";
-import { bytesOf, dataOf, type ResourceCall, type SourceAnswer } from "./source.ts";
+import { bytesOf, dataOf, type ResourceCall, type SourceResponse } from "./source.ts";
 
 const NOTHING_FOUND: Outcome = {
   ...SYNCED,
@@ -29,12 +29,15 @@ interface Origins {
   readonly generators: Generators;
 }
 
-/** @throws Refusal, ApiError, TransportError, TemplateError without a value */
-export async function readExternalSecret(call: ResourceCall, sources: AccessSources): Promise<SourceAnswer> {
+/** @throws Rejection, ApiError, TransportError, TemplateError without a value */
+export async function readExternalSecret(
+  call: ResourceCall,
+  sources: AccessSources,
+): Promise<SourceResponse> {
   if (await isKept(call)) return { data: undefined, resyncAfterMs: undefined };
   const { spec } = call.owner;
   if (spec.syncWindows)
-    throw new Refusal("InvalidSpec", "syncWindows is not supported: changes are always synced immediately");
+    throw new Rejection("InvalidSpec", "syncWindows is not supported: changes are always synced immediately");
   const refreshMs = refreshMsOf(call.owner);
   const follower = refreshMs === undefined ? { ...call, follow: () => undefined } : call;
   const generators = new Generators(call, sources);
@@ -83,7 +86,7 @@ async function dataFrom(origins: Origins, spec: Settings): Promise<SecretData> {
 
 async function oneValue({ stores }: Origins, { remoteRef, sourceRef }: Settings): Promise<Uint8Array> {
   if (sourceRef?.generatorRef)
-    throw new Refusal("InvalidSpec", "data.sourceRef takes only a storeRef: use generators in dataFrom");
+    throw new Rejection("InvalidSpec", "data.sourceRef takes only a storeRef: use generators in dataFrom");
   const reader = await stores.of(sourceRef?.storeRef);
   return plain(bytesOf(await valueAt(reader, remoteRef)), remoteRef);
 }
@@ -112,7 +115,7 @@ async function valueAt(reader: KvReader, reference: Settings): Promise<Json> {
   if (property === "") return fields;
   const value = fieldAt(fields, property);
   if (value !== undefined) return value;
-  throw new Refusal(
+  throw new Rejection(
     "SecretSyncedError",
     `the secret "${key}" has no "${property}", only ${Object.keys(fields).join(", ")}`,
   );
@@ -127,7 +130,7 @@ function fieldsOf(value: Json, { key, property }: Settings): JsonObject {
   } catch {
     // Not JSON: refused below.
   }
-  throw new Refusal("SecretSyncedError", `"${property}" of the secret "${key}" is not a JSON object`);
+  throw new Rejection("SecretSyncedError", `"${property}" of the secret "${key}" is not a JSON object`);
 }
 
 interface Decoding {
@@ -138,7 +141,7 @@ interface Decoding {
 function plain(bytes: Uint8Array, { decodingStrategy, nullBytePolicy }: Decoding): Uint8Array {
   const result = decoded(bytes, decodingStrategy);
   if (nullBytePolicy !== "Fail" || !result.includes(0)) return result;
-  throw new Refusal("SecretSyncedError", "a value contains a null byte: see nullBytePolicy");
+  throw new Rejection("SecretSyncedError", "a value contains a null byte: see nullBytePolicy");
 }
 
 /** Those that one ExternalSecret reads from: its own store, and those in `sourceRef` of its parts. */
@@ -152,7 +155,7 @@ class StoreReaders {
     this.#sources = sources;
   }
 
-  /** @param reference the resource's own if absent. @throws Refusal */
+  /** @param reference the resource's own if absent. @throws Rejection */
   of(reference: StoreReference = this.#call.owner.spec.secretStoreRef ?? {}): Promise<KvReader> {
     const key = JSON.stringify([reference.kind, reference.name]);
     const reader = this.#readers.get(key) ?? this.#open(reference);

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, type Json } from "#lib/client/json-text.ts";
 import { renderData } from "#lib/templates/data-template.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData, Target } from "../target/target.ts";
 import { decoded } from "./decoding.ts";
 import { bytesOf, type ResourceCall } from "./source.ts";
@@ -35,7 +35,7 @@ export interface SecretTemplate {
 
 type Part = "Data" | "Labels" | "Annotations";
 
-/** @throws Refusal, TemplateError without a value */
+/** @throws Rejection, TemplateError without a value */
 export async function templated(
   call: ResourceCall,
   data: SecretData,
@@ -98,7 +98,7 @@ function entriesIn(name: string, rendered: Uint8Array): (readonly [string, Uint8
     value = null;
   }
   if (isJsonObject(value)) return Object.entries(value).map(([key, one]) => [key, bytesOf(one)] as const);
-  throw new Refusal("SecretSyncedError", `templateFrom: "${name}" does not render keys and values in YAML`);
+  throw new Rejection("SecretSyncedError", `templateFrom: "${name}" does not render keys and values in YAML`);
 }
 
 interface TemplateText {
@@ -121,7 +121,7 @@ async function textsOf(
   return items.map(({ key, templateAs }) => {
     const text = found?.data?.[key];
     if (text === undefined)
-      throw new Refusal("SecretSyncedError", `templateFrom: ${folder}/${name} has no "${key}"`);
+      throw new Rejection("SecretSyncedError", `templateFrom: ${folder}/${name} has no "${key}"`);
     const plain = configMap ? text : utf8Text(decodeBase64(text) ?? new Uint8Array());
     return { name: key, text: plain, hasKeys: templateAs === "KeysAndValues", decodingStrategy };
   });

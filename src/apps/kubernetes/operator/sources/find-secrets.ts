@@ -3,7 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { stringifyJson } from "#lib/client/json-text.ts";
 import { matchesPattern } from "../pattern.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData } from "../target/target.ts";
 import { isMissing, type KvReader } from "./kv-reader.ts";
 
@@ -16,11 +16,11 @@ interface Search {
 /** A Kubernetes Secret holds 1 MiB. */
 const MAX_FOUND = 1000;
 
-/** @returns each secret as JSON, by its path. @throws Refusal */
+/** @returns each secret as JSON, by its path. @throws Rejection */
 export async function findSecrets(reader: KvReader, search: Search = {}): Promise<SecretData> {
   const { path = "", name, tags } = search;
   if (!name?.regexp && !tags)
-    throw new Refusal("InvalidSpec", "dataFrom needs extract, or find with name or tags");
+    throw new Rejection("InvalidSpec", "dataFrom needs extract, or find with name or tags");
   const found = new Map<string, Uint8Array>();
   for (const key of await secretsBelow(reader, withoutSlashes(path))) {
     const isWanted = matchesPattern(name?.regexp ?? "", key) && (!tags || (await hasTags(reader, key, tags)));
@@ -44,7 +44,7 @@ async function secretsBelow(reader: KvReader, top: string): Promise<readonly str
       else secrets.push(key);
     }
     if (secrets.length + folders.length > MAX_FOUND)
-      throw new Refusal(
+      throw new Rejection(
         "InvalidSpec",
         `dataFrom.find matches more than ${MAX_FOUND} secrets and prefixes: use a longer path`,
       );

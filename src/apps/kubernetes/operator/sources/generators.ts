@@ -6,7 +6,7 @@ import { storeAt } from "../access/external-access.ts";
 import type { AccessSources } from "../access/hashicorp-access.ts";
 import type { Settings } from "../access/store-context.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData } from "../target/target.ts";
 import { dataOf, type ResourceCall } from "./source.ts";
 
@@ -24,7 +24,7 @@ export class Generators {
     this.#sources = sources;
   }
 
-  /** The same account until it expires; the original operator makes one at each refresh. @throws Refusal */
+  /** The same account until it expires; the original operator makes one at each refresh. @throws Rejection */
   async read(reference: { readonly kind?: string; readonly name: string }): Promise<SecretData> {
     const generator = await this.#find(reference);
     const { spec } = generator;
@@ -50,20 +50,20 @@ export class Generators {
       ? "clustergenerators"
       : `namespaces/${encodeURIComponent(owner.metadata.namespace ?? "")}/vaultdynamicsecrets`;
     const found = await cluster.get<KubernetesObject>(`${API}/${place}/${encodeURIComponent(name)}`);
-    if (!found) throw new Refusal("InvalidSpec", `there is no ${kind} "${name}"`);
+    if (!found) throw new Rejection("InvalidSpec", `there is no ${kind} "${name}"`);
     if (!isClusterScoped) return { ...found, kind };
     if (found.spec.kind !== KIND) throw unsupported(found.spec.kind);
     return { ...found, kind, spec: found.spec.generator?.vaultDynamicSecretSpec ?? {} };
   }
 }
 
-function unsupported(kind: string): Refusal {
-  return new Refusal("InvalidSpec", `the generator "${kind}" is not supported: use ${KIND}`);
+function unsupported(kind: string): Rejection {
+  return new Rejection("InvalidSpec", `the generator "${kind}" is not supported: use ${KIND}`);
 }
 
 function methodOf(method: string): "GET" | "POST" | "PUT" {
   if (method === "GET" || method === "POST" || method === "PUT") return method;
-  throw new Refusal("InvalidSpec", `the generator's method is "${method}": write GET, POST or PUT`);
+  throw new Rejection("InvalidSpec", `the generator's method is "${method}": write GET, POST or PUT`);
 }
 
 function pairs(parameters: Readonly<Record<string, readonly string[]>>): [string, string][] {

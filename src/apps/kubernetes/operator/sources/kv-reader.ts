@@ -1,7 +1,7 @@
 // Reads secrets of a kv engine for an ExternalSecret.
 import { isJsonObject, type JsonObject, textsOf } from "#lib/client/json-text.ts";
 import type { Store } from "../access/external-access.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { kvPath } from "./kv-path.ts";
 import type { SourceCall } from "./source.ts";
 
@@ -11,7 +11,7 @@ const SYSTEM_METADATA = ["created_time", "current_version", "delete_version_afte
 
 /** Whether a read failed because the secret does not exist, or was deleted. */
 export function isMissing(error: unknown): boolean {
-  return error instanceof Refusal && error.reason === MISSING_SECRET;
+  return error instanceof Rejection && error.reason === MISSING_SECRET;
 }
 
 export class KvReader {
@@ -24,7 +24,7 @@ export class KvReader {
     this.#call = call;
   }
 
-  /** Reads each secret once. @throws Refusal if it does not exist */
+  /** Reads each secret once. @throws Rejection if it does not exist */
   read(key: string, version = ""): Promise<JsonObject> {
     const path = kvPath(this.#store, key, "data");
     const name = `${path} ${version}`;
@@ -35,11 +35,11 @@ export class KvReader {
 
   /** The custom metadata, which takes precedence over the server's own. */
   async metadata(key: string): Promise<JsonObject> {
-    if (!this.#store.isVersion2) throw new Refusal("InvalidSpec", "metadataPolicy needs kv version 2");
+    if (!this.#store.isVersion2) throw new Rejection("InvalidSpec", "metadataPolicy needs kv version 2");
     const path = kvPath(this.#store, key, "metadata");
     this.#call.follow(path);
-    const answer = await this.#call.withClient((client) => client.read(path));
-    const { custom_metadata: custom, ...system } = answer?.data ?? {};
+    const response = await this.#call.withClient((client) => client.read(path));
+    const { custom_metadata: custom, ...system } = response?.data ?? {};
     const entries = SYSTEM_METADATA.flatMap((name) => (name in system ? [[name, String(system[name])]] : []));
     return { ...Object.fromEntries(entries), ...(isJsonObject(custom) && custom) };
   }
@@ -48,17 +48,17 @@ export class KvReader {
   async list(folder: string): Promise<readonly string[]> {
     const path = kvPath(this.#store, folder, "metadata");
     this.#call.follow(`${path}/`);
-    const answer = await this.#call.withClient((client) => client.list(path));
-    const keys = answer?.data?.keys;
+    const response = await this.#call.withClient((client) => client.list(path));
+    const keys = response?.data?.keys;
     return textsOf(keys);
   }
 
   async #fields(path: string, version: string): Promise<JsonObject> {
     this.#call.follow(path);
     const query = version === "" ? [] : ([["version", version]] as const);
-    const answer = await this.#call.withClient((client) => client.read(path, query));
-    const fields = this.#store.isVersion2 ? answer?.data?.data : answer?.data;
+    const response = await this.#call.withClient((client) => client.read(path, query));
+    const fields = this.#store.isVersion2 ? response?.data?.data : response?.data;
     if (isJsonObject(fields)) return fields;
-    throw new Refusal(MISSING_SECRET, `there is no secret at ${path}`);
+    throw new Rejection(MISSING_SECRET, `there is no secret at ${path}`);
   }
 }

@@ -1,9 +1,9 @@
 // VaultPKISecret: a certificate with its key, replaced before it expires.
 import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData } from "../target/target.ts";
-import { bytesOf, intervalMs, type SourceAnswer, type SourceCall } from "./source.ts";
+import { bytesOf, intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
 
 const TLS_TYPE = "kubernetes.io/tls";
@@ -14,7 +14,7 @@ export async function revokeCertificate({ owner, withClient }: SourceCall, seria
   await withClient((client) => client.envelope({ ...request, repeatable: true }));
 }
 
-export async function readCertificate(call: SourceCall): Promise<SourceAnswer> {
+export async function readCertificate(call: SourceCall): Promise<SourceResponse> {
   const { spec, status, metadata } = call.owner;
   const { expiration = 0, lastGeneration, lastRotation = 0, serialNumber: replaced = "" } = status ?? {};
   // A restart of the operator must not replace certificates, which may restart workloads.
@@ -24,10 +24,11 @@ export async function readCertificate(call: SourceCall): Promise<SourceAnswer> {
   }
   const { mount, role, issuerRef } = spec;
   const path = issuerRef ? `${mount}/issuer/${issuerRef}/issue/${role}` : `${mount}/issue/${role}`;
-  const answer = await call.withClient((client) => client.write(path, parametersOf(spec)));
-  const fields = answer?.data;
+  const response = await call.withClient((client) => client.write(path, parametersOf(spec)));
+  const fields = response?.data;
   const ends = numberOf(fields?.expiration);
-  if (!fields || ends === undefined) throw new Refusal("VaultClientError", `${path} returned no certificate`);
+  if (!fields || ends === undefined)
+    throw new Rejection("VaultClientError", `${path} returned no certificate`);
   const nowSeconds = Math.floor(Date.now() / 1000);
   return {
     data: withTlsKeys(call, fields, transformed(call, { fields: withChain(fields), whole: fields })),

@@ -10,7 +10,7 @@ import { intervalMs, type ResourceCall } from "./source.ts";
 export const DEFAULT_INTERVAL_MS = 3_600_000;
 const DIGEST_CHARACTERS = 16;
 
-/** @returns when to read again; `undefined`: changes on the server do not matter. @throws Refusal */
+/** @returns when to read again; `undefined`: changes on the server do not matter. @throws Rejection */
 export function refreshMsOf({ spec }: KubernetesObject): number | undefined {
   const { refreshPolicy = "Periodic", refreshInterval } = spec;
   const everyMs = intervalMs(refreshInterval, "refreshInterval", DEFAULT_INTERVAL_MS);

@@ -4,7 +4,7 @@ import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { type JsonObject, stringifyJson } from "#lib/client/json-text.ts";
 import { renderData } from "#lib/templates/data-template.ts";
 import { replacePattern } from "../pattern.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData } from "../target/target.ts";
 import { dataOf, jsonObjectIn } from "./source.ts";
 import { withinTimeLimit } from "./time-limit.ts";
@@ -23,7 +23,7 @@ export interface RewriteRule {
   readonly merge?: Merge;
 }
 
-/** Each rule gets the result of the one before. @throws Refusal */
+/** Each rule gets the result of the one before. @throws Rejection */
 export function rewritten(fields: SecretData, rules: readonly RewriteRule[] = []): SecretData {
   if (rules.length === 0) return fields;
   return withinTimeLimit(() =>
@@ -49,28 +49,28 @@ function merged(data: SecretData, rule: Merge): SecretData {
   for (const name of [...others, ...priority]) {
     const bytes = data.get(name);
     if (!bytes && priorityPolicy === "IgnoreNotFound") continue;
-    if (!bytes) throw refusal(`priority contains "${name}", which does not exist`);
+    if (!bytes) throw rejection(`priority contains "${name}", which does not exist`);
     for (const [key, value] of Object.entries(objectIn(name, bytes))) {
       if (fields.has(key)) conflicts.push(key);
       fields.set(key, value);
     }
   }
   if (conflicts.length > 0 && conflictPolicy !== "Ignore")
-    throw refusal(`several secrets have ${conflicts.join(", ")}: see conflictPolicy`);
+    throw rejection(`several secrets have ${conflicts.join(", ")}: see conflictPolicy`);
   const whole: JsonObject = Object.fromEntries(fields);
   if (strategy === "Extract") return dataOf(whole);
-  if (into === "") throw refusal("into is missing");
+  if (into === "") throw rejection("into is missing");
   return new Map([...data, [into, utf8(stringifyJson(whole))]]);
 }
 
-function refusal(reason: string): Refusal {
-  return new Refusal("SecretSyncedError", `dataFrom.rewrite.merge: ${reason}`);
+function rejection(reason: string): Rejection {
+  return new Rejection("SecretSyncedError", `dataFrom.rewrite.merge: ${reason}`);
 }
 
 function objectIn(name: string, bytes: Uint8Array): JsonObject {
   const value = jsonObjectIn(bytes);
   if (value) return value;
-  throw refusal(`"${name}" is not a JSON object`);
+  throw rejection(`"${name}" is not a JSON object`);
 }
 
 /** Characters that a Kubernetes Secret does not allow in keys. */

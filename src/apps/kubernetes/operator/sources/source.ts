@@ -7,7 +7,7 @@ import type { ServerAccess } from "../access/server-access.ts";
 import type { References } from "../cluster/kinds.ts";
 import type { ClusterClient, KubernetesObject } from "../cluster/objects.ts";
 import type { SecretSelection } from "../cluster/source-secrets.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { Outcome } from "../target/resource-status.ts";
 import type { SecretData, Target } from "../target/target.ts";
 
@@ -32,7 +32,7 @@ export interface ResourceCall {
 /** For resources with one login. */
 export interface SourceCall extends ResourceCall, ServerCall {}
 
-export interface SourceAnswer {
+export interface SourceResponse {
   /** `undefined`: the Secret stays as it is. */
   readonly data: SecretData | undefined;
   /** The secret was deleted on the server, and the Secret has to be deleted, too. */
@@ -68,10 +68,10 @@ export function dataOf(fields: JsonObject): Map<string, Uint8Array> {
   return new Map(Object.entries(fields).map(([name, value]) => [name, bytesOf(value)]));
 }
 
-/** @param text such as 30s, 1m or 24h; absent or empty: `defaultMs`. @throws Refusal */
+/** @param text such as 30s, 1m or 24h; absent or empty: `defaultMs`. @throws Rejection */
 export function intervalMs<T>(text: string | undefined, field: string, defaultMs: T): number | T {
   if (!text) return defaultMs;
   const ms = parseDurationMs(text);
   if (typeof ms === "number") return ms;
-  throw new Refusal("InvalidSpec", `${field} is "${text}": write a duration such as 30s or 24h`);
+  throw new Rejection("InvalidSpec", `${field} is "${text}": write a duration such as 30s or 24h`);
 }

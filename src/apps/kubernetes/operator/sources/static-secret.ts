@@ -1,14 +1,14 @@
 // VaultStaticSecret: a secret of kv.
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
-import { Refusal } from "../refusal.ts";
-import { intervalMs, type SourceAnswer, type SourceCall } from "./source.ts";
+import { Rejection } from "../rejection.ts";
+import { intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
 
 /** For servers and tokens without events. */
 const DEFAULT_INTERVAL_MS = 60_000;
 
-export async function readStaticSecret(call: SourceCall): Promise<SourceAnswer> {
+export async function readStaticSecret(call: SourceCall): Promise<SourceResponse> {
   const { mount, path, type, version, refreshAfter } = call.owner.spec;
   const isVersion2 = type !== "kv-v1";
   const full = [mount, isVersion2 ? "data" : "", path]
@@ -17,10 +17,11 @@ export async function readStaticSecret(call: SourceCall): Promise<SourceAnswer> 
     .join("/");
   const query = version ? ([["version", String(version)]] as const) : [];
   call.follow(full);
-  const answer = await call.withClient((client) => client.read(full, query));
-  const whole = answer?.data;
+  const response = await call.withClient((client) => client.read(full, query));
+  const whole = response?.data;
   const fields = isVersion2 ? whole?.data : whole;
-  if (!whole || !isJsonObject(fields)) throw new Refusal("VaultClientError", `there is no secret at ${full}`);
+  if (!whole || !isJsonObject(fields))
+    throw new Rejection("VaultClientError", `there is no secret at ${full}`);
   return {
     data: transformed(call, { fields: fields as JsonObject, whole }),
     resyncAfterMs: intervalMs(refreshAfter, "refreshAfter", DEFAULT_INTERVAL_MS) || DEFAULT_INTERVAL_MS,

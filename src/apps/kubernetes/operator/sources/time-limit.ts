@@ -2,7 +2,7 @@
 // may write them, and all other resources wait meanwhile. Their own limits count steps, of which some take
 // much longer than others.
 import { createContext, Script } from "node:vm";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 
 /** Usual templates take some milliseconds, also on a busy machine. */
 const LIMIT_MS = 2000;
@@ -11,7 +11,7 @@ const place: { task?: () => void } = {};
 const context = createContext(place);
 const script = new Script("task()");
 
-/** @param task can end anywhere, without `finally` blocks: it only computes. @throws Refusal after it */
+/** @param task can end anywhere, without `finally` blocks: it only computes. @throws Rejection after it */
 export function withinTimeLimit<T>(task: () => T, limitMs = LIMIT_MS): T {
   let result: { readonly value: T } | undefined;
   place.task = () => {
@@ -25,5 +25,5 @@ export function withinTimeLimit<T>(task: () => T, limitMs = LIMIT_MS): T {
     delete place.task;
   }
   if (result) return result.value;
-  throw new Refusal("TransformationError", `the templates take longer than ${limitMs} ms`);
+  throw new Rejection("TransformationError", `the templates take longer than ${limitMs} ms`);
 }

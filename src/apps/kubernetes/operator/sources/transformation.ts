@@ -3,7 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { type JsonObject, stringifyJson } from "#lib/client/json-text.ts";
 import { renderData } from "#lib/templates/data-template.ts";
 import { matchesPattern } from "../pattern.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData } from "../target/target.ts";
 import { dataOf, type SourceCall } from "./source.ts";
 import { withinTimeLimit } from "./time-limit.ts";
@@ -42,7 +42,7 @@ export interface TransformedSecret {
   readonly whole: JsonObject;
 }
 
-/** @throws Refusal, TemplateError without a value of the secret */
+/** @throws Rejection, TemplateError without a value of the secret */
 export function transformed(call: SourceCall, secret: TransformedSecret): SecretData {
   const transformation: Transformation | undefined = call.owner.spec.destination.transformation;
   return transformation
@@ -118,7 +118,7 @@ function sharedTransformation(
 ): SharedTransformation {
   const found = references.find("SecretTransformation", name, namespace);
   if (found) return found.spec ?? {};
-  throw new Refusal("TransformationError", `there is no SecretTransformation ${namespace}/${name}`);
+  throw new Rejection("TransformationError", `there is no SecretTransformation ${namespace}/${name}`);
 }
 
 function wantedTemplates(
@@ -130,7 +130,7 @@ function wantedTemplates(
   return wanted.map(({ name, keyOverride = name }) => {
     const template = templates[name];
     if (template) return [keyOverride, { name: keyOverride, ...template }];
-    throw new Refusal("TransformationError", `SecretTransformation ${place} has no template "${name}"`);
+    throw new Rejection("TransformationError", `SecretTransformation ${place} has no template "${name}"`);
   });
 }
 

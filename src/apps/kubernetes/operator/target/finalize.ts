@@ -3,9 +3,9 @@
 
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { ApiError, reasonInOneLine } from "#lib/client/answer.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { type ClusterClient, type KubernetesObject, secretPath } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { revokeCertificate } from "../sources/pki-secret.ts";
 import type { SourceCall } from "../sources/source.ts";
 
@@ -78,9 +78,9 @@ const TEMPORARY = [409, 412, 429];
 
 /** As when the login's account was deleted with the namespace. */
 function isPermanent(error: unknown): boolean {
-  const isAnswer = error instanceof ApiError || error instanceof KubernetesError;
-  if (isAnswer) return error.status < 500 && !TEMPORARY.includes(error.status);
-  return error instanceof Refusal;
+  const isResponse = error instanceof ApiError || error instanceof KubernetesError;
+  if (isResponse) return error.status < 500 && !TEMPORARY.includes(error.status);
+  return error instanceof Rejection;
 }
 
 /** Revokes the account or certificate that the server created for the resource. */

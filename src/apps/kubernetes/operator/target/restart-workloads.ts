@@ -1,6 +1,6 @@
 // Restarts the workloads that do not notice a changed Secret, as `kubectl rollout restart` does.
 import type { ClusterClient, KubernetesObject } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import { nowText } from "./resource-status.ts";
 
 export interface Workload {
@@ -15,7 +15,7 @@ const APPS: Readonly<Record<string, string>> = {
 };
 const RESTARTED_AT = "vso.secrets.hashicorp.com/restartedAt";
 
-/** Continues after a failure. @throws Refusal with all reasons */
+/** Continues after a failure. @throws Rejection with all reasons */
 export async function restartWorkloads(
   cluster: ClusterClient,
   { metadata, spec }: KubernetesObject,
@@ -30,7 +30,7 @@ export async function restartWorkloads(
   const reasons = restarts.flatMap((one) =>
     one.status === "rejected" ? [(one.reason as Error).message] : [],
   );
-  if (reasons.length > 0) throw new Refusal("RolloutRestartFailed", reasons.join("; "));
+  if (reasons.length > 0) throw new Rejection("RolloutRestartFailed", reasons.join("; "));
 }
 
 async function restart(

@@ -1,7 +1,7 @@
 // The Kubernetes Secret that a resource describes.
 import { workedKindOf } from "../cluster/kinds.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { Target } from "./target.ts";
 
 /** Labels of an operator's Secrets, as the replaced operators had them: existing ones need no change. */
@@ -14,7 +14,7 @@ export interface DescribedTarget extends Target {
   readonly ownLabels: Readonly<Record<string, string>>;
 }
 
-/** @throws Refusal */
+/** @throws Rejection */
 export function targetOf(owner: KubernetesObject): DescribedTarget {
   const kind = workedKindOf(owner);
   if (kind === "LegacyExternalSecret") return legacyTarget(owner);
@@ -36,7 +36,7 @@ function legacyTarget({ metadata }: KubernetesObject): DescribedTarget {
 
 function hashicorpTarget({ metadata, spec }: KubernetesObject): DescribedTarget {
   const { name, create, overwrite, type, labels = {}, annotations = {} } = spec.destination ?? {};
-  if (!name) throw new Refusal("InvalidSpec", "destination.name is missing");
+  if (!name) throw new Rejection("InvalidSpec", "destination.name is missing");
   return {
     name,
     policy: create ? "own" : "fill",
@@ -65,9 +65,12 @@ function externalTarget({ metadata, spec }: KubernetesObject): DescribedTarget {
   const { name, creationPolicy = "Owner", template, immutable, manifest } = spec.target ?? {};
   const policy = POLICIES[creationPolicy];
   if (policy === undefined)
-    throw new Refusal("InvalidSpec", `target.creationPolicy "${creationPolicy}" is not supported`);
+    throw new Rejection("InvalidSpec", `target.creationPolicy "${creationPolicy}" is not supported`);
   if (manifest)
-    throw new Refusal("InvalidSpec", "target.manifest is not supported: this operator creates only Secrets");
+    throw new Rejection(
+      "InvalidSpec",
+      "target.manifest is not supported: this operator creates only Secrets",
+    );
   const { "kubectl.kubernetes.io/last-applied-configuration": _applied, ...annotations } =
     metadata.annotations ?? {};
   return {

@@ -9,7 +9,7 @@ import {
   type SecretObject,
   secretPath,
 } from "../cluster/objects.ts";
-import { Refusal } from "../refusal.ts";
+import { Rejection } from "../rejection.ts";
 import type { SecretData, Target } from "./target.ts";
 
 export interface WrittenSecret {
@@ -28,7 +28,7 @@ const formerManagerOf = ({ kind, metadata }: KubernetesObject): string =>
     ? `externalsecrets.external-secrets.io/${metadata.name}`
     : "vault-secrets-operator";
 
-/** @throws Refusal, KubernetesError */
+/** @throws Rejection, KubernetesError */
 export async function writeSecret(
   cluster: ClusterClient,
   { owner, target, data }: { owner: KubernetesObject; target: Target; data: SecretData },
@@ -64,7 +64,7 @@ async function create(
   data: SecretData,
 ): Promise<WrittenSecret> {
   if (target.policy === "fill" || target.policy === "merge") {
-    throw new Refusal(
+    throw new Rejection(
       "MissingSecret",
       `the Secret "${target.name}" does not exist, and this resource may not create it`,
     );
@@ -109,7 +109,7 @@ async function update(cluster: ClusterClient, change: Update): Promise<WrittenSe
   const isKept = target.isImmutable === true;
   const hasChanged = !isKept && !isSame(before, wanted);
   if (hasChanged && present.immutable)
-    throw new Refusal(
+    throw new Rejection(
       "SecretSyncError",
       `the Secret "${target.name}" is immutable: delete it to get a new one`,
     );
@@ -157,12 +157,12 @@ function requireOwn({ owner, target, present }: Update): void {
   if (isOwned(present, owner.metadata.uid)) return;
   const [other] = ownerReferences;
   if (other)
-    throw new Refusal(
+    throw new Rejection(
       "SecretSyncError",
       `the Secret "${target.name}" belongs to ${other.kind} "${other.name}"`,
     );
   if (target.takesOver || target.policy === "leave") return;
-  throw new Refusal(
+  throw new Rejection(
     "SecretSyncError",
     `the Secret "${target.name}" was created by something else: set destination.overwrite to take it over`,
   );

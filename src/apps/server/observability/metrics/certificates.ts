@@ -1,6 +1,11 @@
 // Gauges of the next expiration in each pki mount, read from this node's own copy of the state.
 
-import { MOUNTS_GUARD, type MountEntry, pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";
+import {
+  MOUNTS_GENERATION_KEY,
+  type MountEntry,
+  pathFromRoot,
+  storedMounts,
+} from "#core/state/mount-entry.ts";
 import { type NextExpirations, nextExpirations } from "#engines/pki/next-expirations.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -91,7 +96,7 @@ export class CertificateFigures {
   async #pkiMounts(): Promise<readonly MountEntry[]> {
     const { store, cache } = this.#options;
     cache.refresh();
-    const at = store.get(MOUNTS_GUARD)?.version ?? 0;
+    const at = store.get(MOUNTS_GENERATION_KEY)?.version ?? 0;
     if (at === this.#mountsAt) return this.#mounts;
     this.#mounts = (await storedMounts(store, cache)).filter(({ type }) => type === "pki");
     this.#mountsAt = at;

@@ -1,26 +1,26 @@
 // Measures what engines do on other servers: duration and failures. Databases have Vault's names.
 
-import type { ActConditions, ActRunner } from "#core/model/outside-work.ts";
+import type { ExternalCallConditions, ExternalCallRunner } from "#core/model/external-work.ts";
 import type { OpenMount } from "#core/model/route.ts";
 import type { Counter } from "#lib/metrics/counter.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 import type { Timer } from "#lib/metrics/timer.ts";
-import type { Act } from "#sdk/logical/effects/act.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
 
-type Purpose = NonNullable<ActConditions["purpose"]>;
+type Purpose = NonNullable<ExternalCallConditions["purpose"]>;
 
 interface Instruments {
   readonly timer: Timer;
   readonly failures: Counter;
 }
 
-export class MeteredActs implements ActRunner {
-  readonly #acts: ActRunner;
+export class MeteredExternalCalls implements ExternalCallRunner {
+  readonly #externalCalls: ExternalCallRunner;
   readonly #ofDatabases: Readonly<Record<Purpose, Instruments>>;
 
-  constructor(acts: ActRunner, meter: Meter) {
-    this.#acts = acts;
+  constructor(externalCalls: ExternalCallRunner, meter: Meter) {
+    this.#externalCalls = externalCalls;
     const update = {
       timer: meter.timer("database.UpdateUser"),
       failures: meter.counter("database.UpdateUser.error"),
@@ -37,21 +37,21 @@ export class MeteredActs implements ActRunner {
   }
 
   holdReason(): string | undefined {
-    return this.#acts.holdReason();
+    return this.#externalCalls.holdReason();
   }
 
   async run<T>(
     mount: OpenMount,
     where: Connection,
-    work: (act: Act) => Promise<T>,
-    conditions: ActConditions = {},
+    work: (externalCall: ExternalCall) => Promise<T>,
+    conditions: ExternalCallConditions = {},
   ): Promise<T> {
     const { purpose } = conditions;
     const instruments = mount.entry.type === "database" && purpose && this.#ofDatabases[purpose];
-    if (!instruments) return this.#acts.run(mount, where, work, conditions);
+    if (!instruments) return this.#externalCalls.run(mount, where, work, conditions);
     const startedMs = performance.now();
     try {
-      return await this.#acts.run(mount, where, work, conditions);
+      return await this.#externalCalls.run(mount, where, work, conditions);
     } catch (error) {
       instruments.failures.add();
       throw error;

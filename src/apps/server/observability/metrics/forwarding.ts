@@ -24,9 +24,9 @@ export class ForwardMeter {
   async measure<T>(forward: () => Promise<T>): Promise<T> {
     const startedMs = performance.now();
     try {
-      const answer = await forward();
+      const response = await forward();
       this.#timer.observe(performance.now() - startedMs);
-      return answer;
+      return response;
     } catch (error) {
       this.#errors.add();
       throw error;

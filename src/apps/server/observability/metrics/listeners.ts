@@ -24,7 +24,7 @@ export class HttpMeters {
     for (const status of [200, 204, 400, 403, 404, 500, 503]) this.#of(status);
   }
 
-  answered(status: number, url = ""): void {
+  responded(status: number, url = ""): void {
     const { ofNode, ofListener } = this.#counters[status] ?? this.#of(status);
     ofListener.add();
     // A health check reports a state, such as sealed or standby, as an error status. No request has failed.

@@ -9,13 +9,13 @@ import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
 export class MeteredPasswords implements PasswordHasher {
   readonly #passwords: PasswordHasher;
   readonly #timer;
-  readonly #refused;
+  readonly #rejected;
   #inQueue = 0;
 
   constructor(passwords: PasswordHasher, meter: Meter) {
     this.#passwords = passwords;
     this.#timer = meter.timer("coffer.password_hash");
-    this.#refused = meter.counter("coffer.password_hash_refused");
+    this.#rejected = meter.counter("coffer.password_hash_refused");
     meter.gauges(() => [gauge("coffer.password_hash_queue", this.#inQueue)]);
   }
 
@@ -39,7 +39,7 @@ export class MeteredPasswords implements PasswordHasher {
       this.#timer.observe(performance.now() - startedMs);
       return result;
     } catch (error) {
-      if (error instanceof VaultError && error.code === "too_many_requests") this.#refused.add();
+      if (error instanceof VaultError && error.code === "too_many_requests") this.#rejected.add();
       throw error;
     } finally {
       this.#inQueue--;

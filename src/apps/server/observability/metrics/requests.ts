@@ -1,11 +1,11 @@
 // Measures each request in the pipeline: by kind, by mount, by path, and in progress. As it runs for every
 // request, the series of a mount are looked up once, and an answer within one turn allocates nothing.
 
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import type { OpenMount, Route } from "#core/model/route.ts";
 import type { MeteredRequest, RequestMeter } from "#core/model/services.ts";
 import { accessOf } from "#core/model/tokenless-access.ts";
-import { statusOf } from "#http-api/write-answer.ts";
+import { statusOf } from "#http-api/write-response.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { TimerName } from "#lib/metrics/catalogue.ts";
@@ -42,7 +42,7 @@ class MountMeters {
     this.#duration = meter.histogram("coffer.mount_request_duration_seconds", { mount_point: path });
   }
 
-  answered(operation: Operation, statusClass: StatusClass, tookMs: number): void {
+  responded(operation: Operation, statusClass: StatusClass, tookMs: number): void {
     this.#operations[operation] ??= this.#begin(operation);
     const { timer, byClass } = this.#operations[operation];
     timer.observe(tookMs);
@@ -165,44 +165,48 @@ export class RequestMeters implements RequestMeter {
 
   measure<M extends MeteredRequest>(
     metered: M,
-    serve: (metered: M) => MaybePromise<Answer>,
-  ): MaybePromise<Answer> {
+    serve: (metered: M) => MaybePromise<CoreResponse>,
+  ): MaybePromise<CoreResponse> {
     const startedMs = performance.now();
-    let answer: MaybePromise<Answer>;
+    let result: MaybePromise<CoreResponse>;
     try {
-      answer = serve(metered);
+      result = serve(metered);
     } catch (error) {
-      this.#refused(metered, error, startedMs);
+      this.#rejected(metered, error, startedMs);
       throw error;
     }
-    if (answer instanceof Promise) return this.#later(metered, answer, startedMs);
-    this.#answered(metered, answer, startedMs);
-    return answer;
+    if (result instanceof Promise) return this.#later(metered, result, startedMs);
+    this.#responded(metered, result, startedMs);
+    return result;
   }
 
-  async #later(metered: MeteredRequest, answer: Promise<Answer>, startedMs: number): Promise<Answer> {
+  async #later(
+    metered: MeteredRequest,
+    result: Promise<CoreResponse>,
+    startedMs: number,
+  ): Promise<CoreResponse> {
     const ended = this.#options.inFlight.begin(metered.request);
     try {
-      const settled = await answer;
-      this.#answered(metered, settled, startedMs);
+      const settled = await result;
+      this.#responded(metered, settled, startedMs);
       return settled;
     } catch (error) {
-      this.#refused(metered, error, startedMs);
+      this.#rejected(metered, error, startedMs);
       throw error;
     } finally {
       ended();
     }
   }
 
-  #answered(metered: MeteredRequest, answer: Answer, startedMs: number): void {
+  #responded(metered: MeteredRequest, result: CoreResponse, startedMs: number): void {
     const tookMs = performance.now() - startedMs;
     // The answer's operation is the decided one: `create` for an update of something new.
-    this.#ended(metered, answer.operation as Operation, { statusClass: classOf(answer), tookMs });
-    if (answer.auth && metered.route) this.#tokens.answered(answer, metered.route, tookMs);
-    if (answer.newLease && metered.route) this.#leases.answered(answer, metered.route, tookMs);
+    this.#ended(metered, result.operation as Operation, { statusClass: classOf(result), tookMs });
+    if (result.auth && metered.route) this.#tokens.responded(result, metered.route, tookMs);
+    if (result.newLease && metered.route) this.#leases.responded(result, metered.route, tookMs);
   }
 
-  #refused(metered: MeteredRequest, error: unknown, startedMs: number): void {
+  #rejected(metered: MeteredRequest, error: unknown, startedMs: number): void {
     const status = error instanceof VaultError ? statusOf(error.code) : 500;
     const statusClass = Math.floor(status / 100) as StatusClass;
     this.#ended(metered, metered.request.operation, { statusClass, tookMs: performance.now() - startedMs });
@@ -211,14 +215,14 @@ export class RequestMeters implements RequestMeter {
   #ended({ request, route }: MeteredRequest, operation: Operation, end: End): void {
     const { statusClass, tookMs } = end;
     if (!route) {
-      this.#ofPath(NOWHERE).answered(operation, statusClass, tookMs);
+      this.#ofPath(NOWHERE).responded(operation, statusClass, tookMs);
       return;
     }
     const { entry } = route.mount;
     const access = entry.type === "system" || entry.kind === "auth" ? accessOf(route, request) : "token";
     if (access !== "none") this.#requests.observe(tookMs);
     else if (entry.kind === "auth") this.#logins.observe(tookMs);
-    this.#ofMount(route.mount).answered(operation, statusClass, tookMs);
+    this.#ofMount(route.mount).responded(operation, statusClass, tookMs);
     this.#paths.observe(route, operation, tookMs);
   }
 
@@ -248,8 +252,8 @@ interface End {
   tookMs: number;
 }
 
-/** As http-api/write-answer.ts will decide: a read without a reply is a 404. */
-function classOf({ reply, operation, auth }: Answer): StatusClass {
-  if (reply?.status !== undefined) return Math.floor(reply.status / 100) as StatusClass;
-  return isReadOperation(operation) && !reply && !auth ? 4 : 2;
+/** As http-api/write-response.ts will decide: a read without a reply is a 404. */
+function classOf({ response, operation, auth }: CoreResponse): StatusClass {
+  if (response?.status !== undefined) return Math.floor(response.status / 100) as StatusClass;
+  return isReadOperation(operation) && !response && !auth ? 4 : 2;
 }

@@ -1,11 +1,11 @@
 // Metrics of tokens and leases: how long they take to look up, how many are issued, and how many end.
 
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import type { Principal } from "#core/model/principal.ts";
 import type { Route } from "#core/model/route.ts";
 import type { IssuedLogin, LoginOrigin, Presented, TokenService } from "#core/model/services.ts";
-import { eventNamespace } from "#core/state/event-note.ts";
+import { eventNamespace } from "#core/state/event-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { ttlBucket } from "#core/telemetry/ttl-bucket.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -46,8 +46,8 @@ export class MeteredTokens implements TokenService {
     return this.#tokens.placeOf(...of);
   }
 
-  identifyGrantee(...of: Parameters<TokenService["identifyGrantee"]>): Principal {
-    return this.#tokens.identifyGrantee(...of);
+  identifyCredential(...of: Parameters<TokenService["identifyCredential"]>): Principal {
+    return this.#tokens.identifyCredential(...of);
   }
 
   get delegations(): TokenService["delegations"] {
@@ -90,7 +90,7 @@ export class TokenMeters {
   }
 
   /** Called with each answer. A token in it is committed. */
-  answered({ auth }: Answer, { mount, match }: Route, tookMs: number): void {
+  responded({ auth }: CoreResponse, { mount, match }: Route, tookMs: number): void {
     const { type, path, kind } = mount.entry;
     if (!auth || kind !== "auth") return;
     // Responses to renewals contain the token too.
@@ -123,7 +123,7 @@ export class LeaseMeters {
     this.#register = meter.timer("expire.register");
   }
 
-  answered({ newLease }: Answer, { mount: { entry } }: Route, tookMs: number): void {
+  responded({ newLease }: CoreResponse, { mount: { entry } }: Route, tookMs: number): void {
     if (!newLease) return;
     this.#register.observe(tookMs);
     this.#meter

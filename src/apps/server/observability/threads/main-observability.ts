@@ -75,8 +75,8 @@ export class MainObservability {
   /** The requests that all threads are serving, by id, except of threads that do not answer in time. */
   async collectInFlight(): Promise<JsonObject> {
     const found: JsonObject[] = [];
-    const answers = this.#requestThreads.map(async (thread) => found.push(await thread.describeInFlight()));
-    await Promise.race([Promise.allSettled(answers), patience()]);
+    const responses = this.#requestThreads.map(async (thread) => found.push(await thread.describeInFlight()));
+    await Promise.race([Promise.allSettled(responses), patience()]);
     return Object.assign({}, ...found) as JsonObject;
   }
 

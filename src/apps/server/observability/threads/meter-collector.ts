@@ -59,11 +59,11 @@ export class MeterCollector {
 
   async #collect(): Promise<CollectedReadings> {
     const late = new Set(this.#threads);
-    const answers = this.#threads.map(async (known) => {
+    const responses = this.#threads.map(async (known) => {
       await this.#read(known);
       late.delete(known);
     });
-    await Promise.race([Promise.allSettled(answers), this.#options.timeout()]);
+    await Promise.race([Promise.allSettled(responses), this.#options.timeout()]);
     this.#lateReadings += late.size;
     return { readings: this.#threads.flatMap(({ former }) => former ?? []), lateThreads: late.size };
   }

@@ -1,7 +1,7 @@
 // The instruments of a request thread, created first, so that what they measure can be built with them.
 
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
-import type { ActRunner } from "#core/model/outside-work.ts";
+import type { ExternalCallRunner } from "#core/model/external-work.ts";
 import type { TokenService } from "#core/model/services.ts";
 import type { ThreadDependencies } from "#core/pipeline/core-resources.ts";
 import type { Clock } from "#lib/base/clock.ts";
@@ -10,7 +10,7 @@ import type { RequestThreadData } from "../../main/thread-data.ts";
 import { InFlight } from "../in-flight.ts";
 import { AuditMeters } from "../metrics/audit.ts";
 import { MeteredConsensus } from "../metrics/commits.ts";
-import { MeteredActs } from "../metrics/databases.ts";
+import { MeteredExternalCalls } from "../metrics/databases.ts";
 import { ForwardMeter } from "../metrics/forwarding.ts";
 import { HttpMeters } from "../metrics/listeners.ts";
 import { MeteredPasswords } from "../metrics/passwords.ts";
@@ -58,8 +58,8 @@ export class RequestInstruments {
     };
   }
 
-  acts(acts: ActRunner): ActRunner {
-    return new MeteredActs(acts, this.meter);
+  externalCalls(externalCalls: ExternalCallRunner): ExternalCallRunner {
+    return new MeteredExternalCalls(externalCalls, this.meter);
   }
 
   tokens(tokens: TokenService): TokenService {

@@ -2,7 +2,7 @@
 // counts that the leader's first thread makes.
 
 import type { OpenAccess } from "#config/listener/open-access.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { activityPaths } from "#core/telemetry/activity-paths.ts";
 import { ClientActivity } from "#core/telemetry/client-activity.ts";
@@ -29,7 +29,7 @@ import type { RequestInstruments } from "./request-instruments.ts";
 export interface RequestTelemetryOptions {
   data: RequestThreadData;
   main: Rpc<MainMethods>;
-  thread: ThreadResources;
+  thread: CoreResources;
   instruments: RequestInstruments;
   audit: { readonly deviceCount: number };
   verifier: { readonly forgeries: number };
@@ -178,7 +178,7 @@ export class RequestTelemetry {
       dataDirectory: data.dataDirectory,
       clusterName: () => cluster.current,
       configuration: () => this.#configuration,
-      answers: {
+      responses: {
         prefix: telemetry.prefix,
         host: telemetry.labelsHost ? data.hostName : undefined,
         servesByDefault: telemetry.servesByDefault,

@@ -1,7 +1,7 @@
 // Reports changes of this node's data to parts of the server that notify clients immediately. (Event
 // subscribers use core/events, which collects changes for longer, so that many subscribers cost little.)
 
-import { decodeEvents, type EventNote } from "#core/state/event-note.ts";
+import { decodeEvents, type EventRecord } from "#core/state/event-record.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { EventRingReader, RingPlace } from "#storage/shared/event-ring.ts";
 
@@ -26,7 +26,7 @@ export class ChangeFeed {
   }
 
   /** @returns when `signal` aborts, or changes were missed */
-  async follow(take: (changes: readonly EventNote[]) => void, signal: AbortSignal): Promise<void> {
+  async follow(take: (changes: readonly EventRecord[]) => void, signal: AbortSignal): Promise<void> {
     let isWhole = true;
     while (isWhole && !signal.aborted) {
       await this.#ring.changed(this.#place.position, signal);
@@ -35,7 +35,7 @@ export class ChangeFeed {
     }
   }
 
-  #read(take: (changes: readonly EventNote[]) => void): boolean {
+  #read(take: (changes: readonly EventRecord[]) => void): boolean {
     const { index, position: end } = this.#ring.end;
     let { position } = this.#place;
     while (position < end) {

@@ -1,11 +1,11 @@
 // Completes responses to Apollo clients that the leader has started: to those that wait for changes, and to
 // those that request the list of nodes.
 
-import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
-import { systemAnswer } from "#core/model/answer.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
-import { DEFERRED, readDeferred } from "#engines/config/apollo/deferred-answer.ts";
-import type { Outcome } from "#http-api/write-answer.ts";
+import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { systemResponse } from "#core/model/core-response.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { DEFERRED, readDeferred } from "#engines/config/apollo/deferred-response.ts";
+import type { Outcome } from "#http-api/write-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -28,7 +28,7 @@ export class ConfigClients {
    * @param node where they reach this one
    */
   constructor(
-    thread: Pick<ThreadResources, "memory" | "pause" | "clock">,
+    thread: Pick<CoreResources, "memory" | "pause" | "clock">,
     memberAddresses: () => readonly string[],
     { apiAddress }: { readonly apiAddress: string },
   ) {
@@ -43,7 +43,7 @@ export class ConfigClients {
   }
 
   /** @param serve sends the request to the leader. @throws VaultError */
-  async answer(request: Request, serve: () => MaybePromise<Outcome>): Promise<Outcome> {
+  async respond(request: Request, serve: () => MaybePromise<Outcome>): Promise<Outcome> {
     if (!request.path.endsWith(POLL)) return this.#withNodes(request, await serve());
     const since = this.#waiting.begin();
     let changes: Promise<Uint8Array | undefined>;
@@ -56,7 +56,7 @@ export class ConfigClients {
       this.#waiting.asked();
     }
     const body = await changes;
-    return systemAnswer(request, body ? { raw: { contentType: JSON_TYPE, body } } : { status: 304 });
+    return systemResponse(request, body ? { raw: { contentType: JSON_TYPE, body } } : { status: 304 });
   }
 
   /** The node is sealed, or stops. */
@@ -75,7 +75,7 @@ export class ConfigClients {
       instanceId: address,
       homepageUrl: `${withoutLastSlashes(address)}/v1/${folder}`,
     }));
-    return systemAnswer(request, { raw: { contentType: JSON_TYPE, body: utf8(JSON.stringify(nodes)) } });
+    return systemResponse(request, { raw: { contentType: JSON_TYPE, body: utf8(JSON.stringify(nodes)) } });
   }
 
   /** If the listener hides addresses from strangers, the client keeps using the address of its request. */
@@ -90,6 +90,6 @@ export class ConfigClients {
 
 function deferredIn(outcome: Outcome): Uint8Array | undefined {
   const given =
-    outcome instanceof RelayedAnswer ? outcome : "reply" in outcome ? outcome.reply?.raw : undefined;
+    outcome instanceof RelayedResponse ? outcome : "response" in outcome ? outcome.response?.raw : undefined;
   return given?.contentType === DEFERRED && given.body instanceof Uint8Array ? given.body : undefined;
 }

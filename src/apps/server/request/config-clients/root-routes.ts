@@ -1,6 +1,6 @@
 // Some Apollo clients support no address with a path. For them `config/` is also served at the root.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import type { AnswerExchange, Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { Exchange, ExchangeHandler, HttpResponse } from "#lib/http/exchange.ts";
 import { canonicalPath, rawPathOf } from "#lib/http/request-target.ts";
 
 const FOLDERS = ["configs", "configfiles", "notifications", "services"];
@@ -16,15 +16,18 @@ function takeToken({ headers, rawHeaders }: Exchange["incoming"]): void {
 
 /** @param answer answers a request as if it was for a path of the API */
 export function rootRoutes(
-  answer: (exchange: Exchange, path: string) => MaybePromise<HttpAnswer>,
-): readonly (readonly [path: string, answer: AnswerExchange])[] {
-  const answerAtRoot: AnswerExchange = (exchange) => {
+  respond: (exchange: Exchange, path: string) => MaybePromise<HttpResponse>,
+): readonly (readonly [path: string, handler: ExchangeHandler])[] {
+  const respondAtRoot: ExchangeHandler = (exchange) => {
     const path = canonicalPath(rawPathOf(exchange.incoming.url ?? "/").slice(1));
-    return answer(exchange, `config/apollo/${path}`);
+    return respond(exchange, `config/apollo/${path}`);
   };
-  const answerScript: AnswerExchange = (exchange) => {
+  const respondWithScript: ExchangeHandler = (exchange) => {
     takeToken(exchange.incoming);
-    return answerAtRoot(exchange);
+    return respondAtRoot(exchange);
   };
-  return [...FOLDERS.map((folder) => [`/${folder}/*`, answerAtRoot] as const), ["/openapi/*", answerScript]];
+  return [
+    ...FOLDERS.map((folder) => [`/${folder}/*`, respondAtRoot] as const),
+    ["/openapi/*", respondWithScript],
+  ];
 }

@@ -1,8 +1,8 @@
 // Clients that wait for changes of their settings. Clients with the same request share everything except
 // their connection, so a change is looked up once for all of them.
 
-import { dataPathFromRoot, type EventNote } from "#core/state/event-note.ts";
-import { type Change, notificationsOf, type Poll } from "#engines/config/apollo/deferred-answer.ts";
+import { dataPathFromRoot, type EventRecord } from "#core/state/event-record.ts";
+import { type Change, notificationsOf, type Poll } from "#engines/config/apollo/deferred-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -28,13 +28,13 @@ interface Client {
   readonly group: Group;
   readonly untilMs: number;
   readonly remainingMs: () => number;
-  readonly answer: (body: Body | Promise<never>) => void;
+  readonly respond: (body: Body | Promise<never>) => void;
 }
 
 /** Below the minute after which many load balancers give up. */
 const WAIT_MS = 55_000;
 /** Reserved from the listener's own time limit for a request. */
-const ANSWER_MS = 2000;
+const RESPONSE_MS = 2000;
 const SWEEP_MS = 1000;
 /** Number of sweeps between two checks of all connections. */
 const LOOK_EVERY = 10;
@@ -98,19 +98,19 @@ export class WaitingClients {
     const recent = Object.keys(group.poll.watched).flatMap((path) => this.#recent.get(path) ?? []);
     const missed = recent.filter(({ at }) => at > since).map(({ change }) => change);
     const body = this.#missedAt > since ? readAllAgain(group.poll) : bodyOf(group.poll, missed);
-    return new Promise((answer) => {
-      const untilMs = this.#options.clock.monotonicMs() + Math.min(WAIT_MS, remainingMs() - ANSWER_MS);
-      const client = { group, untilMs, remainingMs, answer };
+    return new Promise((respond) => {
+      const untilMs = this.#options.clock.monotonicMs() + Math.min(WAIT_MS, remainingMs() - RESPONSE_MS);
+      const client = { group, untilMs, remainingMs, respond };
       group.clients.add(client);
       this.#clients.add(client);
-      if (body) this.#answer(client, body);
+      if (body) this.#respond(client, body);
     });
   }
 
   /** @param error why clients can no longer wait here */
   close(error: VaultError): void {
     this.#rest();
-    for (const client of [...this.#clients]) this.#answer(client, Promise.reject(error));
+    for (const client of [...this.#clients]) this.#respond(client, Promise.reject(error));
   }
 
   #feed(): void {
@@ -126,7 +126,7 @@ export class WaitingClients {
     void this.#sweep(feed, feeding.signal);
   }
 
-  #take(notes: readonly EventNote[]): void {
+  #take(notes: readonly EventRecord[]): void {
     const changed = new Map<Group, Change[]>();
     for (const note of notes) {
       if (!PARTS.test(note.type)) continue;
@@ -138,7 +138,7 @@ export class WaitingClients {
     }
     for (const [group, changes] of changed) {
       const body = bodyOf(group.poll, changes);
-      for (const client of body ? [...group.clients] : []) this.#answer(client, body);
+      for (const client of body ? [...group.clients] : []) this.#respond(client, body);
     }
   }
 
@@ -158,7 +158,7 @@ export class WaitingClients {
       for (const client of this.#clients) {
         const isOver = client.untilMs <= nowMs;
         if (!isOver && turn % LOOK_EVERY !== 0) break;
-        if (isOver || client.remainingMs() === 0) this.#answer(client, undefined);
+        if (isOver || client.remainingMs() === 0) this.#respond(client, undefined);
       }
       if (signal.aborted) return;
       if (feed.hasMissed) this.#missed();
@@ -178,16 +178,16 @@ export class WaitingClients {
     this.#missedAt = ++this.#seen;
     for (const group of [...this.#groups.values()]) {
       const body = readAllAgain(group.poll);
-      for (const client of [...group.clients]) this.#answer(client, body);
+      for (const client of [...group.clients]) this.#respond(client, body);
     }
   }
 
-  #answer(client: Client, body: Body | Promise<never>): void {
-    const { group, answer } = client;
+  #respond(client: Client, body: Body | Promise<never>): void {
+    const { group, respond } = client;
     this.#clients.delete(client);
     group.clients.delete(client);
     if (group.clients.size === 0) this.#forget(group);
-    answer(body);
+    respond(body);
   }
 
   #groupOf(text: string): Group {
@@ -212,7 +212,7 @@ export class WaitingClients {
   }
 }
 
-function changeOf(note: EventNote): Change {
+function changeOf(note: EventRecord): Change {
   const path = dataPathFromRoot(note);
   const { notification, application, cluster, namespace } = note.metadata;
   if (notification === undefined) return { path, notification: 0, key: "" };

@@ -2,7 +2,7 @@
 // WebSocket, or as response to a long poll. Permissions are checked against this node's own state, which is
 // as recent.
 
-import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
+import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { type Cursor, readCursor, tooOld } from "#core/events/cursor.ts";
@@ -11,11 +11,11 @@ import type { EventMessage } from "#core/events/event-message.ts";
 import { type Admission, readAdmission } from "#core/events/subscribe-path.ts";
 import { Subscription } from "#core/events/subscription.ts";
 import { type Acl, requireAllowed } from "#core/model/acl.ts";
-import { systemAnswer } from "#core/model/answer.ts";
+import { systemResponse } from "#core/model/core-response.ts";
 import type { TokenService } from "#core/model/services.ts";
 import { inItsNamespace } from "#core/mounts/namespaces/locate.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
-import type { Outcome } from "#http-api/write-answer.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import type { Outcome } from "#http-api/write-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -27,7 +27,7 @@ import { isHiddenToday } from "./outdated-events.ts";
 import { SocketSubscriber } from "./socket-subscriber.ts";
 
 export interface EventDeliveryOptions {
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly tokens: Pick<TokenService, "identify">;
   readonly members: Pick<ClusterMembers, "ids" | "members">;
   readonly verifier: Pick<MemberVerifier, "isGenuine">;
@@ -67,7 +67,7 @@ export class EventDelivery {
     const rawData = new RawJson(
       utf8(`{"cursor":"${cursor}","nodes":${JSON.stringify(this.#nodes)},"events":[${texts}]}`),
     );
-    return systemAnswer(request, { rawData });
+    return systemResponse(request, { rawData });
   }
 
   /** @returns a function that serves the WebSocket, or the outcome if it is not an admission. */
@@ -170,10 +170,10 @@ export class EventDelivery {
 
 /** `undefined`: the leader has refused, or redirects. */
 function admissionIn(outcome: Outcome): Admission | undefined {
-  if (outcome instanceof RelayedAnswer) {
+  if (outcome instanceof RelayedResponse) {
     if (outcome.status !== 200 || outcome.body === undefined) return undefined;
     const { data } = JSON.parse(utf8Text(outcome.body)) as { data?: unknown };
     return readAdmission(data);
   }
-  return "reply" in outcome && outcome.reply?.data ? readAdmission(outcome.reply.data) : undefined;
+  return "response" in outcome && outcome.response?.data ? readAdmission(outcome.response.data) : undefined;
 }

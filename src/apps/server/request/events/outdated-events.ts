@@ -4,8 +4,8 @@ import type { EventMessage } from "#core/events/event-message.ts";
 import type { Acl } from "#core/model/acl.ts";
 import { findLock } from "#core/mounts/namespaces/locate.ts";
 import { mountAccessorKey, mountAccessorRecord } from "#core/mounts/write-mount.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
-import { type EventNote, namespacePath } from "#core/state/event-note.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { type EventRecord, namespacePath } from "#core/state/event-record.ts";
 import { mountKey, mountRecord } from "#core/state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
@@ -15,7 +15,7 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
  * Whether it belongs to a locked namespace, to a deleted one whose name was reused, or to a mount that has
  * moved to a denied path.
  */
-export function isHiddenToday(thread: ThreadResources, { note, logTimeMs }: EventMessage, acl: Acl): boolean {
+export function isHiddenToday(thread: CoreResources, { note, logTimeMs }: EventMessage, acl: Acl): boolean {
   const path = namespacePath(note.namespace);
   if (path !== "" && findLock(thread.cache, path) !== undefined) return true;
   const namespace =
@@ -29,9 +29,9 @@ export function isHiddenToday(thread: ThreadResources, { note, logTimeMs }: Even
 }
 
 function movedDataPath(
-  { cache, store, barrier, logTimeMs }: ThreadResources,
+  { cache, store, barrier, logTimeMs }: CoreResources,
   namespace: string,
-  { mount, dataPath }: EventNote,
+  { mount, dataPath }: EventRecord,
 ): string | undefined {
   if (cache.read(mountRecord, mountKey(namespace, mount.path)).value?.accessor === mount.accessor)
     return undefined;

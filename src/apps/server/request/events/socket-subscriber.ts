@@ -40,7 +40,7 @@ export class SocketSubscriber implements Subscriber {
     let subscribed: Subscribed | undefined;
     this.#socket.attend({
       drained: () => subscribed?.resume(),
-      answered: () => {
+      responded: () => {
         this.#unanswered = 0;
       },
       closed: () => subscribed?.cancel(),

@@ -34,7 +34,7 @@ export async function askMember(
     question: JSON.stringify(question),
     remainingMs: () => untilMs - clock.monotonicMs(),
   });
-  const answer = JSON.parse(utf8Text(body ?? new Uint8Array(0)));
-  if (status >= 300) throw new VaultError("invalid_request", answer.errors?.join("; ") ?? String(status));
-  return answer;
+  const response = JSON.parse(utf8Text(body ?? new Uint8Array(0)));
+  if (status >= 300) throw new VaultError("invalid_request", response.errors?.join("; ") ?? String(status));
+  return response;
 }

@@ -1,5 +1,5 @@
 // For settings that a node applies before a request reaches the gate for standby reads, such as CORS.
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 
 /** A standby that cannot reach the leader uses what it has: the request itself is checked later. */
 const WAIT_MS = 1000;
@@ -12,7 +12,7 @@ export function catchUpWithLeader({
   barrier,
   consensus,
   pause,
-}: Pick<ThreadResources, "status" | "barrier" | "consensus" | "pause">): Promise<unknown> | undefined {
+}: Pick<CoreResources, "status" | "barrier" | "consensus" | "pause">): Promise<unknown> | undefined {
   if (status.isOpenLeader || barrier.isSealed) return undefined;
   const gate = consensus.followerGate();
   if (!(gate instanceof Promise)) return undefined;

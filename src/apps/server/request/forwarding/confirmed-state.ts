@@ -1,7 +1,7 @@
 // How old this node's state may be: since when no leader has confirmed that it is the latest. A site whose
 // link is cut goes on answering reads for as long as `stale_reads` allows.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 
@@ -20,7 +20,7 @@ export interface ConfirmedStateOptions {
 
 /** Of a request thread. */
 export function confirmedStateOf(
-  { status, consensus, monotonicMs }: Pick<ThreadResources, "status" | "consensus" | "monotonicMs">,
+  { status, consensus, monotonicMs }: Pick<CoreResources, "status" | "consensus" | "monotonicMs">,
   { staleReadsMs: limitMs }: Pick<RequestThreadData, "staleReadsMs">,
 ): ConfirmedState {
   const isFollowing = () => status.siteRole === "following";

@@ -2,9 +2,9 @@
 // cannot follow (hashicorp/vault#15258). Here the leader authorizes the request with a ticket, and this node
 // sends its own data, which saves the leader the work.
 
-import type { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
-import { archiveReply, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
-import { type Answer, systemAnswer } from "#core/model/answer.ts";
+import type { RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Request } from "#sdk/logical/request.ts";
 
@@ -16,11 +16,11 @@ export function isSnapshotRequest({ path, operation, wrapTtlSeconds }: Request):
 /** @returns the archive, or the leader's refusal or redirect */
 export async function saveLocalSnapshot(
   request: Request,
-  { forward, save }: { forward: (request: Request) => Promise<RelayedAnswer>; save: SnapshotPort["save"] },
-): Promise<RelayedAnswer | Answer> {
+  { forward, save }: { forward: (request: Request) => Promise<RelayedResponse>; save: SnapshotPort["save"] },
+): Promise<RelayedResponse | CoreResponse> {
   const parameters = new Map(request.parameters).set("only_ticket", "true");
-  const answer = await forward({ ...request, parameters });
-  if (answer.status !== 200 || answer.body === undefined) return answer;
-  const { data } = JSON.parse(utf8Text(answer.body)) as { data: { ticket: number } };
-  return systemAnswer(request, archiveReply(await save(data.ticket)));
+  const result = await forward({ ...request, parameters });
+  if (result.status !== 200 || result.body === undefined) return result;
+  const { data } = JSON.parse(utf8Text(result.body)) as { data: { ticket: number } };
+  return systemResponse(request, archiveResponse(await save(data.ticket)));
 }

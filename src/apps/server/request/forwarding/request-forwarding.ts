@@ -2,12 +2,12 @@
 
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
 import { forwardingProof } from "#cluster/forwarding/handshake.ts";
-import { ForwardError, type RelayedAnswer } from "#cluster/forwarding/outcome.ts";
+import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { parseHostPort } from "#cluster/membership/network/addresses.ts";
 import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
@@ -16,7 +16,7 @@ import type { ClusterEndpoint } from "../cluster-endpoint.ts";
 
 export interface RequestForwardingOptions {
   readonly data: Pick<RequestThreadData, "record" | "listeners">;
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly peers: ClusterEndpoint;
   readonly verifier: MemberVerifier;
   readonly meter: ForwardMeter;
@@ -73,7 +73,7 @@ export class RequestForwarding {
   }
 
   /** @throws ForwardError */
-  forward(leader: Leader, request: Request): Promise<RelayedAnswer> {
+  forward(leader: Leader, request: Request): Promise<RelayedResponse> {
     return this.#options.meter.measure(() => this.#links.forward(leader, request));
   }
 
@@ -82,9 +82,9 @@ export class RequestForwarding {
     const { leader } = this;
     if (!leader) return undefined;
     const query: Request = { ...request, admits: request.operation === "patch" ? "patch" : "update" };
-    const answer = await this.#links.forward(leader, query).catch(() => undefined);
-    if (answer?.status === 403) return false;
-    return answer?.status === 204 ? true : undefined;
+    const response = await this.#links.forward(leader, query).catch(() => undefined);
+    if (response?.status === 403) return false;
+    return response?.status === 204 ? true : undefined;
   }
 
   /** Whether this node leads, has applied all that was committed before, and is unsealed. */

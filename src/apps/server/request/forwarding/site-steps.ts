@@ -4,9 +4,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
 import type { MemberView } from "#cluster/membership/cluster-view.ts";
-import type { NodeState } from "#cluster/membership/lineage/plan-take-over.ts";
-import type { SiteStep } from "#cluster/membership/lineage/take-over.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { SiteStep } from "#cluster/membership/lineage/failover.ts";
+import type { NodeState } from "#cluster/membership/lineage/plan-failover.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
@@ -14,7 +14,7 @@ import { askMember } from "./ask-member.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 
 export interface SiteStepsOptions {
-  readonly thread: Pick<ThreadResources, "status" | "clock">;
+  readonly thread: Pick<CoreResources, "status" | "clock">;
   readonly main: Rpc<MainMethods>;
   readonly peers: ClusterEndpoint;
   readonly forwarding: Pick<RequestForwarding, "self" | "forward">;

@@ -2,7 +2,7 @@
 // and waits until its state has reached it (Raft thesis, section 6.4). In case of doubt the leader serves the
 // read.
 
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -20,7 +20,7 @@ export interface StandbyReadsOptions {
   /** Increases when a replacement of the whole state starts, and when it ends. */
   readonly generation: () => number;
   /** `undefined`: only the leader can serve it. @throws VaultError */
-  readonly serve: (request: Request) => Promise<Answer | undefined>;
+  readonly serve: (request: Request) => Promise<CoreResponse | undefined>;
   /** Called with unexpected errors, which are faults of this node. */
   readonly failed: (error: unknown) => void;
 }
@@ -43,7 +43,7 @@ export class StandbyReads {
   }
 
   /** @returns undefined when the leader is to serve the request @throws VaultError */
-  answer(request: Request): MaybePromise<Answer | undefined> {
+  respond(request: Request): MaybePromise<CoreResponse | undefined> {
     const { isReady, isRead, nowMs, staleMs } = this.#options;
     const ageMs = staleMs();
     if (ageMs !== undefined && !isForLeader(request) && isRead(request))
@@ -52,7 +52,7 @@ export class StandbyReads {
     return isRead(request) ? this.#read(request) : undefined;
   }
 
-  async #read(request: Request): Promise<Answer | undefined> {
+  async #read(request: Request): Promise<CoreResponse | undefined> {
     const { gate, nowMs } = this.#options;
     const before = this.#options.generation();
     if (await gate()) return await this.#serve(request, before);
@@ -60,19 +60,19 @@ export class StandbyReads {
     return undefined;
   }
 
-  async #readStale(request: Request, ageMs: number): Promise<Answer | undefined> {
-    const answer = await this.#serve(request, this.#options.generation());
+  async #readStale(request: Request, ageMs: number): Promise<CoreResponse | undefined> {
+    const result = await this.#serve(request, this.#options.generation());
     const age = { Age: String(Math.ceil(ageMs / 1000)) };
-    return answer && { ...answer, headers: { ...answer.headers, ...age } };
+    return result && { ...result, headers: { ...result.headers, ...age } };
   }
 
   /** @param before the generation from which on the state has to be the same */
-  async #serve(request: Request, before: number): Promise<Answer | undefined> {
+  async #serve(request: Request, before: number): Promise<CoreResponse | undefined> {
     const { generation, serve, failed } = this.#options;
     try {
-      const answer = await serve(request);
+      const result = await serve(request);
       // While a snapshot replaces the state, a thread may have read some records before and others after.
-      return generation() === before ? answer : undefined;
+      return generation() === before ? result : undefined;
     } catch (error) {
       if (!(error instanceof VaultError)) failed(error);
       else if (FINAL.has(error.code) && generation() === before) throw error;

@@ -4,7 +4,7 @@
 import type { PortRange } from "#config/kmip-ports.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { WantedListener } from "#engines/kmip/listeners/wanted-listeners.ts";
@@ -13,11 +13,11 @@ import { parseHostPort } from "#lib/address/host-port.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { AskAsNode } from "../requests-of-node.ts";
-import { answerMessage } from "./answer-message.ts";
 import { assignPorts, listenersOf, type MountListener, mayListen } from "./mount-listeners.ts";
+import { respondToMessage } from "./respond-to-message.ts";
 
 export interface KmipListenersOptions {
-  readonly thread: ThreadResources;
+  readonly thread: CoreResources;
   readonly mounts: Pick<Mounts, "ofType">;
   readonly ask: AskAsNode;
   /** A restored copy opens no listeners until an operator releases it. */
@@ -170,8 +170,8 @@ export class KmipListeners {
       const listener = new KmipListener({
         ...place,
         tls: tlsOf(wanted),
-        answer: (message, client) => answerMessage(from, message, client),
-        refused: (reason, { remoteAddress }) => this.#complain(address, reason, remoteAddress),
+        respond: (message, client) => respondToMessage(from, message, client),
+        rejected: (reason, { remoteAddress }) => this.#complain(address, reason, remoteAddress),
       });
       await listener.listen();
       this.#running.set(address, { settings, listener });

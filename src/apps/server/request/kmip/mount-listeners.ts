@@ -7,7 +7,7 @@ import { Transaction } from "#core/state/transaction.ts";
 import { sharePort } from "#engines/kmip/listeners/shared-ports.ts";
 import { type WantedListener, wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type LocalMountDependencies, localMountData } from "../local-mount-data.ts";
 
 export interface MountListener {
@@ -21,7 +21,7 @@ export async function listenersOf(
 ): Promise<MountListener[]> {
   const all: MountListener[] = [];
   for (const entry of entries)
-    for (const wanted of await wantedListeners(localMountData(thread, entry).settings))
+    for (const wanted of await wantedListeners(localMountData(thread, entry).cachedStorage))
       all.push({ entry, wanted });
   return all;
 }
@@ -68,7 +68,9 @@ export async function requireFreePorts(
   const taken = await otherListeners(live, entry);
   const clash = listeners.find(({ wanted }) => taken.some((other) => sharePort(wanted.address, other)));
   if (clash)
-    refuse(`the mount listens on ${clash.wanted.address}, but another KMIP listener now uses this port`);
+    throwInvalidRequest(
+      `the mount listens on ${clash.wanted.address}, but another KMIP listener now uses this port`,
+    );
 }
 
 /**

@@ -15,7 +15,7 @@ type Hosted = Pick<
 
 export function hostedMounts({ thread, parts, cluster }: HostedMountsInput): Hosted {
   const { cache, transactor } = thread;
-  const { mounts, plugins, outside } = parts;
+  const { mounts, plugins, effectServices } = parts;
   let listed: Promise<readonly HostedMount[]> | undefined;
   cache.onChange("mount", () => {
     listed = undefined;
@@ -48,7 +48,7 @@ export function hostedMounts({ thread, parts, cluster }: HostedMountsInput): Hos
     },
     databaseOf: (name, version) => plugins.require({ type: "database", name, version }),
     dataId: () => oldestVersion(thread.store),
-    holdReason: () => outside.effectsOwner.holdReason(),
+    holdReason: () => effectServices.effectsOwner.holdReason(),
     async started(mount, { version, sha256 }, { open, sudo, version: own }) {
       await transactor.run((transaction) => {
         const entry = entryOf(mount, transaction);

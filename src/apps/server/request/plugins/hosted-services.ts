@@ -3,16 +3,16 @@
 import { entityKey, entityRecord } from "#core/identity/entity.ts";
 import { groupKey, groupRecord, groupsAbove } from "#core/identity/group.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
-import { eventNamespace } from "#core/state/event-note.ts";
+import { eventNamespace } from "#core/state/event-record.ts";
 import { type MountEntry, mountKey, storedAt } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { PluginHostOptions } from "#plugins/host/plugin-host.ts";
@@ -26,13 +26,16 @@ import {
 } from "#plugins/mount/mount-services.ts";
 import { type MountId, PLUGIN_DATA, PLUGIN_ROTATIONS } from "#plugins/mount/plugin-port.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { CoreParts } from "../core-parts.ts";
+import type { ServerServices } from "../server-services.ts";
 
 export interface HostedMountsInput {
-  readonly thread: ThreadResources;
-  readonly parts: Pick<CoreParts, "mounts" | "plugins" | "outside" | "wrapping" | "identityTokens">;
+  readonly thread: CoreResources;
+  readonly parts: Pick<
+    ServerServices,
+    "mounts" | "plugins" | "effectServices" | "wrapping" | "identityTokens"
+  >;
   cluster(): { readonly name: string; readonly id: string };
 }
 
@@ -54,10 +57,10 @@ export function hostedServices(
     },
     isClosing: () => entryOf(mount)?.isClosing === true,
     makePassword: (policy) => passwords.makePassword(mount.namespace, policy),
-    announce(event) {
+    emitEvent(event) {
       const entry = entryOf(mount);
       // A plugin does not wait for subscribers.
-      if (entry) void announceOf(transactor, entry, event).catch(() => {});
+      if (entry) void emitEventOf(transactor, entry, event).catch(() => {});
     },
     wrap(wanted) {
       const entry = entryOf(mount);
@@ -77,15 +80,15 @@ export function hostedServices(
 const GONE = "the mount no longer exists";
 
 /** Events need a write, and a plugin has already committed its own when it sends an event. */
-async function announceOf(
-  transactor: ThreadResources["transactor"],
+async function emitEventOf(
+  transactor: CoreResources["transactor"],
   mount: MountEntry,
   { type, dataPath, metadata }: PluginEvent,
 ): Promise<void> {
   await transactor.run((transaction) => {
     const path = mount.path + dataPath;
     const note = { type, namespace: eventNamespace(mount), mount, dataPath: path };
-    transaction.announce({ ...note, metadata: { ...metadata, data_path: path } });
+    transaction.emitEvent({ ...note, metadata: { ...metadata, data_path: path } });
     transaction.write(eventRecord, LAST_EVENT, { atMs: transaction.nowMs });
   });
 }
@@ -143,15 +146,19 @@ const LOST = new Set(["standby", "sealed"]);
  * lost writes names the mount and the storage key.
  */
 function pluginStorage(
-  thread: ThreadResources,
+  thread: CoreResources,
   mounts: Mounts,
   { namespace, uuid, accessor }: MountId & { readonly uuid: string },
   folder: typeof PLUGIN_DATA | typeof PLUGIN_ROTATIONS = PLUGIN_DATA,
 ): PluginStorage {
-  const viewIn = (transaction: Transaction): View =>
+  const viewIn = (transaction: Transaction): StorageView =>
     viewsOfMount(transaction, { namespace, uuid }).storage.below(folder);
-  const reading = (): View => viewIn(new Transaction({ ...thread, nowMs: thread.logTimeMs() }));
-  const write = async (operation: string, key: string, change: (view: View) => void): Promise<void> => {
+  const reading = (): StorageView => viewIn(new Transaction({ ...thread, nowMs: thread.logTimeMs() }));
+  const write = async (
+    operation: string,
+    key: string,
+    change: (view: StorageView) => void,
+  ): Promise<void> => {
     try {
       await thread.transactor.run((transaction) => {
         const entry = mounts.byAccessor(transaction, namespace, accessor);
@@ -182,12 +189,12 @@ function pluginStorage(
 const CREATION_PATH = "sys/wrapping/wrap";
 
 async function wrapForPlugin(
-  { transactor }: Pick<ThreadResources, "transactor">,
+  { transactor }: Pick<CoreResources, "transactor">,
   wrapping: ResponseWrapping,
   mount: MountEntry,
   { data, ttlSeconds, isSigned }: WrappingRequest,
 ): Promise<WrappedData> {
-  if (ttlSeconds < 1) refuse("wrapped data must have a TTL of at least one second");
+  if (ttlSeconds < 1) throwInvalidRequest("wrapped data must have a TTL of at least one second");
   const format = isSigned ? "jwt" : undefined;
   const request = {
     namespace: storedAt(mount).namespace,
@@ -196,16 +203,16 @@ async function wrapForPlugin(
     wrapTtlSeconds: ttlSeconds,
     headers: { get: () => format, names: () => [] },
   };
-  const answer = {
+  const outcome = {
     requestId: randomUuid(),
     operation: "update",
-    reply: { rawData: new RawJson(data), wrap: { ttlSeconds, creationPath: CREATION_PATH } },
+    response: { rawData: new RawJson(data), wrap: { ttlSeconds, creationPath: CREATION_PATH } },
     warnings: [],
     mountType: mount.type,
   };
   const { result } = await transactor.run(
-    (transaction) => wrapping.wrap(transaction, answer, request, undefined),
+    (transaction) => wrapping.wrap(transaction, outcome, request, undefined),
     { request: { ...request, operation: "wrap" } },
   );
-  return result.wrap ?? refuse("there is no data to wrap");
+  return result.wrap ?? throwInvalidRequest("there is no data to wrap");
 }

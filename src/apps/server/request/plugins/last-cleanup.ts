@@ -1,6 +1,6 @@
 // The last work of a plugin for a mount that is being disabled.
 
-import type { ThreadResources } from "#core/pipeline/core-resources.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { PAUSE_ENDED } from "#lib/base/clock.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
@@ -14,7 +14,7 @@ const TIMEOUT_MS = 10_000;
  * with the mount. Never rejects: a plugin that no longer works must not keep its mount.
  */
 export function lastCleanup(
-  { logger, pause }: Pick<ThreadResources, "logger" | "pause">,
+  { logger, pause }: Pick<CoreResources, "logger" | "pause">,
   port: PluginPort,
 ): (entry: MountEntry) => Promise<void> {
   return async (entry) => {

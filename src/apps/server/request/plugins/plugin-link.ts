@@ -6,10 +6,10 @@ import type { PluginFacts, PluginPrograms, RegisteredPlugin } from "#core/state/
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { PluginHost } from "#plugins/host/plugin-host.ts";
-import type { PluginAnswer, PluginCall, PluginPort } from "#plugins/mount/plugin-port.ts";
+import type { PluginCall, PluginPort, PluginResult } from "#plugins/mount/plugin-port.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
-import { type Refusal, RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError, type OutsideFailure } from "#sdk/logical/outside.ts";
+import { RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
+import { EgressError, type EgressFailure } from "#sdk/logical/egress.ts";
 import { Rpc } from "../../links/rpc.ts";
 import type { BackgroundTask } from "../leader-task-runner.ts";
 import { changedPlugins, hostedMounts } from "./hosted-mounts.ts";
@@ -18,11 +18,11 @@ import type { HostedMountsInput } from "./hosted-services.ts";
 /** Its errors would reach another thread as a fault of the program. */
 type Outcome<T> =
   | { readonly value: T }
-  | { readonly refusal: Refusal; readonly message: string }
-  | { readonly failure: OutsideFailure; readonly message: string };
+  | { readonly rejection: Rejection; readonly message: string }
+  | { readonly failure: EgressFailure; readonly message: string };
 
 type HostMethods = {
-  handle(asking: PluginCall): Promise<Outcome<PluginAnswer>>;
+  handle(asking: PluginCall): Promise<Outcome<PluginResult>>;
   exists(asking: PluginCall): Promise<Outcome<boolean>>;
   check(plugin: RegisteredPlugin): Promise<Outcome<PluginFacts>>;
   askDatabase(databaseCall: DatabaseCall): Promise<Outcome<JsonObject>>;
@@ -55,7 +55,7 @@ export class PluginLink implements PluginPort, PluginPrograms {
     return this.#options.plugins !== undefined;
   }
 
-  handle(asking: PluginCall): Promise<PluginAnswer> {
+  handle(asking: PluginCall): Promise<PluginResult> {
     return this.#call(
       (host) => host.handle(asking),
       (first) => first.call("handle", asking),
@@ -123,11 +123,11 @@ export class PluginLink implements PluginPort, PluginPrograms {
     here: (host: PluginHost) => Promise<T>,
     there: (first: Rpc<HostMethods>) => Promise<Outcome<T>>,
   ): Promise<T> {
-    if (!this.isEnabled) throw new OutsideError("busy", DISABLED);
+    if (!this.isEnabled) throw new EgressError("busy", DISABLED);
     if (!this.#first) return here(await this.#host.promise);
     const outcome = await there(this.#first);
-    if ("refusal" in outcome) throw new RefusedAct(outcome.refusal, outcome.message);
-    if ("failure" in outcome) throw new OutsideError(outcome.failure, outcome.message);
+    if ("rejection" in outcome) throw new RejectedCallError(outcome.rejection, outcome.message);
+    if ("failure" in outcome) throw new EgressError(outcome.failure, outcome.message);
     return outcome.value;
   }
 }
@@ -141,8 +141,8 @@ async function outcomeOf<T>(working: Promise<T>): Promise<Outcome<T>> {
   try {
     return { value: await working };
   } catch (error) {
-    if (error instanceof RefusedAct) return { refusal: error.refusal, message: error.message };
-    if (error instanceof OutsideError) return { failure: error.failure, message: error.message };
+    if (error instanceof RejectedCallError) return { rejection: error.rejection, message: error.message };
+    if (error instanceof EgressError) return { failure: error.failure, message: error.message };
     throw error;
   }
 }

@@ -30,7 +30,7 @@ export class PageNodes {
    * Read by the page, which asks all `nodes` for their state and gives them unseal keys, since a new node
    * cannot be a member before it has them; tokens and passwords go to `members` alone.
    */
-  get answer(): Uint8Array {
+  get response(): Uint8Array {
     const members = this.#options.members();
     return utf8(JSON.stringify({ nodes: this.all, ...(members && { members: this.#others(members) }) }));
   }

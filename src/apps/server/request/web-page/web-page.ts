@@ -9,7 +9,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
-import type { AnswerExchange, Exchange, HttpAnswer } from "#lib/http/exchange.ts";
+import type { Exchange, ExchangeHandler, HttpResponse } from "#lib/http/exchange.ts";
 import { rawPathOf } from "#lib/http/request-target.ts";
 import { PageNodes, type PageNodesOptions } from "./page-nodes.ts";
 
@@ -65,12 +65,12 @@ export class WebPage {
   }
 
   /** @param hidesNodes from strangers, as the listener wants: the page then only contacts its own node */
-  routes(hidesNodes: boolean): [path: string, answer: AnswerExchange][] {
-    return [[`${PAGE_PATH}*`, (exchange) => this.#answer(exchange, hidesNodes)]];
+  routes(hidesNodes: boolean): [path: string, handler: ExchangeHandler][] {
+    return [[`${PAGE_PATH}*`, (exchange) => this.#respond(exchange, hidesNodes)]];
   }
 
   /** Paths without a file are handled by the page itself. */
-  async #answer({ incoming }: Exchange, hidesNodes: boolean): Promise<HttpAnswer> {
+  async #respond({ incoming }: Exchange, hidesNodes: boolean): Promise<HttpResponse> {
     if (incoming.method !== "GET" && incoming.method !== "HEAD") {
       throw new VaultError("unsupported_operation", "unsupported operation");
     }
@@ -80,13 +80,13 @@ export class WebPage {
     if (`${path}/` === PAGE_PATH) return redirectTo(PAGE_PATH);
     const name = path.slice(PAGE_PATH.length);
     if (name === NODES) {
-      const body = hidesNodes ? utf8("{}") : this.#nodes.answer;
+      const body = hidesNodes ? utf8("{}") : this.#nodes.response;
       return { status: 200, contentType: "application/json", body, headers };
     }
     const files = await this.#load();
     const file = files.get(name) ?? files.get(START);
     if (!file) throw new VaultError("not_found", "the web UI was not built");
-    return answerWith(file, incoming.headers, headers);
+    return respondWith(file, incoming.headers, headers);
   }
 
   #headers(hidesNodes: boolean): Readonly<Record<string, string>> {
@@ -115,11 +115,11 @@ export class WebPage {
   }
 }
 
-function answerWith(
+function respondWith(
   file: PageFile,
   asked: IncomingHttpHeaders,
   always: Readonly<Record<string, string>>,
-): HttpAnswer {
+): HttpResponse {
   const headers = { ...always, ETag: file.tag };
   const known = asked["if-none-match"]?.split(",").map((tag) => tag.trim().replace(/^W\//, ""));
   if (known?.includes(file.tag)) return { status: 304, contentType: undefined, body: undefined, headers };

@@ -1,6 +1,6 @@
 // Details of a token, its owner, and a button to revoke it.
 import { useEffect, useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { type JsonObject, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -13,8 +13,8 @@ import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
 
-async function lookUp(value: string): Promise<Answer> {
-  const asToken = (): Promise<Answer> =>
+async function lookUp(value: string): Promise<ApiResponse> {
+  const asToken = (): Promise<ApiResponse> =>
     ask({ method: "POST", path: "auth/token/lookup", body: { token: value } });
   if (/^(hv)?[sbr]\./.test(value)) return asToken();
   try {
@@ -30,7 +30,7 @@ async function lookUp(value: string): Promise<Answer> {
 /** @param first token or accessor to look up immediately; may be empty */
 export function FoundToken({ accessor: first }: { accessor: string }) {
   const [typed, setTyped] = useState(first);
-  const [found, setFound] = useState<Answer | undefined>(undefined);
+  const [found, setFound] = useState<ApiResponse | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const accessor = textOf(found?.data.accessor);
   const look = (): Promise<void> => run(async () => setFound(await lookUp(typed.trim())));

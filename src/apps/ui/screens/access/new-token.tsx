@@ -49,8 +49,8 @@ export function NewToken() {
       ...(uses !== "" && type === "service" && { num_uses: Number(uses) }),
     };
     const path = `auth/token/create${isOrphan ? "-orphan" : ""}`;
-    const answer = await ask({ method: "POST", path, body });
-    setMade(textOf(objectOf(answer.body.auth).client_token));
+    const response = await ask({ method: "POST", path, body });
+    setMade(textOf(objectOf(response.body.auth).client_token));
   };
   return (
     <Panel title={t.newToken} text={t.newTokenHint}>

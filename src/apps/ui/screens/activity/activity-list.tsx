@@ -173,7 +173,7 @@ function Row({ one }: { one: Activity }) {
           {namespace !== "" && ` · /${namespace}`}
         </span>
       </span>
-      {one.hasFailed && <span class="tag bad">{one.isRefused ? t.wasRefused : t.hasFailed}</span>}
+      {one.hasFailed && <span class="tag bad">{one.isRejected ? t.wasRefused : t.hasFailed}</span>}
       <span class="muted" title={momentText(one.time)}>
         {aboutOf(one)}
       </span>

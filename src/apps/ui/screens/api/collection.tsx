@@ -1,7 +1,7 @@
 // All roles, users or keys of a mount, and the form for creating one.
 import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
-import type { Answer } from "../../api/client.ts";
+import type { ApiResponse } from "../../api/client.ts";
 import { type JsonObject, objectOf, textsOf } from "../../api/json.ts";
 import { askForList } from "../../api/read.ts";
 import type { IconName } from "../../parts/icon.tsx";
@@ -35,7 +35,7 @@ export interface CollectionProps {
   /** Label of the button for creating an item; without it there is no button. */
   newText?: string | undefined;
   /** For items whose response is shown only once, such as a key. */
-  showNew?: FunctionComponent<{ answer: Answer }>;
+  showNew?: FunctionComponent<{ response: ApiResponse }>;
   /** Text next to each name. @param info from the server's `key_info` */
   tell?(name: string, info: JsonObject): Omit<NamedItem, "to" | "name"> & { readonly name?: string };
 }
@@ -71,7 +71,7 @@ export function Collection(props: CollectionProps) {
           makesNew={item.read !== undefined}
           title={newText}
           action={t.create}
-          show={New && ((answer) => <New answer={answer} />)}
+          show={New && ((response) => <New response={response} />)}
           onSent={(_, address) => (New ? reload() : go(addressOf(base + address)))}
           onCancel={() => setNew(false)}
         />

@@ -1,7 +1,7 @@
 // One API path: its list, its stored values, and the forms for its operations.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
@@ -15,11 +15,11 @@ import { addressOf, go } from "../../state/place.ts";
 import { type Loaded, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
-import { AnswerView } from "./answer-view.tsx";
 import { Collection } from "./collection.tsx";
 import { storedIn } from "./field-values.ts";
 import { filled, itemOf, knownPart, type Match } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
+import { ResponseView } from "./response-view.tsx";
 import { SendForm } from "./send-form.tsx";
 import { SettingsView, ValuesView } from "./values-view.tsx";
 
@@ -86,7 +86,7 @@ export function PathPage({ mount, type, paths, found, base, children }: PathPage
 interface StoredProps extends Pick<PathPageProps, "mount" | "type" | "paths"> {
   path: ApiPath;
   values: Readonly<Record<string, string>>;
-  stored: Loaded<Answer | undefined>;
+  stored: Loaded<ApiResponse | undefined>;
 }
 
 /** The stored settings, or the form for creating them. */
@@ -95,7 +95,7 @@ function Stored(props: StoredProps) {
   const [isChanging, setChanging] = useState(false);
   const [isSaved, setSaved] = useState(false);
   if (stored.value?.file)
-    return <FileAnswer name={path.template} file={stored.value.file} text={stored.value.text} />;
+    return <FileResponse name={path.template} file={stored.value.file} text={stored.value.text} />;
   const data = stored.value && storedIn(stored.value.data);
   // Some objects are changed at another path: the path that creates keys does not accept their settings.
   const own = paths.find(({ template }) => template === `${path.template}/config`);
@@ -148,7 +148,7 @@ const ENDINGS: Readonly<Record<string, string>> = {
 };
 
 /** Binary data can be downloaded, PEM is also shown. */
-function FileAnswer({ name, file, text }: { name: string; file: Blob; text: string }) {
+function FileResponse({ name, file, text }: { name: string; file: Blob; text: string }) {
   const own = name.replace(/\/(der|pem)$/, "").replaceAll("/", "-");
   return (
     <Panel title={t.answer}>
@@ -169,12 +169,12 @@ function FileAnswer({ name, file, text }: { name: string; file: Blob; text: stri
 
 /** For paths whose read creates something new. */
 function ReadButton({ path }: { path: string }) {
-  const [answer, setAnswer] = useState<Answer | undefined>(undefined);
-  const read = async (): Promise<void> => setAnswer(await ask({ method: "GET", path }));
+  const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
+  const read = async (): Promise<void> => setResponse(await ask({ method: "GET", path }));
   return (
     <>
       <ActionButton class="primary" text={t.read} act={read} />
-      {answer && <AnswerView answer={answer} title={t.answer} />}
+      {response && <ResponseView response={response} title={t.answer} />}
     </>
   );
 }

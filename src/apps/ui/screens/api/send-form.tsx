@@ -1,7 +1,7 @@
 // The form for an operation, filled with the stored values.
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Answer, ApiError, ask } from "../../api/client.ts";
+import { ApiError, type ApiResponse, ask } from "../../api/client.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -12,13 +12,13 @@ import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { ApiName, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
-import { AnswerView } from "./answer-view.tsx";
 import { firstConnection, following } from "./field-follow.ts";
 import { firstOf, groupsOf } from "./field-groups.ts";
 import { FieldGroups } from "./field-input.tsx";
 import { bodyOf, droppedSecrets, fieldNamedBy, NotJsonError, type Typed, typedOf } from "./field-values.ts";
 import { filled, nameOf } from "./match.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
+import { ResponseView } from "./response-view.tsx";
 
 /** The server's error message is shown at the field that it refers to. */
 const NAMES_FIELD = /^Field validation failed: error converting input for field "[^"]*": /;
@@ -38,9 +38,9 @@ export interface SendFormProps {
   /** Whether the response can be requested in a wrapping token. */
   canWrap?: boolean | undefined;
   /** Renders the response, instead of a list of names and values. */
-  show?: ((answer: Answer) => ComponentChildren) | undefined;
+  show?: ((response: ApiResponse) => ComponentChildren) | undefined;
   /** @param address path below the mount */
-  onSent?: ((answer: Answer, address: string) => void) | undefined;
+  onSent?: ((response: ApiResponse, address: string) => void) | undefined;
   onCancel?: (() => void) | undefined;
 }
 
@@ -76,14 +76,14 @@ export function SendForm(props: SendFormProps) {
   const { mount, type, path, values, stored, onSent, onCancel, title = path.write, action = t.send } = props;
   const [names, setNames] = useState<Typed>(values);
   const { typed, body, change, markSent } = useInput(props);
-  const [answer, setAnswer] = useState<Answer | undefined>(undefined);
+  const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
   const [wrapTtl, setWrapTtl] = useState<string | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const form = useRef<HTMLElement>(null);
   const address = filled(path.template, names);
   const open = path.fields.filter(isOpen).map(({ name }) => name);
-  const refusal = error instanceof NotJsonError ? fill(t.notJson, { name: error.field }) : messageOf(error);
-  const wrong = error === undefined ? undefined : fieldNamedBy(refusal, path.fields);
+  const rejection = error instanceof NotJsonError ? fill(t.notJson, { name: error.field }) : messageOf(error);
+  const wrong = error === undefined ? undefined : fieldNamedBy(rejection, path.fields);
   useEffect(() => {
     if (wrong) form.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
   }, [error]);
@@ -99,7 +99,7 @@ export function SendForm(props: SendFormProps) {
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const sent = { method: "POST", path: mount + address, body: body(), open, isRepeatable } as const;
       const given = await ask({ ...sent, ...wrapped });
-      setAnswer(given);
+      setResponse(given);
       markSent();
       onSent?.(given, address);
     });
@@ -115,16 +115,20 @@ export function SendForm(props: SendFormProps) {
           type={type}
           groups={groupsOf(type, path, typed, mount)}
           typed={typed}
-          wrong={wrong && { name: wrong.name, error: refusal.replace(NAMES_FIELD, "") }}
+          wrong={wrong && { name: wrong.name, error: rejection.replace(NAMES_FIELD, "") }}
           onTyped={change}
         />
         {props.canWrap && <WrapChoice ttl={wrapTtl} onTtl={setWrapTtl} />}
         {!wrong && <Failure error={error} />}
         <SubmitRow submit={action} isBusy={isBusy} onCancel={onCancel} />
       </Form>
-      {answer &&
+      {response &&
         error === undefined &&
-        (props.show && !isObject(answer.body.wrap_info) ? props.show(answer) : <Sent answer={answer} />)}
+        (props.show && !isObject(response.body.wrap_info) ? (
+          props.show(response)
+        ) : (
+          <Sent response={response} />
+        ))}
       <Preview path={`${mount}${address ?? path.template}`} body={body} open={open} wrapTtl={wrapTtl} />
     </section>
   );
@@ -193,9 +197,9 @@ function PathNames({ type, path, given, names, onNames }: PathNamesProps) {
   );
 }
 
-function Sent({ answer }: { answer: Answer }) {
-  if (answer.status === 204) return <Notice kind="good">{t.isDone}</Notice>;
-  return <AnswerView answer={{ ...answer, warnings: [] }} title={t.answer} />;
+function Sent({ response }: { response: ApiResponse }) {
+  if (response.status === 204) return <Notice kind="good">{t.isDone}</Notice>;
+  return <ResponseView response={{ ...response, warnings: [] }} title={t.answer} />;
 }
 
 const WRAP_TTL = "30m";

@@ -19,7 +19,7 @@ interface ChartProps {
   format(value: number): string;
 }
 
-/** Built from the package of this name (scripts/build/build-page.ts). */
+/** Built from the package of this name (scripts/build/build-ui.ts). */
 const CHARTS = "/ui/uplot.js";
 const HEIGHT = 190;
 /** Distances between the grid lines, with at most one decimal place. */
@@ -168,10 +168,10 @@ interface ChartsProps {
   nodes: readonly ClusterNode[];
 }
 
-export function Charts({ history: { times, nodes: figures, isRefused }, nodes }: ChartsProps) {
+export function Charts({ history: { times, nodes: figures, isRejected }, nodes }: ChartsProps) {
   const reached = [...figures].filter(([, { paces }]) => paces.some((pace) => pace !== undefined));
   // The charts reserve their space immediately and have lines after the second reading.
-  if (reached.length === 0 && (isRefused || times.length > 2)) return null;
+  if (reached.length === 0 && (isRejected || times.length > 2)) return null;
   const nameOf = (address: string): string =>
     nodes.find(({ from }) => from === address)?.id ?? new URL(shownAddress(address)).host;
   const named = reached.map(([address, { paces }]) => ({ name: nameOf(address), paces }));

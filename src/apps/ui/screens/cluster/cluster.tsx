@@ -18,11 +18,11 @@ import { Charts } from "./chart.tsx";
 import { Clients } from "./clients.tsx";
 import { ClusterMenu } from "./cluster-menu.tsx";
 import { Ending } from "./ending.tsx";
+import { Failover } from "./failover.tsx";
 import { Leases } from "./leases.tsx";
 import { NodeTable } from "./node-table.tsx";
 import { Recover } from "./recover.tsx";
 import { Snapshots } from "./snapshots.tsx";
-import { TakeOver } from "./take-over.tsx";
 import { type ClusterNode, useCluster } from "./watch-cluster.ts";
 import { useFigures } from "./watch-figures.ts";
 
@@ -63,7 +63,7 @@ function Overview() {
       {/* Others look after the nodes: nothing is wrong. */}
       {mayNotSee && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
-      <TakeOver />
+      <Failover />
       <SealedOthers />
       <NodeTable nodes={nodes} history={history} run={run} />
       <Charts history={history} nodes={nodes} />
@@ -81,8 +81,8 @@ export function toleranceText(all: readonly ClusterNode[]): string | undefined {
   const nodes = all.length;
   if (nodes < 2) return nodes === 1 ? t.oneNode : undefined;
   const voters = all.filter(({ isVoter }) => isVoter);
-  const answering = voters.filter(({ withoutContactMs }) => withoutContactMs === undefined).length;
-  const count = Math.max(0, answering - Math.floor(voters.length / 2) - 1);
+  const responding = voters.filter(({ withoutContactMs }) => withoutContactMs === undefined).length;
+  const count = Math.max(0, responding - Math.floor(voters.length / 2) - 1);
   return fill([t.toleratesNone, t.toleratesOne][count] ?? t.tolerates, { nodes, count });
 }
 

@@ -136,12 +136,12 @@ const ABOUT = {
 } as const satisfies Record<RotatedKind, string>;
 
 /** Whether somebody should renew it, or see why that fails. */
-export function isOverdue({ changed, next, isRefused }: KeptCredential): boolean {
-  return isRefused || (next === "" && Date.now() - Date.parse(changed) > OLD_MS);
+export function isOverdue({ changed, next, isRejected }: KeptCredential): boolean {
+  return isRejected || (next === "" && Date.now() - Date.parse(changed) > OLD_MS);
 }
 
 function keptItem(one: KeptCredential): NamedItem {
-  const { name, to, kind, changed, next, isRefused, renew } = one;
+  const { name, to, kind, changed, next, isRejected, renew } = one;
   const text = next === "" ? t.changesNever : fill(t.changesNext, { time: whenText(next) });
   const age = changed && fill(t.changedAgo, { time: agoText(changed) });
   return {
@@ -149,6 +149,6 @@ function keptItem(one: KeptCredential): NamedItem {
     to,
     icon: kind === "login" ? "database" : "key",
     more: [name && ABOUT[kind], age, renew].filter((part) => part !== "").join(" · "),
-    tag: { text: isRefused ? t.changeRefused : text, kind: isOverdue(one) ? "bad" : "plain" },
+    tag: { text: isRejected ? t.changeRefused : text, kind: isOverdue(one) ? "bad" : "plain" },
   };
 }

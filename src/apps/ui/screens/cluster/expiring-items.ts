@@ -26,7 +26,7 @@ export interface KeptCredential {
   readonly changed: string;
   /** Empty if it is not rotated automatically. */
   readonly next: string;
-  readonly isRefused: boolean;
+  readonly isRejected: boolean;
 }
 
 /** Certificates of one response. */
@@ -179,7 +179,7 @@ export async function keptCredentials(): Promise<readonly KeptCredential[]> {
       renew: textOf(renew),
       changed: textOf(changed),
       next: textOf(next_change),
-      isRefused: is_refused === true,
+      isRejected: is_refused === true,
     };
   });
   return all.sort((a, b) => a.changed.localeCompare(b.changed));

@@ -68,7 +68,7 @@ export interface History {
   /** Addresses of sealed nodes, which return no metrics. */
   readonly sealed: readonly string[];
   /** Whether the session is not allowed to read metrics. */
-  readonly isRefused: boolean;
+  readonly isRejected: boolean;
 }
 
 /** Five minutes. */

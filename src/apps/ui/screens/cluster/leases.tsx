@@ -2,7 +2,7 @@
 
 import { useMemo } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { askForList, hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -174,7 +174,7 @@ function Lease({ id }: { id: string }) {
   );
 }
 
-function look(id: string): Promise<Answer> {
+function look(id: string): Promise<ApiResponse> {
   const command = `vault lease lookup ${shellWord(id)}`;
   return ask({ method: "POST", path: "sys/leases/lookup", body: { lease_id: id }, command });
 }

@@ -120,7 +120,7 @@ function Compare({ loaded, onUnloaded }: { loaded: Loaded; onUnloaded(): void })
       setRecovered("");
       setFound(await differences(id, path));
     });
-  const bringBack = (one: Difference) =>
+  const recoverOne = (one: Difference) =>
     run(async () => {
       if (!(await recover(id, one))) return;
       setRecovered(one.path);
@@ -155,7 +155,7 @@ function Compare({ loaded, onUnloaded }: { loaded: Loaded; onUnloaded(): void })
                 <Button
                   disabled={isBusy}
                   text={one.isChanged ? t.replaceValue : t.bringBack}
-                  onClick={() => bringBack(one)}
+                  onClick={() => recoverOne(one)}
                 />
               )}
             </li>

@@ -11,22 +11,22 @@ const SAMPLE_MS = 2000;
 const TIMEOUT_MS = 4000;
 
 /** Kept while other screens are open. */
-const history = new Store<History>({ times: [], nodes: new Map(), sealed: [], isRefused: false });
+const history = new Store<History>({ times: [], nodes: new Map(), sealed: [], isRejected: false });
 
 /** Metrics of every node that this browser can reach, by address. */
 export function useFigures(): History {
   useEvery(SAMPLE_MS, async () => {
     const addresses = memberAddresses();
     const read = await Promise.all(addresses.map(readNode));
-    const isRefused = read.includes("forbidden");
-    if (isRefused) history.set({ ...history.value, isRefused });
-    if (isRefused) return false;
+    const isRejected = read.includes("forbidden");
+    if (isRejected) history.set({ ...history.value, isRejected });
+    if (isRejected) return false;
     const figures = addresses.flatMap((address, at) => {
       const one = read[at];
       return typeof one === "object" ? [[address, one] as const] : [];
     });
     const sealed = addresses.filter((_, at) => read[at] === "sealed");
-    history.set({ ...withReading(history.value, new Map(figures), Date.now()), sealed, isRefused });
+    history.set({ ...withReading(history.value, new Map(figures), Date.now()), sealed, isRejected });
     return true;
   });
   return useStore(history);

@@ -1,7 +1,7 @@
 // Second factors: which logins require one, and the authenticator app of an entity.
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -173,12 +173,12 @@ function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
 
 /** Creates a new key for an authenticator app, for example after a phone was lost. */
 export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
-  const [answer, setAnswer] = useState<Answer | undefined>(undefined);
+  const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const make = (): Promise<void> =>
     run(async () => {
       const body = { method_id: await methodId(), entity_id: id };
-      const generate = (): Promise<Answer> =>
+      const generate = (): Promise<ApiResponse> =>
         ask({ method: "POST", path: `${METHODS}/admin-generate`, body });
       let made = await generate();
       if (textOf(made.data.url) === "") {
@@ -186,7 +186,7 @@ export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
         await ask({ method: "POST", path: `${METHODS}/admin-destroy`, body });
         made = await generate();
       }
-      setAnswer(made);
+      setResponse(made);
     });
   return (
     <Panel
@@ -199,7 +199,7 @@ export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
       }
     >
       <Failure error={error} />
-      {answer && <QrCode answer={answer} />}
+      {response && <QrCode response={response} />}
     </Panel>
   );
 }

@@ -24,7 +24,7 @@ export function ApplicationLogin({ application }: { application: Application }) 
   useEffect(() => {
     if (!goesBack) return;
     void run(async () => {
-      const back = await answerFor(application);
+      const back = await responseFor(application);
       if (back === "log in again") {
         setOldToken(person.token);
         return;
@@ -101,7 +101,7 @@ const STAY = new Set(["invalid_client_id", "invalid_redirect_uri"]);
  * @returns the redirect URL with the response, or that the user must log in again
  * @throws if the user cannot be redirected
  */
-async function answerFor({ provider, asked }: Application): Promise<string | "log in again"> {
+async function responseFor({ provider, asked }: Application): Promise<string | "log in again"> {
   const path = `identity/oidc/provider/${provider}/authorize`;
   try {
     const { data } = await ask({ method: "POST", path, body: asked, isQuiet: true });
@@ -116,9 +116,9 @@ async function answerFor({ provider, asked }: Application): Promise<string | "lo
   }
 }
 
-function addressBack({ redirect_uri: back = "", state }: Application["asked"], answer: JsonObject): string {
+function addressBack({ redirect_uri: back = "", state }: Application["asked"], response: JsonObject): string {
   const address = new URL(back);
-  for (const [name, value] of Object.entries(answer)) address.searchParams.set(name, textOf(value));
+  for (const [name, value] of Object.entries(response)) address.searchParams.set(name, textOf(value));
   if (state !== undefined) address.searchParams.set("state", state);
   return address.href;
 }

@@ -39,13 +39,13 @@ export async function logInAtProvider({ at, mount, role, show, signal }: Login):
   const asked = { method: "POST", path: `${path}/auth_url`, token: "", at, isQuiet: true, signal } as const;
   const [redirect = "", ofVault] = redirectsTo(mount, at);
   const begin = (redirect_uri: string) =>
-    ask({ ...asked, body: { role, redirect_uri, client_nonce: nonce } }).then((answer) => answer.data);
+    ask({ ...asked, body: { role, redirect_uri, client_nonce: nonce } }).then((response) => response.data);
   let data = await begin(redirect);
   if (!data.auth_url && ofVault !== undefined) data = await begin(ofVault);
   const address = textOf(data.auth_url);
   if (address === "") throw new Error(fill(t.redirectNotAllowed, { redirect }));
   // Listens before the popup opens, in case the provider redirects immediately.
-  const answer = data.poll_interval
+  const response = data.poll_interval
     ? poll(
         { path: `${path}/poll`, body: { state: textOf(data.state), client_nonce: nonce }, at, signal },
         numberOf(data.poll_interval),
@@ -56,7 +56,7 @@ export async function logInAtProvider({ at, mount, role, show, signal }: Login):
       });
   show({ address, code: textOf(data.user_code) });
   window.open(address, "_blank", "noopener,popup,width=520,height=720");
-  return objectOf((await answer).body.auth);
+  return objectOf((await response).body.auth);
 }
 
 /** In a namespace also the one that Vault's UI uses there, which roles and providers may know. */

@@ -113,7 +113,7 @@ function LoginForm({ loginMount, username = "" }: { loginMount: LoginMount; user
         ? logInAtProvider(there)
         : logInAt(loginMount, values, (number) => setOnPhone(fill(t.tapNumber, { number }))));
       setWaiting(undefined);
-      const askCode = (name: string) => new Promise<string>((answer) => setQuestion({ name, answer }));
+      const askCode = (name: string) => new Promise<string>((respond) => setQuestion({ name, respond }));
       const onPhone = (): void => {
         setQuestion(undefined);
         setOnPhone(t.confirmOnPhone);
@@ -123,8 +123,8 @@ function LoginForm({ loginMount, username = "" }: { loginMount: LoginMount; user
       signal.throwIfAborted();
       await logIn(token, keeps, at).catch((failure: unknown) => {
         // There is no token yet.
-        const isRefused = hasStatus(failure, 403);
-        throw isRefused ? new Error(t.unknownToken) : failure;
+        const isRejected = hasStatus(failure, 403);
+        throw isRejected ? new Error(t.unknownToken) : failure;
       });
       window.localStorage.setItem(STORAGE_KEY, mount);
     }).finally(() => {
@@ -166,14 +166,14 @@ function rememberKeeping(isOn: boolean): boolean {
 
 interface CodeQuestion {
   readonly name: string;
-  answer(code: string): void;
+  respond(code: string): void;
 }
 
-function CodeForm({ question: { name, answer } }: { question: CodeQuestion }) {
+function CodeForm({ question: { name, respond } }: { question: CodeQuestion }) {
   const [code, setCode] = useState("");
   const label = name === "" ? t.authenticatorCode : `${t.authenticatorCode} (${name})`;
   return (
-    <Form onSubmit={async () => answer(code.trim())}>
+    <Form onSubmit={async () => respond(code.trim())}>
       <Field
         label={label}
         name="code"

@@ -77,8 +77,8 @@ export async function logInAt(
       : undefined;
   try {
     const sent = nonce === undefined ? body : { ...body, nonce };
-    const { body: answer } = await ask({ method: "POST", path, body: sent, token: "", at, isQuiet: true });
-    return objectOf(answer.auth);
+    const { body: response } = await ask({ method: "POST", path, body: sent, token: "", at, isQuiet: true });
+    return objectOf(response.auth);
   } catch (error) {
     // There is no token yet.
     if (hasStatus(error, 403) && isPlainDenial(error.message)) {
@@ -134,6 +134,13 @@ export async function tokenOf(auth: JsonObject, { at, askCode, onPhone }: Second
     codes[textOf(method.id)] = method.uses_passcode === false ? [] : [await askCode(textOf(method.name))];
   }
   const body = { mfa_request_id: id, mfa_payload: codes };
-  const answer = await ask({ method: "POST", path: "sys/mfa/validate", body, token: "", at, isQuiet: true });
-  return textOf(objectOf(answer.body.auth).client_token);
+  const response = await ask({
+    method: "POST",
+    path: "sys/mfa/validate",
+    body,
+    token: "",
+    at,
+    isQuiet: true,
+  });
+  return textOf(objectOf(response.body.auth).client_token);
 }

@@ -18,7 +18,7 @@ export function requestText({ method, host, path }: JsonObject): string {
 export function Decision({ mount, name: id }: PartProps) {
   const path = `${mount}approvals/${id}`;
   const { value, error, reload } = useLoaded(async () => (await ask({ method: "GET", path })).data, [path]);
-  const { isBusy, error: refusal, run } = useAction();
+  const { isBusy, error: rejection, run } = useAction();
   const decide = (decision: "allow" | "deny") => (): Promise<void> =>
     run(async () => {
       await ask({ method: "POST", path, body: { decision } });
@@ -46,7 +46,7 @@ export function Decision({ mount, name: id }: PartProps) {
         <Button class="primary" disabled={isBusy} text={t.allow} onClick={decide("allow")} />
         <Button class="danger" disabled={isBusy} text={t.deny} onClick={decide("deny")} />
       </div>
-      <Failure error={refusal} />
+      <Failure error={rejection} />
     </section>
   );
 }

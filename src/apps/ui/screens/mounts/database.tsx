@@ -1,7 +1,7 @@
 // Databases: testing a connection, and the accounts of roles.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
@@ -11,7 +11,7 @@ import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
-import { LeaseLink } from "../api/answer-view.tsx";
+import { LeaseLink } from "../api/response-view.tsx";
 import { ValuesView } from "../api/values-view.tsx";
 import type { PartProps } from "./part-props.ts";
 
@@ -98,15 +98,15 @@ interface ReadPanelProps {
 
 /** For paths whose read creates something new: the request is sent only after a click. */
 function ReadPanel({ path, title, hint, action, children }: ReadPanelProps) {
-  const [answer, setAnswer] = useState<Answer | undefined>(undefined);
-  const read = async (): Promise<void> => setAnswer(await ask({ method: "GET", path }));
+  const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
+  const read = async (): Promise<void> => setResponse(await ask({ method: "GET", path }));
   return (
     <Panel title={title} text={hint}>
       <ActionButton class="primary" text={action} act={read}>
         {children}
       </ActionButton>
-      {answer && <ValuesView data={answer.data} areResult />}
-      {answer && <LeaseLink answer={answer} />}
+      {response && <ValuesView data={response.data} areResult />}
+      {response && <LeaseLink response={response} />}
     </Panel>
   );
 }

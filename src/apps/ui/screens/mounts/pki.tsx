@@ -1,6 +1,6 @@
 // Certificates: those that expire soon, issuing one with its files, and revoking one.
 import { useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { hasStatus, listAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -66,7 +66,7 @@ export function IssueCertificate({ mount, name }: PartProps) {
         values={{ role: name }}
         title={t.newCertificate}
         action={t.issue}
-        show={(answer: Answer) => <CertificateFiles data={answer.data} />}
+        show={(response: ApiResponse) => <CertificateFiles data={response.data} />}
       />
     </>
   );

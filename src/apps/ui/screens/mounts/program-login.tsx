@@ -1,6 +1,6 @@
 // Credentials for AppRole: the role ID, and a new secret ID.
 import { useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { askForList } from "../../api/read.ts";
 import { IconButton } from "../../parts/button.tsx";
@@ -29,8 +29,8 @@ async function secretIds(role: string): Promise<SecretIds> {
   const asked = accessors.slice(0, MAX_SHOWN).map(async (accessor) => {
     const body = { secret_id_accessor: accessor };
     // It may have expired, or may not be readable.
-    const answer = await ask({ method: "POST", path, body, isQuiet: true }).catch(() => undefined);
-    return answer?.data ?? body;
+    const response = await ask({ method: "POST", path, body, isQuiet: true }).catch(() => undefined);
+    return response?.data ?? body;
   });
   return { count: accessors.length, first: await Promise.all(asked) };
 }
@@ -74,7 +74,7 @@ export function ProgramLogin({ mount, name }: PartProps) {
           title={t.newSecretId}
           action={t.create}
           canWrap
-          show={(answer) => <NewSecretId answer={answer} />}
+          show={(response) => <NewSecretId response={response} />}
           onSent={ids.reload}
           onCancel={() => setNew(false)}
         />
@@ -83,11 +83,11 @@ export function ProgramLogin({ mount, name }: PartProps) {
   );
 }
 
-function NewSecretId({ answer }: { answer: Answer }) {
+function NewSecretId({ response }: { response: ApiResponse }) {
   return (
     <>
       <Notice kind="plain">{t.shownOnce}</Notice>
-      <ShownOnceSecret name={t.secretId} value={textOf(answer.data.secret_id)} file="secret-id.txt" />
+      <ShownOnceSecret name={t.secretId} value={textOf(response.data.secret_id)} file="secret-id.txt" />
     </>
   );
 }

@@ -1,5 +1,5 @@
 // SSH access: signs a key, or creates a one-time password.
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";
 import { dataAt, unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
@@ -25,8 +25,8 @@ export function SshLogin({ mount, name }: PartProps) {
   return <ActionForm mount={mount} type="ssh" values={{ role: name }} {...action} />;
 }
 
-function SignedKey(answer: Answer) {
-  const key = textOf(answer.data.signed_key);
+function SignedKey(response: ApiResponse) {
+  const key = textOf(response.data.signed_key);
   return (
     <div class="form" role="status">
       <Notice kind="good">{t.signedKeyHint}</Notice>

@@ -1,6 +1,6 @@
 // TOTP codes, and the QR code of a new key.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -61,9 +61,9 @@ export function OneTimeCode({ mount, name }: PartProps) {
 }
 
 /** Draws the QR code as SVG, since the page's Content-Security-Policy does not allow generated images. */
-export function QrCode({ answer }: { answer: Answer }) {
+export function QrCode({ response }: { response: ApiResponse }) {
   const canvas = useRef<HTMLCanvasElement>(null);
-  const [barcode, url] = [textOf(answer.data.barcode), textOf(answer.data.url)];
+  const [barcode, url] = [textOf(response.data.barcode), textOf(response.data.url)];
   useEffect(() => {
     if (barcode !== "") void draw(barcode, canvas.current);
   }, [barcode]);

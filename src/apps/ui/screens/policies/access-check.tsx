@@ -48,14 +48,14 @@ interface AccessCheckProps {
   /** The preselected policy. */
   chosen?: string;
   /** Answered at once, for the user himself. */
-  refused?: Pick<Question, "path" | "capability">;
+  rejected?: Pick<Question, "path" | "capability">;
 }
 
-export function AccessCheck({ chosen, refused }: AccessCheckProps) {
+export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
   const [who, setWho] = useState<HolderKind>(chosen ? "policies" : "self");
   const [whose, setWhose] = useState(chosen ?? "");
-  const [capability, setCapability] = useState(refused?.capability ?? "read");
-  const [path, setPath] = useState(refused?.path ?? "");
+  const [capability, setCapability] = useState(rejected?.capability ?? "read");
+  const [path, setPath] = useState(rejected?.path ?? "");
   const [result, setResult] = useState<AccessResult | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const names = useLoaded(() => holderNames(who), [who]);
@@ -67,11 +67,11 @@ export function AccessCheck({ chosen, refused }: AccessCheckProps) {
       setResult(await checkAccess({ who, whose: whose.trim(), capability, path: path.trim() }));
     });
   useEffect(() => {
-    if (refused) void submit();
+    if (rejected) void submit();
   }, []);
   return (
     <Panel title={t.mayTitle} text={t.mayHint}>
-      <Form onSubmit={submit} isOpened={!chosen && !refused}>
+      <Form onSubmit={submit} isOpened={!chosen && !rejected}>
         <div class="pair">
           <Choice
             label={t.who}

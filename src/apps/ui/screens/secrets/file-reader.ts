@@ -2,7 +2,7 @@
 import type { AmbiguousFile, ReadOptions, SecretFile } from "#lib/secret-files/secret-file.ts";
 import { fill, t } from "../../texts/texts.ts";
 
-/** Built from `lib/secret-files/read-secret-file.ts` (scripts/build/build-page.ts). */
+/** Built from `lib/secret-files/read-secret-file.ts` (scripts/build/build-ui.ts). */
 const READER = "/ui/read-secret-file.js";
 
 /** By fault: what to do about it. */

@@ -55,22 +55,22 @@ export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
 
 interface FolderNames extends Pages<string> {
   /** The folder may not be listed: the names are those in the policies. */
-  readonly refusal: ApiError | undefined;
+  readonly rejection: ApiError | undefined;
 }
 
 function useNames(mount: Mount, folder: string): FolderNames {
-  const [refusal, setRefusal] = useState<ApiError | undefined>(undefined);
+  const [rejection, setRejection] = useState<ApiError | undefined>(undefined);
   const load = async (after: string, signal: AbortSignal): Promise<PartOfList<string>> => {
     try {
       return await listPage(mount, folder, { after, signal });
     } catch (error) {
       if (!hasStatus(error, 403) || after !== "") throw error;
       const items = await namesFromPolicies(mount, folder);
-      setRefusal(error);
+      setRejection(error);
       return { items, next: undefined };
     }
   };
-  return { ...usePages(load, mount.path + folder), refusal };
+  return { ...usePages(load, mount.path + folder), rejection };
 }
 
 interface NameListProps {
@@ -84,7 +84,7 @@ const MANY = 8;
 
 function NameList({ to, title, found }: NameListProps) {
   const [filter, setFilter] = useKept("filter", "");
-  const { items: names, isWhole, isLoading, error, refusal, loadMore } = found;
+  const { items: names, isWhole, isLoading, error, rejection, loadMore } = found;
   const wanted = filter.toLowerCase();
   useAllPages(found, wanted !== "");
   const shown = useMemo(
@@ -108,11 +108,11 @@ function NameList({ to, title, found }: NameListProps) {
   return (
     <>
       <Failure error={error} />
-      {refusal && (
+      {rejection && (
         <Notice kind="plain">
-          <p>{messageOf(refusal)}</p>
+          <p>{messageOf(rejection)}</p>
           <p>{names.length > 0 ? t.fromPolicies : t.maybeMore}</p>
-          <WayOn error={refusal} />
+          <WayOn error={rejection} />
         </Notice>
       )}
       {names.length > MANY && (
@@ -134,7 +134,7 @@ function NameList({ to, title, found }: NameListProps) {
           {fill(isWhole ? t.filtered : t.filteredSoFar, { found: numberText(shown.length), count })}
         </p>
       )}
-      {names.length === 0 && !refusal && <p class="empty">{t.emptyFolder}</p>}
+      {names.length === 0 && !rejection && <p class="empty">{t.emptyFolder}</p>}
       {shown.length > 0 && <LongList items={shown} label={title} keyOf={asItIs} row={row} onEnd={loadMore} />}
       {!isWhole && <Button disabled={isLoading} text={t.showMore} onClick={loadMore} />}
     </>

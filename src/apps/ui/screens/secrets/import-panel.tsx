@@ -21,7 +21,7 @@ import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, numberText, t } from "../../texts/texts.ts";
 import { AmbiguousFileError, LockedFileError, readFile } from "./file-reader.ts";
 import { listAll } from "./names.ts";
-import { importInto, type Refused } from "./transfer.ts";
+import { importInto, type Rejected } from "./transfer.ts";
 
 interface ImportPanelProps {
   mount: Mount;
@@ -105,7 +105,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
   const { secrets, leftOut, splitPaths, taken, format } = plan;
   const [replaces, setReplaces] = useState(false);
   const [isWhole, setWhole] = useState(false);
-  const [refused, setRefused] = useState<readonly Refused[] | undefined>(undefined);
+  const [rejected, setRejected] = useState<readonly Rejected[] | undefined>(undefined);
   const { progress, cancelled, isBusy, error, transfer, cancel } = useTransfer();
   const clashes = secrets.filter(({ path }) => taken.has(path));
   const wanted = replaces ? secrets : secrets.filter(({ path }) => !taken.has(path));
@@ -113,9 +113,9 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
   const write = (): Promise<void> =>
     transfer(async (options) => {
       const failed = await importInto(mount, folder, wanted, { ...options, replaces });
-      setRefused(failed);
+      setRejected(failed);
     }).finally(onImported);
-  const isDone = refused !== undefined || cancelled !== undefined;
+  const isDone = rejected !== undefined || cancelled !== undefined;
   return (
     <Form onSubmit={() => void write()}>
       <h3>{fill(t.importFound, { format, count: numberText(secrets.length) })}</h3>
@@ -141,10 +141,12 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       )}
       {progress && <ProgressBar label={t.importAll} progress={progress} onCancel={cancel} />}
       {cancelled && <Notice kind="plain">{fill(t.transferCancelled, { ...cancelled })}</Notice>}
-      {refused && (
-        <Notice kind="good">{fill(t.imported, { count: numberText(wanted.length - refused.length) })}</Notice>
+      {rejected && (
+        <Notice kind="good">
+          {fill(t.imported, { count: numberText(wanted.length - rejected.length) })}
+        </Notice>
       )}
-      {refused && refused.length > 0 && <NotWritten all={refused} />}
+      {rejected && rejected.length > 0 && <NotWritten all={rejected} />}
       <Failure error={error} />
       {isDone ? (
         <div class="row">
@@ -197,7 +199,7 @@ function NotTaken({ all }: { all: readonly LeftOut[] }) {
   );
 }
 
-function NotWritten({ all }: { all: readonly Refused[] }) {
+function NotWritten({ all }: { all: readonly Rejected[] }) {
   return (
     <Notice kind="bad">
       <p>{fill(t.notWritten, { count: numberText(all.length) })}</p>

@@ -84,11 +84,11 @@ async function walkNames(
   let mayScan = true;
   const scan = async (folder: string): Promise<boolean> => {
     try {
-      const answers =
+      const responses =
         mount.version === 2
           ? scanned({ path: `${mount.path}metadata/${folder}`, limit: SCANNED })
           : [(await ask({ method: "SCAN", path: mount.path + folder })).data];
-      for await (const { keys } of answers) take(textsOf(keys).map((name) => folder + name));
+      for await (const { keys } of responses) take(textsOf(keys).map((name) => folder + name));
       return true;
     } catch (error) {
       if (hasStatus(error, 403)) mayScan = false;

@@ -164,7 +164,7 @@ export async function exportFolder(
   );
 }
 
-export interface Refused {
+export interface Rejected {
   readonly path: string;
   readonly error: unknown;
 }
@@ -180,13 +180,13 @@ export async function importInto(
   folder: string,
   secrets: readonly FoundSecret[],
   options: ImportOptions,
-): Promise<readonly Refused[]> {
-  const refused: Refused[] = [];
+): Promise<readonly Rejected[]> {
+  const rejected: Rejected[] = [];
   const write = options.replaces ? writeSecret : createSecret;
   await forEachWithProgress(secrets, options, ({ path, data }) =>
-    write(mount, folder + path, data).catch((error: unknown) => refused.push({ path, error })),
+    write(mount, folder + path, data).catch((error: unknown) => rejected.push({ path, error })),
   );
-  return refused;
+  return rejected;
 }
 
 /** Deletes secrets with all their versions. */

@@ -1,7 +1,7 @@
 // One-time links: the form for a new one, and the screen that opens it. It is opened with a button, since
 // programs that create previews of links would use up the token.
 import { useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { logIn } from "../../api/session.ts";
@@ -21,7 +21,7 @@ import { ValueList } from "../secrets/secret-values.tsx";
 
 export function SharedThing({ token, onDone }: { token: string; onDone(): void }) {
   const about = useLoaded(() => lookUp(token), [token]);
-  const [opened, setOpened] = useState<Answer | undefined>(undefined);
+  const [opened, setOpened] = useState<ApiResponse | undefined>(undefined);
   const opening = useAction();
   const { value } = about;
   const isGone = [about.error, opening.error].some((error) => hasStatus(error, 400));
@@ -51,7 +51,7 @@ export function SharedThing({ token, onDone }: { token: string; onDone(): void }
           <Button class="primary" disabled={opening.isBusy} text={t.sharedShow} onClick={open} />
         </>
       )}
-      {opened && <Opened answer={opened} onDone={leave} />}
+      {opened && <Opened response={opened} onDone={leave} />}
       <Button class="link" text={t.toPage} onClick={leave} />
     </StartFrame>
   );
@@ -76,12 +76,12 @@ function kindOf(path: string): string {
 }
 
 /** Without the metadata of kv version 2. */
-function valuesOf({ data }: Answer): JsonObject {
+function valuesOf({ data }: ApiResponse): JsonObject {
   return isObject(data.data) && isObject(data.metadata) ? data.data : data;
 }
 
-function Opened({ answer, onDone }: { answer: Answer; onDone(): void }) {
-  const { client_token } = objectOf(answer.body.auth);
+function Opened({ response, onDone }: { response: ApiResponse; onDone(): void }) {
+  const { client_token } = objectOf(response.body.auth);
   const { isBusy, error, run } = useAction();
   const [isTaken, setTaken] = useState(false);
   useUnsaved(!isTaken);
@@ -90,7 +90,7 @@ function Opened({ answer, onDone }: { answer: Answer; onDone(): void }) {
       await logIn(textOf(client_token), false);
       onDone();
     });
-  const values = client_token === undefined ? valuesOf(answer) : { token: client_token };
+  const values = client_token === undefined ? valuesOf(response) : { token: client_token };
   const json = JSON.stringify(values, null, 2);
   return (
     <section class="panel" aria-label={t.values}>
@@ -122,7 +122,7 @@ interface Made {
 
 interface ShareFormProps {
   /** Requests the shared data in a wrapping token. */
-  wrap(ttl: string): Promise<Answer>;
+  wrap(ttl: string): Promise<ApiResponse>;
   onCancel?(): void;
   children?: preact.ComponentChildren;
 }

@@ -88,12 +88,12 @@ async function observe(address: string): Promise<ObservedNode> {
   try {
     return { address, state: await askForState({ address }) };
   } catch {
-    return { address, state: undefined, isClosed: await answersAnybody(address) };
+    return { address, state: undefined, isClosed: await isPublic(address) };
   }
 }
 
 /** Whether there is a response at all, which the page may not read. */
-async function answersAnybody(address: string): Promise<boolean> {
+async function isPublic(address: string): Promise<boolean> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {
     await fetch(`${address}${apiPath("sys/seal-status")}`, { mode: "no-cors", signal });
@@ -124,8 +124,8 @@ export async function sendUnsealKey(nodes: readonly ObservedNode[], key: string)
       ask({ method: "POST", path: "sys/unseal", body, token: "", address, isQuiet: address !== "" }),
     ),
   );
-  const refusal = given.find((one) => one.status === "rejected");
-  if (refusal && !given.some((one) => one.status === "fulfilled")) throw refusal.reason;
+  const rejection = given.find((one) => one.status === "rejected");
+  if (rejection && !given.some((one) => one.status === "fulfilled")) throw rejection.reason;
 }
 
 /**

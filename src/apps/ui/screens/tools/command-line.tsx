@@ -1,7 +1,7 @@
 // A console for `vault` commands, available on every screen.
 import type { TargetedKeyboardEvent } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { Failure } from "../../parts/notice.tsx";
@@ -19,7 +19,7 @@ interface Done {
   /** The same line can occur twice. */
   readonly number: number;
   readonly command: TypedCommand;
-  readonly answer: Answer | undefined;
+  readonly response: ApiResponse | undefined;
   /** Whether all values are secret, since they are from a kv engine. */
   readonly isSecret: boolean;
 }
@@ -56,9 +56,9 @@ function Lines() {
       typedBefore.unshift(typed);
       back.current = 0;
       const { request } = command;
-      const answer = request && (await ask(request));
+      const response = request && (await ask(request));
       const number = (done.value.at(-1)?.number ?? 0) + 1;
-      const one = { number, command, answer, isSecret: isSecret(mounts, request?.path ?? "") };
+      const one = { number, command, response, isSecret: isSecret(mounts, request?.path ?? "") };
       done.set([...done.value, one].slice(-MAX_LINES));
       setTyped("");
     });
@@ -102,21 +102,21 @@ function Lines() {
   );
 }
 
-function Output({ done: { command, answer, isSecret } }: { done: Done }) {
+function Output({ done: { command, response, isSecret } }: { done: Done }) {
   return (
     <div>
       <p class="code muted">$ {command.shown}</p>
-      {answer ? <AnswerText command={command} answer={answer} isSecret={isSecret} /> : <Help />}
+      {response ? <ResponseText command={command} response={response} isSecret={isSecret} /> : <Help />}
     </div>
   );
 }
 
-interface AnswerTextProps extends Pick<Done, "command" | "isSecret"> {
-  answer: Answer;
+interface ResponseTextProps extends Pick<Done, "command" | "isSecret"> {
+  response: ApiResponse;
 }
 
-function AnswerText({ command: { request, field }, answer, isSecret }: AnswerTextProps) {
-  const { body, data } = answer;
+function ResponseText({ command: { request, field }, response, isSecret }: ResponseTextProps) {
+  const { body, data } = response;
   if (request?.query?.help !== undefined) return <pre class="value">{textOf(body.help).trim()}</pre>;
   if (isObject(body.wrap_info)) return <ValuesView data={body.wrap_info} isPlain />;
   if (request?.method === "LIST") return <pre class="value">{textsOf(data.keys).join("\n")}</pre>;

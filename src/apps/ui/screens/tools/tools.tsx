@@ -1,6 +1,6 @@
 // Tools that need no engine: wrapping, random bytes, hashes, and an API explorer.
 import { useEffect, useState } from "preact/hooks";
-import { type Answer, ask } from "../../api/client.ts";
+import { type ApiResponse, ask } from "../../api/client.ts";
 import { objectOf, textOf } from "../../api/json.ts";
 import { toBase64 } from "../../parts/base64.ts";
 import { Button } from "../../parts/button.tsx";
@@ -77,8 +77,8 @@ function ShareOnce() {
 
 export function Unwrap() {
   const [token, setToken] = useState("");
-  const [opened, setOpened] = useState<Answer | undefined>(undefined);
-  const [known, setKnown] = useState<Answer | undefined>(undefined);
+  const [opened, setOpened] = useState<ApiResponse | undefined>(undefined);
+  const [known, setKnown] = useState<ApiResponse | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const look = (): Promise<void> =>
     run(async () => {

@@ -101,8 +101,8 @@ function TryKey({ mount, name, operations }: ByHandProps) {
         : {};
     const path = `${mount}${operation}/${name}`;
     const { data } = await ask({ method: "POST", path, body: { [sent]: value, ...extra } });
-    const answer = textOf(data[got]);
-    setResult(got === "plaintext" && !isEncoded ? (fromBase64(answer) ?? answer) : answer);
+    const response = textOf(data[got]);
+    setResult(got === "plaintext" && !isEncoded ? (fromBase64(response) ?? response) : response);
   };
   return (
     <Panel title={t.byHand}>

@@ -4,11 +4,11 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { jsonOf, type ServiceCalls } from "./service-calls.ts";
-import { type DuoMethod, FactorRefusal, type VerificationInput } from "./service-method.ts";
+import { type DuoMethod, FactorRejection, type VerificationInput } from "./service-method.ts";
 
-/** @throws FactorRefusal, OutsideError */
+/** @throws FactorRejection, EgressError */
 export async function askDuo(
   calls: ServiceCalls,
   method: DuoMethod,
@@ -26,8 +26,8 @@ export async function askDuo(
   });
   // People whom Duo's administrators let pass.
   if (result === "allow") return;
-  if (result === "enroll") throw refusal(`${reason} ${enrolment ?? ""}`);
-  if (result !== "auth") throw refusal(reason);
+  if (result === "enroll") throw rejection(`${reason} ${enrolment ?? ""}`);
+  if (result !== "auth") throw rejection(reason);
   const { pushInfo } = method;
   const factor =
     asked.code === ""
@@ -43,11 +43,11 @@ export async function askDuo(
     const found = await call(calls, method, status);
     return found.result === "waiting" ? undefined : found;
   });
-  if (decided.result !== "allow") throw refusal(decided.status_msg);
+  if (decided.result !== "allow") throw rejection(decided.status_msg);
 }
 
-function refusal(reason: unknown): FactorRefusal {
-  return new FactorRefusal(plainReason(`Duo: ${reason ?? "denied"}`).trim());
+function rejection(reason: unknown): FactorRejection {
+  return new FactorRejection(plainReason(`Duo: ${reason ?? "denied"}`).trim());
 }
 
 interface DuoCall {
@@ -67,7 +67,7 @@ async function call(
   const signed = [date, method, new URL(address).host, path, query].join("\n");
   const signature = encodeHex(hmacOf("sha2-512", utf8(secretKey), utf8(signed)));
   const isPost = method === "POST";
-  const answer = await calls.send({
+  const result = await calls.send({
     method,
     url: isPost ? address + path : `${address}${path}?${query}`,
     headers: {
@@ -77,10 +77,10 @@ async function call(
     },
     ...(isPost && { body: query }),
   });
-  const { stat, response, message, message_detail: detail } = jsonOf("Duo", answer);
+  const { stat, response, message, message_detail: detail } = jsonOf("Duo", result);
   if (stat === "OK" && typeof response === "object") return response as JsonObject;
   const reason = [message, detail].filter((one) => typeof one === "string").join(": ");
-  throw new OutsideError("unusable answer", plainReason(`Duo returned ${answer.status}: ${reason}`));
+  throw new EgressError("unusable answer", plainReason(`Duo returned ${result.status}: ${reason}`));
 }
 
 /** `api_hostname` is a name; an address of this machine may say http. */

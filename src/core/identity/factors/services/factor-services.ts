@@ -1,13 +1,13 @@
 // Asks external MFA services, once for each login.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { askDuo } from "./duo.ts";
 import { askOkta } from "./okta.ts";
 import { askPingid } from "./pingid.ts";
 import { ServiceCalls, type ServiceCallsOptions } from "./service-calls.ts";
-import { FactorRefusal, type ServiceMethod, type VerificationInput } from "./service-method.ts";
+import { FactorRejection, type ServiceMethod, type VerificationInput } from "./service-method.ts";
 
 /** A request that logs in. The same object is passed each time the handler runs. */
 export type LoginRequest = Pick<Request, "remainingMs">;
@@ -15,7 +15,7 @@ export type LoginRequest = Pick<Request, "remainingMs">;
 export class FactorServices {
   readonly #options: ServiceCallsOptions;
   /** A request runs again after a conflict, and nobody should have to confirm the same login twice. */
-  readonly #answers = new WeakMap<LoginRequest, Map<string, Promise<string | undefined>>>();
+  readonly #responses = new WeakMap<LoginRequest, Map<string, Promise<string | undefined>>>();
 
   constructor(options: ServiceCallsOptions) {
     this.#options = options;
@@ -27,11 +27,11 @@ export class FactorServices {
     method: ServiceMethod,
     asked: VerificationInput,
   ): Promise<string | undefined> {
-    const answers = this.#answers.get(request) ?? new Map<string, Promise<string | undefined>>();
-    this.#answers.set(request, answers);
+    const responses = this.#responses.get(request) ?? new Map<string, Promise<string | undefined>>();
+    this.#responses.set(request, responses);
     const question = JSON.stringify([method, asked]);
-    const known = answers.get(question) ?? this.#verify(request, method, asked);
-    answers.set(question, known);
+    const known = responses.get(question) ?? this.#verify(request, method, asked);
+    responses.set(question, known);
     return known;
   }
 
@@ -46,8 +46,8 @@ export class FactorServices {
       await callService(calls, method, asked);
       return undefined;
     } catch (error) {
-      if (error instanceof FactorRefusal) return error.message;
-      if (!(error instanceof OutsideError)) throw error;
+      if (error instanceof FactorRejection) return error.message;
+      if (!(error instanceof EgressError)) throw error;
       if (error.failure === "timed out") return error.message;
       throw new VaultError("upstream_failed", error.message, { cause: error });
     }

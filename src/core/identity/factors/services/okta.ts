@@ -2,11 +2,11 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { oktaAddress } from "#sdk/framework/okta-address.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { jsonOf, type ServiceCalls } from "./service-calls.ts";
-import { FactorRefusal, type OktaMethod, type VerificationInput } from "./service-method.ts";
+import { FactorRejection, type OktaMethod, type VerificationInput } from "./service-method.ts";
 
-/** @throws FactorRefusal, OutsideError */
+/** @throws FactorRejection, EgressError */
 export async function askOkta(
   calls: ServiceCalls,
   method: OktaMethod,
@@ -16,18 +16,18 @@ export async function askOkta(
   const filter = new URLSearchParams({ filter: `${field} eq ${JSON.stringify(username)}`, limit: "2" });
   const [user, ...others] = listOf(await call(calls, method, "GET", `/api/v1/users?${filter}`));
   if (!user || others.length > 0) {
-    throw new FactorRefusal(`Okta has ${user ? "several users" : "no user"} with this name`);
+    throw new FactorRejection(`Okta has ${user ? "several users" : "no user"} with this name`);
   }
   const factors = `/api/v1/users/${encodeURIComponent(String(user.id))}/factors`;
   const push = listOf(await call(calls, method, "GET", factors)).find(
     ({ factorType, status = "ACTIVE" }) => factorType === "push" && status === "ACTIVE",
   );
-  if (!push) throw new FactorRefusal("Okta: this user has no push factor");
+  if (!push) throw new FactorRejection("Okta: this user has no push factor");
   const verify = `${factors}/${encodeURIComponent(String(push.id))}/verify`;
   const started = (await call(calls, method, "POST", verify)) as JsonObject;
   const links = started._links as { readonly poll?: { readonly href?: string } } | undefined;
   const result = await calls.until(() => resultOf(calls, method, started, links?.poll?.href));
-  if (result !== "SUCCESS") throw new FactorRefusal(`Okta: the login was not confirmed (${result})`);
+  if (result !== "SUCCESS") throw new FactorRejection(`Okta: the login was not confirmed (${result})`);
 }
 
 /** @param poll the link that Okta returned. Only its path is used, at the configured address */
@@ -39,7 +39,7 @@ async function resultOf(
 ): Promise<string | undefined> {
   if (started.factorResult !== "WAITING") return plainReason(String(started.factorResult));
   if (poll === undefined || !URL.canParse(poll)) {
-    throw new OutsideError("unusable answer", "Okta's response has no link to poll for the result");
+    throw new EgressError("unusable answer", "Okta's response has no link to poll for the result");
   }
   const { pathname, search } = new URL(poll);
   const { factorResult } = (await call(calls, method, "GET", pathname + search)) as JsonObject;
@@ -52,7 +52,7 @@ async function call(
   verb: "GET" | "POST",
   path: string,
 ): Promise<unknown> {
-  const answer = await calls.send({
+  const response = await calls.send({
     method: verb,
     url: oktaAddress(method) + path,
     headers: {
@@ -62,10 +62,10 @@ async function call(
     },
     ...(verb === "POST" && { body: "{}" }),
   });
-  const json = jsonOf("Okta", answer);
-  if (answer.status < 300) return json;
-  const reason = plainReason(`Okta returned ${answer.status}: ${json.errorSummary ?? ""}`);
-  throw new OutsideError("unusable answer", reason);
+  const json = jsonOf("Okta", response);
+  if (response.status < 300) return json;
+  const reason = plainReason(`Okta returned ${response.status}: ${json.errorSummary ?? ""}`);
+  throw new EgressError("unusable answer", reason);
 }
 
 function listOf(value: unknown): readonly JsonObject[] {

@@ -5,13 +5,13 @@ import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { isJwsAuthenticated } from "#lib/crypto/jws.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { ServiceCalls } from "./service-calls.ts";
-import { FactorRefusal, type PingidMethod, type VerificationInput } from "./service-method.ts";
+import { FactorRejection, type PingidMethod, type VerificationInput } from "./service-method.ts";
 
 const DONE = 200;
 
-/** PingID answers once the person has answered. @throws FactorRefusal, OutsideError */
+/** PingID answers once the person has answered. @throws FactorRejection, EgressError */
 export async function askPingid(
   calls: ServiceCalls,
   method: PingidMethod,
@@ -34,7 +34,8 @@ export async function askPingid(
   });
   const { responseBody } = await contentOf(method, text.trim());
   const { errorId, errorMsg } = (responseBody ?? {}) as JsonObject;
-  if (errorId !== DONE) throw new FactorRefusal(plainReason(`PingID: ${errorMsg ?? "denied"} (${errorId})`));
+  if (errorId !== DONE)
+    throw new FactorRejection(plainReason(`PingID: ${errorMsg ?? "denied"} (${errorId})`));
 }
 
 /** The settings file uses either of the two base64 alphabets. */
@@ -53,7 +54,7 @@ function signed(method: PingidMethod, content: JsonObject): string {
   return `${input}.${encodeBase64Url(hmacSha256(keyOf(method), input))}`;
 }
 
-/** @throws OutsideError when PingID has not signed it for this customer */
+/** @throws EgressError when PingID has not signed it for this customer */
 async function contentOf(method: PingidMethod, jwt: string): Promise<JsonObject> {
   const [header = "", payload = "", signature = ""] = jwt.split(".");
   const head = partOf(header);
@@ -63,7 +64,7 @@ async function contentOf(method: PingidMethod, jwt: string): Promise<JsonObject>
     isMeant && (await isJwsAuthenticated(keyOf(method), { protected: header, payload, signature }));
   const content = isGenuine ? partOf(payload) : undefined;
   if (content) return content;
-  throw new OutsideError(
+  throw new EgressError(
     "unusable answer",
     "PingID's response is not signed with the key of the settings file",
   );

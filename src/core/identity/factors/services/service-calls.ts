@@ -2,10 +2,10 @@
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { OutsideError, type OutsideExchange } from "#sdk/logical/outside.ts";
+import { EgressError, type EgressExchange } from "#sdk/logical/egress.ts";
 
 export interface ServiceCallsOptions {
-  readonly outside: OutsideExchange;
+  readonly egress: EgressExchange;
   readonly pause: Pause;
   wallMs(): number;
 }
@@ -17,7 +17,7 @@ export interface ServiceRequest {
   readonly body?: string;
 }
 
-export interface ServiceAnswer {
+export interface ServiceResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -40,36 +40,36 @@ export class ServiceCalls {
     return this.#options.wallMs();
   }
 
-  /** @throws OutsideError */
-  async send({ method, url, headers, body }: ServiceRequest): Promise<ServiceAnswer> {
+  /** @throws EgressError */
+  async send({ method, url, headers, body }: ServiceRequest): Promise<ServiceResponse> {
     const timeoutMs = Math.floor(Math.min(PERSON_MS, this.#remainingMs()));
-    if (timeoutMs <= 0) throw new OutsideError("given up", "the client has disconnected");
+    if (timeoutMs <= 0) throw new EgressError("given up", "the client has disconnected");
     const sent = body === undefined ? undefined : utf8(body);
-    const answer = await this.#options.outside.exchange({ method, url, headers, body: sent, timeoutMs });
-    return { status: answer.status, text: utf8Text(answer.bytes) };
+    const response = await this.#options.egress.exchange({ method, url, headers, body: sent, timeoutMs });
+    return { status: response.status, text: utf8Text(response.bytes) };
   }
 
-  /** Polls until there is an answer. @throws OutsideError when nobody has answered in time */
+  /** Polls until there is an answer. @throws EgressError when nobody has answered in time */
   async until<T>(ask: () => Promise<T | undefined>): Promise<T> {
     for (;;) {
       const found = await ask();
       if (found !== undefined) return found;
       // The next poll takes time as well.
       if (this.#remainingMs() < 2 * PAUSE_MS) {
-        throw new OutsideError("timed out", "the login was not confirmed in time");
+        throw new EgressError("timed out", "the login was not confirmed in time");
       }
       await this.#options.pause(PAUSE_MS);
     }
   }
 }
 
-/** @throws OutsideError */
-export function jsonOf(product: string, { status, text }: ServiceAnswer): JsonObject {
+/** @throws EgressError */
+export function jsonOf(product: string, { status, text }: ServiceResponse): JsonObject {
   try {
     const json: unknown = JSON.parse(text);
     if (typeof json === "object" && json !== null) return json as JsonObject;
   } catch {
     // Reported below.
   }
-  throw new OutsideError("unusable answer", `${product} returned ${status} without JSON`);
+  throw new EgressError("unusable answer", `${product} returned ${status} without JSON`);
 }

@@ -5,7 +5,7 @@ import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { View } from "#sdk/logical/view.ts";
+import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { Challenge } from "./code-challenge.ts";
 
 export interface Authorization {
@@ -34,14 +34,14 @@ function keyOf(code: string): string {
   return CODES + sha256Text(utf8(code));
 }
 
-export function issueCode(storage: View, authorization: Authorization): string {
+export function issueCode(storage: StorageView, authorization: Authorization): string {
   const code = randomBase62(32);
   storage.write(codeRecord, keyOf(code), { ...authorization, endsAtMs: storage.nowMs + LIFE_MS });
   return code;
 }
 
 /** A code can be tried once, even if the exchange fails. @returns `undefined`: unknown, used or too old */
-export function redeemCode(storage: View, code: string): Authorization | undefined {
+export function redeemCode(storage: StorageView, code: string): Authorization | undefined {
   const stored = storage.read(codeRecord, keyOf(code));
   if (!stored) return undefined;
   storage.delete(keyOf(code));
@@ -49,7 +49,7 @@ export function redeemCode(storage: View, code: string): Authorization | undefin
 }
 
 /** Removes expired codes. @returns where to continue; `undefined`: done */
-export function removeOldCodes(storage: View, after: string | undefined): Promise<string | undefined> {
+export function removeOldCodes(storage: StorageView, after: string | undefined): Promise<string | undefined> {
   const step = { folder: CODES, record: codeRecord, after };
   return removeOver(storage, step, ({ endsAtMs }) => endsAtMs <= storage.nowMs);
 }

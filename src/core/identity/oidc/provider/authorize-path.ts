@@ -4,13 +4,13 @@
 import { isAllowedRedirect } from "#sdk/framework/redirect-uris.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { issueCode } from "./authorization-code.ts";
 import { isAssigned, personOf } from "./claims.ts";
 import { type Challenge, readChallenge } from "./code-challenge.ts";
-import { Refusal, refusedAuthorization } from "./protocol-error.ts";
+import { Rejection, rejectedAuthorization } from "./protocol-error.ts";
 import { allowsClient, type Client, clientById, type Provider, providers } from "./provider-records.ts";
 import { OPENID } from "./scope-paths.ts";
 
@@ -33,12 +33,12 @@ const FIELDS = {
 type AuthorizeCall = SystemWriteCall<typeof FIELDS>;
 
 export function authorizePath(identity: Identity): AnyPath<unknown> {
-  const operation = systemWrites((call: AuthorizeCall): Reply => {
+  const operation = systemWrites((call: AuthorizeCall): Response => {
     const { state = "" } = call.fields;
     const outcome = authorize(identity, call);
     return typeof outcome === "string"
       ? { bare: true, data: { code: outcome, state } }
-      : refusedAuthorization(outcome, state);
+      : rejectedAuthorization(outcome, state);
   });
   return systemPath(FIELDS, {
     pattern: "oidc/provider/:name/authorize",
@@ -48,24 +48,24 @@ export function authorizePath(identity: Identity): AnyPath<unknown> {
 }
 
 /** @returns the code for the application */
-function authorize(identity: Identity, call: AuthorizeCall): string | Refusal {
+function authorize(identity: Identity, call: AuthorizeCall): string | Rejection {
   const { storage, fields } = call;
   const { name = "", redirect_uri: redirectUri = "", nonce = "" } = fields;
   const provider = providers.read(storage, name);
-  if (!provider) return new Refusal("invalid_request", "provider not found");
+  if (!provider) return new Rejection("invalid_request", "provider not found");
   const client = clientOf(call);
-  if (client instanceof Refusal) return client;
+  if (client instanceof Rejection) return client;
   const wrong = faultOf(fields, provider, client);
   if (wrong) return wrong;
   const person = personOf(identity, call, call.caller?.entityId ?? "");
-  if (!person) return new Refusal("access_denied", "identity entity must be associated with the request");
+  if (!person) return new Rejection("access_denied", "identity entity must be associated with the request");
   if (!isAssigned(storage, client, person)) {
-    return new Refusal("access_denied", "identity entity not authorized by client assignment");
+    return new Rejection("access_denied", "identity entity not authorized by client assignment");
   }
   const challenge = challengeOf(fields, client);
-  if (challenge instanceof Refusal) return challenge;
+  if (challenge instanceof Rejection) return challenge;
   const authTimeSeconds = authTimeOf(call, identity.wallMs());
-  if (authTimeSeconds instanceof Refusal) return authTimeSeconds;
+  if (authTimeSeconds instanceof Rejection) return authTimeSeconds;
   return issueCode(storage, {
     provider: name,
     clientId: client.clientId,
@@ -79,55 +79,57 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Refusal {
 }
 
 /** Nobody is sent to an address that the client has not registered, hence first (RFC 6749 §4.1.2.1). */
-function clientOf({ storage, fields }: AuthorizeCall): Client | Refusal {
+function clientOf({ storage, fields }: AuthorizeCall): Client | Rejection {
   const { client_id: clientId = "", redirect_uri: redirectUri = "" } = fields;
-  if (clientId === "") return new Refusal("invalid_client_id", "client_id parameter is required");
+  if (clientId === "") return new Rejection("invalid_client_id", "client_id parameter is required");
   const client = clientById(storage, clientId);
-  if (!client) return new Refusal("invalid_client_id", "client with client_id not found");
-  if (redirectUri === "") return new Refusal("invalid_request", "redirect_uri parameter is required");
+  if (!client) return new Rejection("invalid_client_id", "client with client_id not found");
+  if (redirectUri === "") return new Rejection("invalid_request", "redirect_uri parameter is required");
   if (isAllowedRedirect(redirectUri, client.redirectUris)) return client;
-  return new Refusal("invalid_redirect_uri", "redirect_uri is not allowed for the client");
+  return new Rejection("invalid_redirect_uri", "redirect_uri is not allowed for the client");
 }
 
-function faultOf(fields: AuthorizeCall["fields"], provider: Provider, client: Client): Refusal | undefined {
+function faultOf(fields: AuthorizeCall["fields"], provider: Provider, client: Client): Rejection | undefined {
   const { response_type: type = "" } = fields;
   if (!allowsClient(provider, client.clientId)) {
-    return new Refusal("unauthorized_client", "client is not authorized to use the provider");
+    return new Rejection("unauthorized_client", "client is not authorized to use the provider");
   }
-  if (fields.request) return new Refusal("request_not_supported", "request parameter is not supported");
+  if (fields.request) return new Rejection("request_not_supported", "request parameter is not supported");
   if (fields.request_uri) {
-    return new Refusal("request_uri_not_supported", "request_uri parameter is not supported");
+    return new Rejection("request_uri_not_supported", "request_uri parameter is not supported");
   }
   if (!requestedScopes(fields).includes(OPENID)) {
-    return new Refusal("invalid_request", `scope parameter must contain the "${OPENID}" value`);
+    return new Rejection("invalid_request", `scope parameter must contain the "${OPENID}" value`);
   }
-  if (type === "") return new Refusal("invalid_request", "response_type parameter is required");
+  if (type === "") return new Rejection("invalid_request", "response_type parameter is required");
   return type === "code"
     ? undefined
-    : new Refusal("unsupported_response_type", "unsupported response_type value");
+    : new Rejection("unsupported_response_type", "unsupported response_type value");
 }
 
 function requestedScopes({ scope = "" }: AuthorizeCall["fields"]): string[] {
   return [...new Set(scope.split(/\s+/))];
 }
 
-function challengeOf(fields: AuthorizeCall["fields"], { secret }: Client): Challenge | Refusal | undefined {
+function challengeOf(fields: AuthorizeCall["fields"], { secret }: Client): Challenge | Rejection | undefined {
   const { code_challenge: challenge = "", code_challenge_method: method = "" } = fields;
   if (challenge === "") {
-    return secret === "" ? new Refusal("invalid_request", "PKCE is required for public clients") : undefined;
+    return secret === ""
+      ? new Rejection("invalid_request", "PKCE is required for public clients")
+      : undefined;
   }
   const read = readChallenge(challenge, method);
-  return typeof read === "string" ? new Refusal("invalid_request", read) : read;
+  return typeof read === "string" ? new Rejection("invalid_request", read) : read;
 }
 
 /** When the person logged in: the creation time of the token, in seconds of the wall clock since 1970. */
-function authTimeOf({ fields, token, nowMs }: AuthorizeCall, wallMs: number): number | Refusal | undefined {
+function authTimeOf({ fields, token, nowMs }: AuthorizeCall, wallMs: number): number | Rejection | undefined {
   const { max_age: maxAge } = fields;
   if (maxAge === undefined) return undefined;
-  if (maxAge < 1) return new Refusal("invalid_request", "max_age must be greater than zero");
+  if (maxAge < 1) return new Rejection("invalid_request", "max_age must be greater than zero");
   const ageMs = nowMs - (token?.createdAtMs ?? 0);
   if (ageMs > maxAge * 1000) {
-    return new Refusal("max_age_violation", "active re-authentication is required by max_age");
+    return new Rejection("max_age_violation", "active re-authentication is required by max_age");
   }
   return Math.floor((wallMs - ageMs) / 1000);
 }

@@ -1,5 +1,5 @@
 // The claims about a person that an application may read, and whether the person may log in to it.
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SystemReadCall } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { type Claims, type ClaimsSubject, claimsBudget, nobody, renderClaims } from "../claims-template.ts";
@@ -18,7 +18,11 @@ export function personOf(
 }
 
 /** Whether one of the client's assignments names the person, or a group of theirs. */
-export function isAssigned(storage: ReadView, client: Client, { entity, groups }: ClaimsSubject): boolean {
+export function isAssigned(
+  storage: ReadStorageView,
+  client: Client,
+  { entity, groups }: ClaimsSubject,
+): boolean {
   const own = [entity.id, ...entity.mergedIds];
   return client.assignments.some((name) => {
     if (name === ALLOW_ALL) return true;
@@ -29,7 +33,7 @@ export function isAssigned(storage: ReadView, client: Client, { entity, groups }
 
 /** The claims of all these scopes, or the first conflict: two scopes must not set the same claim. */
 export function claimsOf(
-  storage: ReadView,
+  storage: ReadStorageView,
   names: readonly string[],
   person: ClaimsSubject,
 ): { readonly claims: Claims } | { readonly conflict: string } {
@@ -53,7 +57,7 @@ function conflictText(claim: string, name: string, other: string): string {
   return `found scopes with conflicting top-level claim: claim ${quoted} in scopes ${between.join(", ")}`;
 }
 
-export function conflictBetween(storage: ReadView, names: readonly string[]): string | undefined {
+export function conflictBetween(storage: ReadStorageView, names: readonly string[]): string | undefined {
   const found = claimsOf(storage, names, nobody());
   return "conflict" in found ? found.conflict : undefined;
 }

@@ -1,6 +1,6 @@
 // identity/oidc/client: the applications to which people log in.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
@@ -69,8 +69,9 @@ async function write(keyWork: KeyWork, call: WriteClient): Promise<undefined> {
   const { name = "" } = fields;
   const before = clients.read(storage, name);
   const keyName = fields.key || before?.key || DEFAULT_KEY.name;
-  if (before && before.key !== keyName) refuse("key modification is not allowed");
-  const key = readSettings(storage, keyName) ?? refuse(`key ${JSON.stringify(keyName)} does not exist`);
+  if (before && before.key !== keyName) throwInvalidRequest("key modification is not allowed");
+  const key =
+    readSettings(storage, keyName) ?? throwInvalidRequest(`key ${JSON.stringify(keyName)} does not exist`);
   const after = {
     ...(before ?? newClient(fields.client_type || "confidential")),
     key: keyName,
@@ -81,19 +82,22 @@ async function write(keyWork: KeyWork, call: WriteClient): Promise<undefined> {
     accessTokenSeconds: fields.access_token_ttl ?? before?.accessTokenSeconds ?? DAY_SECONDS,
   };
   if (before && fields.client_type && describe(before).client_type !== fields.client_type) {
-    refuse("client_type modification is not allowed");
+    throwInvalidRequest("client_type modification is not allowed");
   }
   const unknown = after.assignments.find((one) => !assignments.has(storage, one));
-  if (unknown !== undefined) refuse(`assignment ${JSON.stringify(unknown)} does not exist`);
+  if (unknown !== undefined) throwInvalidRequest(`assignment ${JSON.stringify(unknown)} does not exist`);
   if (after.idTokenSeconds > key.verificationSeconds) {
-    refuse("a client's id_token_ttl cannot be greater than the verification_ttl of the key it references");
+    throwInvalidRequest(
+      "a client's id_token_ttl cannot be greater than the verification_ttl of the key it references",
+    );
   }
   if (key === DEFAULT_KEY) await writeKey({ ...call, keyWork }, DEFAULT_KEY);
   saveClient(storage, name, after);
 }
 
 function newClient(type: string): Pick<Client, "clientId" | "secret"> {
-  if (!TYPES.includes(type)) refuse(`invalid client_type ${JSON.stringify(type)}: ${TYPES.join(" or ")}`);
+  if (!TYPES.includes(type))
+    throwInvalidRequest(`invalid client_type ${JSON.stringify(type)}: ${TYPES.join(" or ")}`);
   return {
     clientId: randomBase62(32),
     secret: type === "public" ? "" : `hvo_secret_${randomBase62(64)}`,
@@ -105,5 +109,7 @@ const NO_PLACES = new Set(["javascript:", "data:", "vbscript:", "blob:", "about:
 
 function requireAddress(uri: string): string {
   if (URL.canParse(uri) && !NO_PLACES.has(new URL(uri).protocol)) return uri;
-  refuse("redirect_uris contains an invalid address: use full URLs, such as https://app.example/callback");
+  throwInvalidRequest(
+    "redirect_uris contains an invalid address: use full URLs, such as https://app.example/callback",
+  );
 }

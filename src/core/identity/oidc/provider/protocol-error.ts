@@ -1,6 +1,6 @@
 // Refusals as OAuth 2.0 and OpenID Connect define them. They are replies, not exceptions, so the writes of
 // the request are still committed: a code that was tried cannot be used again.
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 
 type ProtocolErrorCode =
   /** RFC 6749 §4.1.2.1 and §5.2. */
@@ -19,7 +19,7 @@ type ProtocolErrorCode =
   | "invalid_redirect_uri"
   | "max_age_violation";
 
-export class Refusal {
+export class Rejection {
   readonly code: ProtocolErrorCode;
   readonly description: string;
 
@@ -30,14 +30,14 @@ export class Refusal {
 }
 
 /** For the authorization endpoint, whose answers the web UI passes on. */
-export function refusedAuthorization({ code, description }: Refusal, state: string): Reply {
+export function rejectedAuthorization({ code, description }: Rejection, state: string): Response {
   return { status: 400, bare: true, data: { error: code, error_description: description, state } };
 }
 
 export const NOT_KEPT = { "Cache-Control": "no-store", Pragma: "no-cache" };
 
 /** RFC 6749 §5.2. */
-export function refusedToken({ code, description }: Refusal): Reply {
+export function rejectedToken({ code, description }: Rejection): Response {
   const isUnknown = code === "invalid_client";
   return {
     status: isUnknown ? 401 : 400,

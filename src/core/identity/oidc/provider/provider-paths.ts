@@ -1,13 +1,13 @@
 // identity/oidc/provider: OIDC providers, and what clients read about them without a token.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
 import { isIssuer, mayKeep } from "../issuer.ts";
 import { ALGORITHM_NAMES } from "../jwt.ts";
@@ -88,7 +88,7 @@ export function providerPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
         update: systemWrites(write),
         delete: systemWrites(({ storage, fields: { name = "" } }) => {
           if (name === DEFAULT_PROVIDER)
-            refuse(`deletion of OIDC provider "${DEFAULT_PROVIDER}" not allowed`);
+            throwInvalidRequest(`deletion of OIDC provider "${DEFAULT_PROVIDER}" not allowed`);
           providers.delete(storage, name);
         }),
       },
@@ -101,7 +101,7 @@ function write({ storage, fields, warn }: WriteProvider): undefined {
   const { name = "", issuer } = fields;
   const before = providers.read(storage, name);
   if (issuer && !isIssuer(issuer)) {
-    refuse(
+    throwInvalidRequest(
       "invalid issuer, which must include only a scheme, host, and optional port (e.g. https://example.com:8200)",
     );
   }
@@ -111,7 +111,7 @@ function write({ storage, fields, warn }: WriteProvider): undefined {
     scopes: distinct(fields.scopes_supported) ?? before?.scopes ?? [],
   };
   const unknown = after.scopes.find((scope) => scope === OPENID || !scopes.has(storage, scope));
-  if (unknown !== undefined) refuse(`scope ${JSON.stringify(unknown)} does not exist`);
+  if (unknown !== undefined) throwInvalidRequest(`scope ${JSON.stringify(unknown)} does not exist`);
   const conflict = conflictBetween(storage, after.scopes);
   if (conflict) warn(`${conflict}: a client cannot request both`);
   if (issuer) {
@@ -148,7 +148,7 @@ function publicPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
       operations: {
         read: systemReads(async ({ storage, nowMs, fields }) => {
           const provider = providers.read(storage, fields.name ?? "");
-          return provider && keysReply(storage, provider, nowMs);
+          return provider && keysResponse(storage, provider, nowMs);
         }),
       },
     }),
@@ -156,7 +156,7 @@ function publicPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
 }
 
 /** Keys of all clients that may use the provider. */
-async function keysReply(storage: ReadView, provider: Provider, nowMs: number): Promise<Reply> {
+async function keysResponse(storage: ReadStorageView, provider: Provider, nowMs: number): Promise<Response> {
   const allowed = (await clients.all(storage)).filter(([, { clientId }]) => allowsClient(provider, clientId));
   const names = [...new Set(allowed.map(([, { key }]) => key))];
   const keys = names.flatMap((name) => readKey(storage, name) ?? []);

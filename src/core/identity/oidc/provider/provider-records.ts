@@ -1,8 +1,8 @@
 // Stored records of the OIDC provider: applications (clients), who may log in to them (assignments), and the
 // claims that they may read (scopes).
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
-import type { ReadView, View } from "#sdk/logical/view.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 /** An application to which people log in. */
 export interface Client {
@@ -52,29 +52,29 @@ export class NamedRecords<T> {
     this.#defaults = defaults;
   }
 
-  read(storage: ReadView, name: string): T | undefined {
+  read(storage: ReadStorageView, name: string): T | undefined {
     const builtIn = Object.hasOwn(this.#defaults, name) ? this.#defaults[name] : undefined;
     return storage.read(this.#record, this.folder + name) ?? builtIn;
   }
 
-  has(storage: ReadView, name: string): boolean {
+  has(storage: ReadStorageView, name: string): boolean {
     return Object.hasOwn(this.#defaults, name) || storage.has(this.folder + name);
   }
 
-  write(storage: View, name: string, value: T): void {
+  write(storage: StorageView, name: string, value: T): void {
     storage.write(this.#record, this.folder + name, value);
   }
 
-  delete(storage: View, name: string): void {
+  delete(storage: StorageView, name: string): void {
     storage.delete(this.folder + name);
   }
 
-  async names(storage: ReadView): Promise<string[]> {
+  async names(storage: ReadStorageView): Promise<string[]> {
     const stored = await storage.list(this.folder);
     return [...new Set([...stored, ...Object.keys(this.#defaults)])].sort();
   }
 
-  async all(storage: ReadView): Promise<[name: string, value: T][]> {
+  async all(storage: ReadStorageView): Promise<[name: string, value: T][]> {
     const names = await this.names(storage);
     return names.flatMap((name) => {
       const value = this.read(storage, name);
@@ -83,7 +83,7 @@ export class NamedRecords<T> {
   }
 
   /** Names of those that `uses` holds for. */
-  async namesWhere(storage: ReadView, uses: (value: T) => boolean): Promise<string[]> {
+  async namesWhere(storage: ReadStorageView, uses: (value: T) => boolean): Promise<string[]> {
     return (await this.all(storage)).filter(([, value]) => uses(value)).map(([name]) => name);
   }
 }
@@ -109,17 +109,17 @@ const nameRecord = jsonRecord<{ name: string }>("identity-oidc-client-id", 1);
 const CLIENT_IDS = "oidc/client-id/";
 
 /** Applications identify themselves by client id. */
-export function clientById(storage: ReadView, clientId: string): Client | undefined {
+export function clientById(storage: ReadStorageView, clientId: string): Client | undefined {
   const found = storage.read(nameRecord, CLIENT_IDS + clientId);
   return found && clients.read(storage, found.name);
 }
 
-export function saveClient(storage: View, name: string, client: Client): void {
+export function saveClient(storage: StorageView, name: string, client: Client): void {
   clients.write(storage, name, client);
   storage.write(nameRecord, CLIENT_IDS + client.clientId, { name });
 }
 
-export function deleteClient(storage: View, name: string): void {
+export function deleteClient(storage: StorageView, name: string): void {
   const client = clients.read(storage, name);
   if (!client) return;
   storage.delete(CLIENT_IDS + client.clientId);
@@ -138,7 +138,7 @@ export function distinct(names: readonly string[] | undefined): string[] | undef
 /** @param record such as `key "a"` @param users names of what needs it @throws VaultError if there are any */
 export function requireUnreferenced(record: string, kind: string, users: readonly string[]): void {
   if (users.length === 0) return;
-  refuse(
+  throwInvalidRequest(
     `unable to delete ${record} because it is currently referenced by these ${kind}: ${users.join(", ")}`,
   );
 }

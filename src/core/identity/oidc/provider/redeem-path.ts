@@ -5,7 +5,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../../model/system-path.ts";
 import type { ClaimsSubject } from "../claims-template.ts";
 import { halfHash, signJwt } from "../jwt.ts";
@@ -15,7 +15,7 @@ import { encodeAccessToken } from "./access-token.ts";
 import { type Authorization, redeemCode } from "./authorization-code.ts";
 import { claimsOf, isAssigned, personOf } from "./claims.ts";
 import { isVerified } from "./code-challenge.ts";
-import { NOT_KEPT, Refusal, refusedToken } from "./protocol-error.ts";
+import { NOT_KEPT, Rejection, rejectedToken } from "./protocol-error.ts";
 import { issuerOf } from "./provider-paths.ts";
 import { allowsClient, type Client, clientById, type Provider, providers } from "./provider-records.ts";
 
@@ -36,13 +36,13 @@ export function redeemPath(options: OidcOptions): AnyPath<unknown> {
     access: "none",
     summary: "Exchange an authorization code for tokens.",
     operations: {
-      update: systemWrites(async (call): Promise<Reply> => {
+      update: systemWrites(async (call): Promise<Response> => {
         const sender = authenticate(call);
-        if (sender instanceof Refusal) return refusedToken(sender);
+        if (sender instanceof Rejection) return rejectedToken(sender);
         const authorization = redeem(call, sender.client);
-        if (authorization instanceof Refusal) return refusedToken(authorization);
+        if (authorization instanceof Rejection) return rejectedToken(authorization);
         const issued = await issue(options, call, { ...sender, authorization });
-        return issued instanceof Refusal ? refusedToken(issued) : issued;
+        return issued instanceof Rejection ? rejectedToken(issued) : issued;
       }),
     },
   });
@@ -54,25 +54,25 @@ interface Sender {
   readonly key: SigningKey;
 }
 
-function authenticate({ storage, fields, request }: RedeemCall): Sender | Refusal {
+function authenticate({ storage, fields, request }: RedeemCall): Sender | Rejection {
   const provider = providers.read(storage, fields.name ?? "");
-  if (!provider) return new Refusal("invalid_request", "provider not found");
+  if (!provider) return new Rejection("invalid_request", "provider not found");
   const { id, secret } = basicCredentials(request.headers.get("authorization")) ?? {
     id: fields.client_id ?? "",
     secret: fields.client_secret ?? "",
   };
-  if (id === "") return new Refusal("invalid_request", "client_id parameter is required");
+  if (id === "") return new Rejection("invalid_request", "client_id parameter is required");
   const client = clientById(storage, id);
   if (!client || (client.secret !== "" && !equalSecrets(client.secret, secret))) {
-    return new Refusal("invalid_client", "client failed to authenticate");
+    return new Rejection("invalid_client", "client failed to authenticate");
   }
   if (!allowsClient(provider, id)) {
-    return new Refusal("invalid_client", "client is not authorized to use the provider");
+    return new Rejection("invalid_client", "client is not authorized to use the provider");
   }
   const key = readKey(storage, client.key);
   return key && allowsClient(key, id)
     ? { provider, client, key }
-    : new Refusal("invalid_client", "client is not authorized to use the key");
+    : new Rejection("invalid_client", "client is not authorized to use the key");
 }
 
 /** `client_secret_basic`: both should be encoded as in a form (RFC 6749 §2.3.1), but often are not. */
@@ -89,56 +89,60 @@ function fromForm(text: string): string {
 }
 
 /** Once a code has been found it is deleted, even if the rest of the request is wrong. */
-function redeem({ storage, fields }: RedeemCall, client: Client): Authorization | Refusal {
+function redeem({ storage, fields }: RedeemCall, client: Client): Authorization | Rejection {
   const { name = "", grant_type: type = "", code = "", redirect_uri: redirectUri = "" } = fields;
-  if (type === "") return new Refusal("invalid_request", "grant_type parameter is required");
+  if (type === "") return new Rejection("invalid_request", "grant_type parameter is required");
   if (type !== "authorization_code") {
-    return new Refusal("unsupported_grant_type", "unsupported grant_type value");
+    return new Rejection("unsupported_grant_type", "unsupported grant_type value");
   }
-  if (code === "") return new Refusal("invalid_request", "code parameter is required");
-  if (redirectUri === "") return new Refusal("invalid_request", "redirect_uri parameter is required");
+  if (code === "") return new Rejection("invalid_request", "code parameter is required");
+  if (redirectUri === "") return new Rejection("invalid_request", "redirect_uri parameter is required");
   const found = redeemCode(storage, code);
-  if (!found) return new Refusal("invalid_grant", "authorization grant is invalid or expired");
+  if (!found) return new Rejection("invalid_grant", "authorization grant is invalid or expired");
   if (found.clientId !== client.clientId) {
-    return new Refusal("invalid_grant", "authorization code was not issued to the client");
+    return new Rejection("invalid_grant", "authorization code was not issued to the client");
   }
   if (found.provider !== name) {
-    return new Refusal("invalid_grant", "authorization code was not issued by the provider");
+    return new Rejection("invalid_grant", "authorization code was not issued by the provider");
   }
   if (found.redirectUri !== redirectUri) {
     const description = "redirect_uri does not match the redirect_uri used in the authorization request";
-    return new Refusal("invalid_grant", description);
+    return new Rejection("invalid_grant", description);
   }
   return verifierFault(found, fields.code_verifier ?? "") ?? found;
 }
 
-function verifierFault({ challenge }: Authorization, verifier: string): Refusal | undefined {
+function verifierFault({ challenge }: Authorization, verifier: string): Rejection | undefined {
   if (!challenge) {
     return verifier === ""
       ? undefined
-      : new Refusal("invalid_request", "unexpected code_verifier for token exchange");
+      : new Rejection("invalid_request", "unexpected code_verifier for token exchange");
   }
-  if (verifier === "") return new Refusal("invalid_request", "expected code_verifier for token exchange");
+  if (verifier === "") return new Rejection("invalid_request", "expected code_verifier for token exchange");
   return isVerified(challenge, verifier)
     ? undefined
-    : new Refusal("invalid_grant", "invalid code_verifier for token exchange");
+    : new Rejection("invalid_grant", "invalid code_verifier for token exchange");
 }
 
 interface Redeemed extends Sender {
   readonly authorization: Authorization;
 }
 
-async function issue(options: OidcOptions, call: RedeemCall, redeemed: Redeemed): Promise<Reply | Refusal> {
+async function issue(
+  options: OidcOptions,
+  call: RedeemCall,
+  redeemed: Redeemed,
+): Promise<Response | Rejection> {
   const { storage, nowMs, fields } = call;
   const { client, authorization } = redeemed;
   const { entityId, scopes } = authorization;
   const person = personOf(options.identity, call, entityId);
-  if (!person) return new Refusal("invalid_request", "identity entity not found, or disabled");
+  if (!person) return new Rejection("invalid_request", "identity entity not found, or disabled");
   if (!isAssigned(storage, client, person)) {
-    return new Refusal("invalid_request", "identity entity not authorized by client assignment");
+    return new Rejection("invalid_request", "identity entity not authorized by client assignment");
   }
   const scopeClaims = claimsOf(storage, scopes, person);
-  if ("conflict" in scopeClaims) return new Refusal("invalid_request", scopeClaims.conflict);
+  if ("conflict" in scopeClaims) return new Rejection("invalid_request", scopeClaims.conflict);
   const accessToken = encodeAccessToken(options.barrier, {
     provider: authorization.provider,
     clientId: client.clientId,

@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../../model/system-path.ts";
 import type { OidcOptions } from "../token-paths.ts";
 import { decodeAccessToken } from "./access-token.ts";
@@ -21,7 +21,7 @@ export function userinfoPath(options: OidcOptions): AnyPath<unknown> {
   });
 }
 
-function read({ barrier, identity }: OidcOptions, call: SystemReadCall<typeof FIELDS>): Reply {
+function read({ barrier, identity }: OidcOptions, call: SystemReadCall<typeof FIELDS>): Response {
   const { storage, request, nowMs, fields } = call;
   const token = decodeAccessToken(barrier, request.token);
   const isValid = token && token.endsAtMs > nowMs && token.provider === fields.name;
@@ -29,24 +29,24 @@ function read({ barrier, identity }: OidcOptions, call: SystemReadCall<typeof FI
   if (!token || !person) return unauthorized("access token is malformed, invalid or expired");
   const provider = providers.read(storage, token.provider);
   const client = clientById(storage, token.clientId);
-  if (!client) return refused(403, "access_denied", "client not found");
+  if (!client) return rejected(403, "access_denied", "client not found");
   if (!provider || !allowsClient(provider, client.clientId)) {
-    return refused(403, "access_denied", "client is not authorized to use the provider");
+    return rejected(403, "access_denied", "client is not authorized to use the provider");
   }
   if (!isAssigned(storage, client, person)) {
-    return refused(403, "access_denied", "identity entity not authorized by client assignment");
+    return rejected(403, "access_denied", "identity entity not authorized by client assignment");
   }
   const found = claimsOf(storage, token.scopes, person);
-  if ("conflict" in found) return refused(400, "invalid_request", found.conflict);
+  if ("conflict" in found) return rejected(400, "invalid_request", found.conflict);
   return { bare: true, data: { ...(found.claims as JsonObject), sub: person.entity.id } };
 }
 
 /** RFC 6750 §3. */
-function unauthorized(description: string): Reply {
+function unauthorized(description: string): Response {
   const challenge = `Bearer error="invalid_token",error_description="${description}"`;
-  return { ...refused(401, "invalid_token", description), headers: { "WWW-Authenticate": challenge } };
+  return { ...rejected(401, "invalid_token", description), headers: { "WWW-Authenticate": challenge } };
 }
 
-function refused(status: number, error: string, description: string): Reply {
+function rejected(status: number, error: string, description: string): Response {
   return { status, bare: true, data: { error, error_description: description } };
 }

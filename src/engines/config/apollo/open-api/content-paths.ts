@@ -2,10 +2,10 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { refuse, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Reply } from "#sdk/logical/reply.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { changeDraft, type Draft, readDraft } from "../../drafts/draft.ts";
 import { type Item, valuesOf } from "../../drafts/item.ts";
 import { type ConfigMount, type Place, placeFields, requirePlace } from "../../place.ts";
@@ -29,7 +29,7 @@ export const operatorFields = {
 };
 export const openFields = { ...placeFields, env: text("Name of the environment."), ...operatorFields };
 
-type Given = Pick<ReadCall<typeof openFields>, "settings" | "fields" | "request" | "otherPaths">;
+type Given = Pick<ReadCall<typeof openFields>, "cachedStorage" | "fields" | "request" | "subRequests">;
 
 const fields = {
   ...openFields,
@@ -74,14 +74,15 @@ export const openItemPaths = [
   }),
 ];
 
-async function writeItem(call: WriteCall<Fields>, kind: "create" | "update" | "either"): Promise<Reply> {
+async function writeItem(call: WriteCall<Fields>, kind: "create" | "update" | "either"): Promise<Response> {
   const { key = "", value, comment } = call.fields;
-  if (key === "" || value === undefined) refuse(key === "" ? "key is missing" : "value is missing");
+  if (key === "" || value === undefined)
+    throwInvalidRequest(key === "" ? "key is missing" : "value is missing");
   const item: Item = { key, value, ...(comment && { comment }) };
   const draft = await changeDraft(call, placeOf(call), {
     items(before) {
       const at = before.findIndex((known) => known.key === key);
-      if (at >= 0 && kind === "create") refuse("key: this item already exists");
+      if (at >= 0 && kind === "create") throwInvalidRequest("key: this item already exists");
       if (at < 0 && kind === "update") throw new VaultError("not_found", "key: there is no such item");
       return at < 0 ? [...before, item] : before.with(at, item);
     },
@@ -89,7 +90,7 @@ async function writeItem(call: WriteCall<Fields>, kind: "create" | "update" | "e
   return plain(itemOf(item, draft));
 }
 
-async function deleteItem(_mount: ConfigMount, call: WriteCall<Fields>): Promise<Reply> {
+async function deleteItem(_mount: ConfigMount, call: WriteCall<Fields>): Promise<Response> {
   const place = placeOf(call);
   const isIt = ({ key }: Item): boolean => key === call.fields.key;
   if (!readDraft(call.storage, place).items.some(isIt))
@@ -119,19 +120,23 @@ export const openReleasePaths = [
     operations: {
       read: reads((_mount, call) => {
         const place = placeOf(call);
-        const found = findRelease(call.storage, place, findHead(call.settings, place)?.active?.release ?? 0);
+        const found = findRelease(
+          call.storage,
+          place,
+          findHead(call.cachedStorage, place)?.active?.release ?? 0,
+        );
         return found && releaseOf(call, place, found);
       }),
     },
   }),
 ];
 
-function release(mount: ConfigMount, call: WriteCall<ReleaseFields>): Reply {
+function release(mount: ConfigMount, call: WriteCall<ReleaseFields>): Response {
   const { releaseTitle: title, releaseComment: comment } = call.fields;
   const place = placeOf(call);
   const made = publish(mount, call, place, {
     kind: "release",
-    before: findHead(call.settings, place)?.active?.release ?? 0,
+    before: findHead(call.cachedStorage, place)?.active?.release ?? 0,
     items: readDraft(call.storage, place).items,
     title,
     comment,
@@ -139,7 +144,7 @@ function release(mount: ConfigMount, call: WriteCall<ReleaseFields>): Reply {
   return releaseOf(call, place, made);
 }
 
-function releaseOf({ storage }: Pick<ReadCall, "storage">, place: Place, release: Release): Reply {
+function releaseOf({ storage }: Pick<ReadCall, "storage">, place: Place, release: Release): Response {
   return plain({
     appId: place.application,
     clusterName: place.cluster,
@@ -153,29 +158,29 @@ function releaseOf({ storage }: Pick<ReadCall, "storage">, place: Place, release
 }
 
 export function placeOf(call: Given, given = call.fields.namespace ?? ""): Place {
-  const { settings, fields } = call;
-  const namespace = storedName(settings, fields.application ?? "", given);
+  const { cachedStorage, fields } = call;
+  const namespace = storedName(cachedStorage, fields.application ?? "", given);
   if (namespace !== given) requireStoredName(call, given, namespace);
-  return requirePlace(settings, { ...fields, namespace });
+  return requirePlace(cachedStorage, { ...fields, namespace });
 }
 
 /** Policies must allow the request under the stored name too, or another spelling would bypass its rules. */
 function requireStoredName(call: Given, given: string, namespace: string): void {
   const { operation, path, parameters } = call.request;
   const stored = namespacePathOf(call, namespace) + path.slice(namespacePathOf(call, given).length);
-  if (!call.otherPaths().may(operation, stored, parameters))
+  if (!call.subRequests().may(operation, stored, parameters))
     throw permissionDenied(`no ${operation} on ${stored}`);
 }
 
 /** The policy path of a namespace in the cluster of the request. */
 export function namespacePathOf(call: Given, namespace: string): string {
   const { env, application, cluster } = call.fields;
-  const mount = call.otherPaths().mountOf(call.request.path)?.path;
+  const mount = call.subRequests().mountOf(call.request.path)?.path;
   return `${mount}${ROOT}/envs/${env}/apps/${application}/clusters/${cluster}/namespaces/${namespace}`;
 }
 
 /** JSON without Vault's envelope. */
-export function plain(value: unknown): Reply {
+export function plain(value: unknown): Response {
   return { raw: { contentType: "application/json;charset=UTF-8", body: utf8(JSON.stringify(value)) } };
 }
 

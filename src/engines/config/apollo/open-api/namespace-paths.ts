@@ -1,5 +1,5 @@
 // Clusters and namespaces by Apollo's open API.
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { requireApplication } from "../../applications/application.ts";
@@ -46,9 +46,9 @@ export const openNamespacePaths = [
     operations: {
       update: writes(async (_mount, call) => {
         const { application = "", name = "" } = call.fields;
-        requireApplication(call.settings, application);
-        if (name === "") refuse("name is missing");
-        await noteCluster(call.settings, application, requireName("name", name));
+        requireApplication(call.cachedStorage, application);
+        if (name === "") throwInvalidRequest("name is missing");
+        await noteCluster(call.cachedStorage, application, requireName("name", name));
         return plain({ name, appId: application });
       }),
     },
@@ -57,9 +57,9 @@ export const openNamespacePaths = [
     pattern: `${CLUSTERS}/:cluster`,
     summary: "A cluster (Apollo Open API).",
     operations: {
-      read: reads(async (_mount, { settings, fields }) => {
+      read: reads(async (_mount, { cachedStorage, fields }) => {
         const { application = "", cluster: name = "" } = fields;
-        const isThere = (await listClusters(settings, application)).includes(name);
+        const isThere = (await listClusters(cachedStorage, application)).includes(name);
         return isThere ? plain({ name, appId: application }) : undefined;
       }),
     },
@@ -69,8 +69,8 @@ export const openNamespacePaths = [
     summary: "Namespaces with their items (Apollo Open API).",
     operations: {
       read: reads(async (_mount, call) => {
-        const names = await listDefinitions(call.settings, call.fields.application ?? "");
-        const others = call.otherPaths();
+        const names = await listDefinitions(call.cachedStorage, call.fields.application ?? "");
+        const others = call.subRequests();
         const shown = names.filter((name) => others.may("read", namespacePathOf(call, name)));
         return plain(shown.map((namespace) => namespaceOf(call, namespace)));
       }),
@@ -95,13 +95,21 @@ export const openNamespacePaths = [
           isPublic = false,
           comment = "",
         } = call.fields;
-        if (name === "") refuse("name is missing");
+        if (name === "") throwInvalidRequest("name is missing");
         const isNamed = format === "properties" || name.endsWith(`.${format}`);
         const namespace = isNamed ? name : `${name}.${format}`;
-        const { settings, storage, nowMs, announce, request } = call;
-        const otherPaths = () => call.otherPaths();
+        const { cachedStorage, storage, nowMs, emitEvent, request } = call;
+        const subRequests = () => call.subRequests();
         const fields = { application, namespace, public: isPublic, description: comment };
-        await changeNamespace(mount, { request, otherPaths, settings, storage, nowMs, announce, fields });
+        await changeNamespace(mount, {
+          request,
+          subRequests,
+          cachedStorage,
+          storage,
+          nowMs,
+          emitEvent,
+          fields,
+        });
         return plain({ appId: application, name: namespace, format, isPublic, comment });
       }),
     },

@@ -1,13 +1,13 @@
 // Apache Cassandra. The driver is loaded with the first connection, since few clusters need it.
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError, type SocketTls } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError, type SocketTls } from "#sdk/logical/egress.ts";
 import { readPemBundle } from "../pem-bundle.ts";
 import {
   connectionFailure,
   type DatabasePlugin,
   type Line,
-  LoginRefused,
+  LoginRejected,
   type NewAccount,
   type Session,
   textIn,
@@ -44,10 +44,10 @@ export const cassandraPlugin: DatabasePlugin<CassandraSettings> = {
       .map((host) => host.trim())
       .filter((host) => host !== "");
     const username = textIn(details, "username");
-    if (hosts.length === 0) refuse("hosts cannot be empty");
-    if (username === "") refuse("username cannot be empty");
+    if (hosts.length === 0) throwInvalidRequest("hosts cannot be empty");
+    if (username === "") throwInvalidRequest("username cannot be empty");
     const consistency = CONSISTENCIES.indexOf(textIn(details, "consistency").toUpperCase() || "QUORUM");
-    if (consistency < 0) refuse(`consistency: expected one of ${CONSISTENCIES.join(", ")}`);
+    if (consistency < 0) throwInvalidRequest(`consistency: expected one of ${CONSISTENCIES.join(", ")}`);
     const bundle = readPemBundle(details);
     const certifiedName = textIn(details, "tls_server_name");
     const tls = { caPem: "", ...bundle, certifiedName, isUnverified: details.insecure_tls === true };
@@ -66,7 +66,7 @@ export const cassandraPlugin: DatabasePlugin<CassandraSettings> = {
       try {
         return await connectTo(host, settings, password, line);
       } catch (error) {
-        if (!(error instanceof OutsideError)) throw error;
+        if (!(error instanceof EgressError)) throw error;
         failure ??= error;
       }
     }
@@ -90,11 +90,12 @@ async function connectTo(
   } catch (error) {
     const { name, message } = error as Error;
     if (name === "AuthenticationError") {
-      throw new LoginRefused(`username, password: the server rejected the login: ${message}`, {
+      throw new LoginRejected(`username, password: the server rejected the login: ${message}`, {
         cause: error,
       });
     }
-    if (name === "ResponseError") throw new RefusedAct("refused", `hosts: ${address} reports: ${message}`);
+    if (name === "ResponseError")
+      throw new RejectedCallError("refused", `hosts: ${address} reports: ${message}`);
     const place = { field: "hosts, port", address, authorities: "pem_bundle" };
     throw connectionFailure(line.fault ?? error, place);
   }
@@ -120,9 +121,10 @@ class CassandraSession extends StatementSession {
   override async create(account: NewAccount): Promise<void> {
     const { username } = account;
     // Cassandra 5 itself forgets to escape it when it drops the user, so he would stay.
-    if (username.includes("'")) refuse("username_template: names in Cassandra must not contain '");
+    if (username.includes("'"))
+      throwInvalidRequest("username_template: names in Cassandra must not contain '");
     if (await this.exists(username))
-      throw new RefusedAct("taken", `the user ${JSON.stringify(username)} already exists`);
+      throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     await super.create(account);
   }
 
@@ -149,8 +151,8 @@ class CassandraSession extends StatementSession {
       const { name, message, code = 0 } = error as Error & { code?: number };
       if (name !== "ResponseError") throw error;
       const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (0x${code.toString(16)})`;
-      if (NOT_NOW.includes(code)) throw new OutsideError("busy", report, { cause: error });
-      throw new RefusedAct("refused", report, { cause: error });
+      if (NOT_NOW.includes(code)) throw new EgressError("busy", report, { cause: error });
+      throw new RejectedCallError("refused", report, { cause: error });
     }
   }
 }

@@ -1,7 +1,7 @@
 // One connection by Apache's driver, on a socket of ours. Its own client connects to all servers.
 import type { Duplex } from "node:stream";
 
-interface Answer {
+interface QueryResponse {
   readonly rows?: readonly { get(column: number): unknown }[];
 }
 
@@ -13,7 +13,7 @@ interface Connection {
   bindSocketListeners(): void;
   startup(done: Done): void;
   openAsync(): Promise<void>;
-  send(request: object, options: object): Promise<Answer>;
+  send(request: object, options: object): Promise<QueryResponse>;
 }
 
 interface Modules {

@@ -1,10 +1,10 @@
 // Couchbase: its own users, by the cluster's REST API (docs.couchbase.com/server/current/rest-api/rbac.html).
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   type ConnectionDetails,
   type CredentialUpdate,
@@ -35,7 +35,7 @@ export const couchbasePlugin: DatabasePlugin<CouchbaseSettings> = {
   settingsOf(details) {
     const username = textIn(details, "username");
     const hosts = hostsIn(details);
-    if (username === "") refuse("username cannot be empty");
+    if (username === "") throwInvalidRequest("username cannot be empty");
     const trust = { isUnverified: details.insecure_tls === true, caPem: authoritiesIn(details) };
     return { servers: hosts.map((url) => ({ product: "Couchbase", url, ...trust })), username };
   },
@@ -49,7 +49,7 @@ export const couchbasePlugin: DatabasePlugin<CouchbaseSettings> = {
         await session.logIn();
         return session;
       } catch (error) {
-        if (!(error instanceof OutsideError)) throw error;
+        if (!(error instanceof EgressError)) throw error;
         failure ??= error;
       }
     }
@@ -59,10 +59,10 @@ export const couchbasePlugin: DatabasePlugin<CouchbaseSettings> = {
 
 function hostsIn(details: ConnectionDetails): string[] {
   const written = textIn(details, "hosts");
-  if (written === "") refuse("hosts cannot be empty");
+  if (written === "") throwInvalidRequest("hosts cannot be empty");
   const isSecure = details.tls === true || written.startsWith("couchbases://");
   if (details.tls === true && !written.startsWith("couchbases://")) {
-    refuse("hosts list must start with couchbases:// for TLS connection");
+    throwInvalidRequest("hosts list must start with couchbases:// for TLS connection");
   }
   return written.split(",").map((part) => {
     const [host = ""] = part
@@ -72,15 +72,19 @@ function hostsIn(details: ConnectionDetails): string[] {
     const hasPort = /:\d+$/.test(host) && !host.endsWith("]");
     const port = isSecure ? TLS_PORT : PORT;
     const url = `${isSecure ? "https" : "http"}://${host}${hasPort ? "" : `:${port}`}`;
-    return host !== "" && URL.canParse(url) ? url : refuse("hosts: expected couchbase://host1,host2");
+    return host !== "" && URL.canParse(url)
+      ? url
+      : throwInvalidRequest("hosts: expected couchbase://host1,host2");
   });
 }
 
 function authoritiesIn(details: ConnectionDetails): string {
   const encoded = textIn(details, "base64pem");
-  if (encoded === "") return details.tls === true ? refuse("base64pem cannot be empty") : "";
+  if (encoded === "") return details.tls === true ? throwInvalidRequest("base64pem cannot be empty") : "";
   const pem = utf8Text(decodeBase64(encoded) ?? new Uint8Array());
-  return holdsCertificates(pem) ? pem : refuse("base64pem: expected certificates as PEM, in base64");
+  return holdsCertificates(pem)
+    ? pem
+    : throwInvalidRequest("base64pem: expected certificates as PEM, in base64");
 }
 
 /** Of a role without statements, as in Vault. */
@@ -115,9 +119,10 @@ class CouchbaseSession implements Session {
     const { roles = [], groups = [] } = Object.fromEntries(
       Object.entries(sent).map(([name, value]) => [name.toLowerCase(), value]),
     ) as { roles?: Role[]; groups?: string[] };
-    if (!Array.isArray(roles) || !Array.isArray(groups)) refuse(`${field}: roles and groups must be lists`);
+    if (!Array.isArray(roles) || !Array.isArray(groups))
+      throwInvalidRequest(`${field}: roles and groups must be lists`);
     if (await this.exists(username))
-      throw new RefusedAct("taken", `the user ${JSON.stringify(username)} already exists`);
+      throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     const password = passwordOf(credential, "couchbase");
     const form = { password, roles: roles.map(textOf).join(), groups: groups.join() };
     await this.#call({ method: "PUT", path: pathOf(username), form, field, secret: password });
@@ -163,7 +168,7 @@ class CouchbaseSession implements Session {
 
 /** `data_reader[bucket:scope:collection]` */
 function textOf({ role, bucket_name: bucket, scope_name: scope, collection_name: collection }: Role): string {
-  if (!role) refuse('creation_statements: each role needs a name: {"role": "ro_admin"}');
+  if (!role) throwInvalidRequest('creation_statements: each role needs a name: {"role": "ro_admin"}');
   const place = [bucket, scope, collection].filter((part) => part && part !== "*");
   if (bucket === "*") return `${role}[*]`;
   return place.length === 0 ? role : `${role}[${place.join(":")}]`;

@@ -2,12 +2,12 @@
 
 import { type AwsApi, elasticacheApi, numbered, queryAws } from "#integrations/clouds/aws/aws-query.ts";
 import { type StaticKeys, staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
-import { explained } from "#integrations/clouds/refused-call.ts";
-import { ServiceRefusal } from "#integrations/clouds/service-call.ts";
+import { explained } from "#integrations/clouds/rejected-call.ts";
+import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   type CredentialUpdate,
   type DatabasePlugin,
@@ -38,9 +38,10 @@ export const elasticachePlugin: DatabasePlugin<ElasticacheSettings> = {
   defaultName: "{{.RoleName}}",
   settingsOf(details) {
     const region = textIn(details, "region") || regionIn(textIn(details, "url"));
-    if (region === "") refuse("region is missing: set the region of the cluster, such as eu-west-1");
+    if (region === "")
+      throwInvalidRequest("region is missing: set the region of the cluster, such as eu-west-1");
     if (!/^[a-z]{2,4}(-[a-z]+)+-\d$/.test(region))
-      refuse("region: expected an AWS region, such as eu-west-1");
+      throwInvalidRequest("region: expected an AWS region, such as eu-west-1");
     // The second names are those of older versions.
     const id = textIn(details, "access_key_id") || textIn(details, "username");
     return { api: elasticacheApi(region), keys: { id, secret: textIn(details, "secret_access_key") } };
@@ -49,7 +50,8 @@ export const elasticachePlugin: DatabasePlugin<ElasticacheSettings> = {
   serversOf: () => [],
   async connect({ api, keys }, password, line) {
     const secret = keys.secret || password;
-    if (keys.id === "" || secret === "") refuse("access_key_id and secret_access_key are missing");
+    if (keys.id === "" || secret === "")
+      throwInvalidRequest("access_key_id and secret_access_key are missing");
     return new ElasticacheSession(api, { ...keys, secret }, line);
   },
 };
@@ -77,7 +79,7 @@ class ElasticacheSession implements Session {
 
   create(): Promise<void> {
     return Promise.reject(
-      new RefusedAct(
+      new RejectedCallError(
         "refused",
         "user creation not supported: create users in AWS, and a static role for each",
       ),
@@ -89,16 +91,16 @@ class ElasticacheSession implements Session {
   }
 
   drop(): Promise<void> {
-    return Promise.reject(new RefusedAct("refused", "user deletion not supported"));
+    return Promise.reject(new RejectedCallError("refused", "user deletion not supported"));
   }
 
   async setCredential({ username, credential }: CredentialUpdate): Promise<void> {
     const password = passwordOf(credential, "ElastiCache");
     const status = await this.#statusOf(username);
     if (status === undefined)
-      throw new RefusedAct("refused", `username: the user ${username} does not exist`);
+      throw new RejectedCallError("refused", `username: the user ${username} does not exist`);
     if (status !== "active") {
-      throw new OutsideError(
+      throw new EgressError(
         "busy",
         `username: AWS is still changing ${username} (status ${status}): try again later`,
       );
@@ -113,15 +115,15 @@ class ElasticacheSession implements Session {
     try {
       return xmlText(await this.#call("DescribeUsers", { UserId: username }), "Status");
     } catch (error) {
-      if (error instanceof ServiceRefusal && error.code.startsWith("UserNotFound")) return undefined;
+      if (error instanceof ServiceRejection && error.code.startsWith("UserNotFound")) return undefined;
       throw await explained("username", Promise.reject(error)).catch((reason: unknown) => reason);
     }
   }
 
   #call(action: string, parameters: Readonly<Record<string, string>>): Promise<string> {
     const { web, clock, signal } = this.#line;
-    const outside = { exchange: web.exchange.bind(web), close() {} };
-    const account = staticAwsAccount(this.#keys, { ...clock, outside });
+    const egress = { exchange: web.exchange.bind(web), close() {} };
+    const account = staticAwsAccount(this.#keys, { ...clock, egress });
     return queryAws(account, this.#api, { action, parameters, isRepeatable: true, signal });
   }
 }

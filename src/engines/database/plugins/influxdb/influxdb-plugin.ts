@@ -1,7 +1,7 @@
 // InfluxDB 1.x, whose users are made by InfluxQL (docs.influxdata.com/influxdb/v1/administration).
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { readPemBundle } from "../pem-bundle.ts";
 import { type DatabasePlugin, type Line, type NewAccount, textIn, withoutSecrets } from "../plugin.ts";
 import { oneByOne, StatementSession } from "../statement-session.ts";
@@ -24,11 +24,11 @@ export const influxdbPlugin: DatabasePlugin<InfluxdbSettings> = {
   settingsOf(details) {
     const [host, username] = [textIn(details, "host"), textIn(details, "username")];
     const port = Number(details.port ?? DEFAULT_PORT) || DEFAULT_PORT;
-    if (host === "") refuse("host cannot be empty");
-    if (username === "") refuse("username cannot be empty");
+    if (host === "") throwInvalidRequest("host cannot be empty");
+    if (username === "") throwInvalidRequest("username cannot be empty");
     const bundle = readPemBundle(details);
     const url = `${details.tls === true || bundle ? "https" : "http"}://${host}:${port}`;
-    if (!URL.canParse(url)) refuse("host, port: expected the name of a server and its port");
+    if (!URL.canParse(url)) throwInvalidRequest("host, port: expected the name of a server and its port");
     const trust = { isUnverified: details.insecure_tls === true, ...bundle };
     return { server: { product: "InfluxDB", url, ...trust }, username };
   },
@@ -68,12 +68,12 @@ class InfluxdbSession extends StatementSession {
   async logIn(username: string): Promise<void> {
     const isAdministrator = (await this.#users()).some(([name, isOne]) => name === username && isOne);
     if (!isAdministrator)
-      throw new RefusedAct("refused", "username: the user is not an administrator of InfluxDB");
+      throw new RejectedCallError("refused", "username: the user is not an administrator of InfluxDB");
   }
 
   override async create(account: NewAccount): Promise<void> {
     if (await this.exists(account.username))
-      throw new RefusedAct("taken", `the user ${JSON.stringify(account.username)} already exists`);
+      throw new RejectedCallError("taken", `the user ${JSON.stringify(account.username)} already exists`);
     await super.create(account);
   }
 
@@ -90,7 +90,7 @@ class InfluxdbSession extends StatementSession {
       await super.drop(username, statements);
       return undefined;
     } catch (error) {
-      if (!(error instanceof RefusedAct && ABSENT.test(error.message))) throw error;
+      if (!(error instanceof RejectedCallError && ABSENT.test(error.message))) throw error;
       return "absent";
     }
   }
@@ -109,6 +109,9 @@ class InfluxdbSession extends StatementSession {
     const { results = [] } = (await callServer(this.#server, call, this.#line)) as { results?: Result[] };
     const error = results.find((result) => result.error !== undefined)?.error;
     if (error === undefined) return results[0] ?? {};
-    throw new RefusedAct("refused", `${field}: the database reports: ${withoutSecrets(error, [secret])}`);
+    throw new RejectedCallError(
+      "refused",
+      `${field}: the database reports: ${withoutSecrets(error, [secret])}`,
+    );
   }
 }

@@ -2,7 +2,7 @@
 // each server, to whatever places an answer names.
 import type { Duplex } from "node:stream";
 import type { MongoClientOptions } from "mongodb";
-import type { SocketPlace } from "#sdk/logical/outside.ts";
+import type { SocketPlace } from "#sdk/logical/egress.ts";
 
 export interface DriverPlace {
   readonly url: string;

@@ -1,16 +1,16 @@
 // MongoDB. The driver is loaded with the first connection, since few clusters need it.
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   type ConnectionDetails,
   connectionFailure,
   type DatabasePlugin,
   decodedPart,
   type Line,
-  LoginRefused,
+  LoginRejected,
   type LoginTemplate,
   loginOf,
   textIn,
@@ -55,7 +55,7 @@ export const mongodbPlugin: DatabasePlugin<MongodbSettings> = {
       return await logIn(settings, password, line);
     } catch (error) {
       // Vault puts the password into the address as it is, so those who come from there have escaped it.
-      if (!(error instanceof LoginRefused) || !ESCAPED.test(password)) throw error;
+      if (!(error instanceof LoginRejected) || !ESCAPED.test(password)) throw error;
       return logIn(settings, unescaped(password), line);
     }
   },
@@ -87,7 +87,7 @@ async function driverSettingsOf(settings: MongodbSettings, password: string): Pr
   try {
     return await readDriverSettings({ url, options });
   } catch (error) {
-    throw new RefusedAct("refused", `connection_url: ${(error as Error).message}`, { cause: error });
+    throw new RejectedCallError("refused", `connection_url: ${(error as Error).message}`, { cause: error });
   }
 }
 
@@ -110,17 +110,17 @@ async function primaryOf(
       if (isWritablePrimary) return connection;
       connection.destroy();
       if (typeof primary === "string") places.unshift(addressOf(primary));
-      failures.push(new OutsideError("unreachable", `connection_url: ${name} is a secondary`));
+      failures.push(new EgressError("unreachable", `connection_url: ${name} is a secondary`));
     } catch (error) {
       const failure = failureOf(error, { name, line, isSecured: settings.url.includes("tls=true") });
-      if (!(failure instanceof OutsideError)) throw failure;
+      if (!(failure instanceof EgressError)) throw failure;
       failures.push(failure);
     }
   }
   const [first] = failures;
   if (first && failures.length === 1) throw first;
   const reasons = failures.map(({ message }) => message).join("; ");
-  throw new OutsideError("unreachable", reasons, { cause: first });
+  throw new EgressError("unreachable", reasons, { cause: first });
 }
 
 function addressOf(member: string): HostAddress {
@@ -151,8 +151,8 @@ function failureOf(
   const { message, code, cause } = error as Error & { code?: unknown };
   if ((error as Error).name === "MongoServerError") {
     return LOGIN_CODES.includes(Number(code))
-      ? new LoginRefused(`username, password: the server rejected the login: ${message}`, { cause: error })
-      : new RefusedAct("refused", `connection_url: the server reports: ${message} (${code})`, {
+      ? new LoginRejected(`username, password: the server rejected the login: ${message}`, { cause: error })
+      : new RejectedCallError("refused", `connection_url: the server reports: ${message} (${code})`, {
           cause: error,
         });
   }
@@ -177,7 +177,7 @@ const FORM =
   /^(?<scheme>mongodb(?:\+srv)?):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^@/]*))?@)?(?<hosts>[^/?@]+)(?<rest>(?:\/[^?]*)?(?:\?.*)?)$/;
 const MECHANISMS = ["DEFAULT", "SCRAM-SHA-1", "SCRAM-SHA-256", "MONGODB-X509", "PLAIN"];
 /** Options that name files of this machine, or another way out, and what takes their place. */
-const REFUSED: Readonly<Record<string, string>> = {
+const REJECTED: Readonly<Record<string, string>> = {
   tlscafile: "pass the certificates as tls_ca",
   tlscertificatekeyfile: "pass the certificate and its key as tls_certificate_key",
   tlscrlfile: "Coffer does not check CRLs",
@@ -186,10 +186,10 @@ const REFUSED: Readonly<Record<string, string>> = {
 
 function readAddress(details: ConnectionDetails): MongodbAddress {
   const written = textIn(details, "connection_url");
-  if (written === "") refuse("connection_url cannot be empty");
+  if (written === "") throwInvalidRequest("connection_url cannot be empty");
   const { scheme, user, password, hosts, rest = "" } = FORM.exec(written)?.groups ?? {};
   if (!scheme || !hosts) {
-    refuse("connection_url: expected mongodb://{{username}}:{{password}}@host:27017/admin");
+    throwInvalidRequest("connection_url: expected mongodb://{{username}}:{{password}}@host:27017/admin");
   }
   requireKnown(new URLSearchParams(rest.replace(/^[^?]*/, "")));
   return {
@@ -201,9 +201,9 @@ function readAddress(details: ConnectionDetails): MongodbAddress {
 
 function requireKnown(options: URLSearchParams): void {
   for (const [name, value] of options) {
-    const reason = REFUSED[name.toLowerCase()];
-    if (reason) refuse(`connection_url: ${name} is not supported: ${reason}`);
+    const reason = REJECTED[name.toLowerCase()];
+    if (reason) throwInvalidRequest(`connection_url: ${name} is not supported: ${reason}`);
     if (name.toLowerCase() === "authmechanism" && !MECHANISMS.includes(value))
-      refuse(`connection_url: authMechanism: expected one of ${MECHANISMS.join(", ")}`);
+      throwInvalidRequest(`connection_url: authMechanism: expected one of ${MECHANISMS.join(", ")}`);
   }
 }

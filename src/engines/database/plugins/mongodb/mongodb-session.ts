@@ -1,8 +1,8 @@
 // Accounts of MongoDB. Statements are JSON: the roles of a new account, and the database that it belongs to.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   type CredentialUpdate,
   type NewAccount,
@@ -49,7 +49,7 @@ export class MongodbSession implements Session {
     const secret = passwordOf(credential, "mongodb");
     // Names are unique in a database only, and an account is dropped by its name.
     if (await this.exists(username))
-      throw new RefusedAct("taken", `the user ${JSON.stringify(username)} already exists`);
+      throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     const command = { createUser: username, pwd: secret, roles: rolesOf(roles) };
     const field = "creation_statements";
     await this.#change({ database: String(database || ADMIN), command, field, secret }, remainingMs);
@@ -118,14 +118,14 @@ export class MongodbSession implements Session {
     const { database, command } = change;
     const { writeConcern = { w: "majority" } } = this.#accounts;
     const limits = { writeConcern, maxTimeMS: Math.max(1, Math.floor(remainingMs)) };
-    let answer: Readonly<Record<string, unknown>>;
+    let response: Readonly<Record<string, unknown>>;
     try {
-      answer = await this.#connection.command({ db: database }, { ...command, ...limits });
+      response = await this.#connection.command({ db: database }, { ...command, ...limits });
     } catch (error) {
       throw failureOf(error, change);
     }
-    const { errmsg } = (answer.writeConcernError ?? {}) as { errmsg?: unknown };
-    if (errmsg) throw new RefusedAct("half done", `write_concern: the database reports: ${errmsg}`);
+    const { errmsg } = (response.writeConcernError ?? {}) as { errmsg?: unknown };
+    if (errmsg) throw new RejectedCallError("half done", `write_concern: the database reports: ${errmsg}`);
   }
 }
 
@@ -135,12 +135,13 @@ function databasesIn({ users }: Readonly<Record<string, unknown>>): string[] {
 
 /** Roles as Vault takes them, objects, and as MongoDB itself does, names too. */
 function rolesOf(sent: unknown): unknown[] {
-  if (!Array.isArray(sent) || sent.length === 0) refuse("roles array is required in creation statement");
+  if (!Array.isArray(sent) || sent.length === 0)
+    throwInvalidRequest("roles array is required in creation statement");
   return sent.map((role: unknown) => {
     if (typeof role === "string") return role;
     const { role: name, db } = (role ?? {}) as { role?: unknown; db?: unknown };
     if (typeof name !== "string")
-      refuse('creation_statements: each role needs a name: {"role": "readWrite"}');
+      throwInvalidRequest('creation_statements: each role needs a name: {"role": "readWrite"}');
     return db ? { role: name, db } : name;
   });
 }
@@ -153,8 +154,8 @@ function failureOf(error: unknown, { field, secret = "" }: { field: string; secr
   if ((error as Error).name !== "MongoServerError") return error as Error;
   const code = codeOf(error);
   const report = `${field}: the database reports: ${withoutSecrets((error as Error).message, [secret])} (${code})`;
-  if (NOT_NOW.includes(code)) return new OutsideError("busy", report, { cause: error });
-  return new RefusedAct(code === USER_EXISTS ? "taken" : "refused", report, { cause: error });
+  if (NOT_NOW.includes(code)) return new EgressError("busy", report, { cause: error });
+  return new RejectedCallError(code === USER_EXISTS ? "taken" : "refused", report, { cause: error });
 }
 
 /**
@@ -170,7 +171,8 @@ export interface WriteConcern {
 export function readWriteConcern(sent: string): WriteConcern | undefined {
   if (sent === "") return undefined;
   const given = objectIn(sent) ?? objectIn(decodedText(sent));
-  if (!given) refuse('write_concern: expected JSON such as {"wmode": "majority", "wtimeout": 5000}');
+  if (!given)
+    throwInvalidRequest('write_concern: expected JSON such as {"wmode": "majority", "wtimeout": 5000}');
   // Names in any case, as Vault takes them.
   const known = Object.fromEntries(Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]));
   const { w, wmode, wtimeout, j, fsync } = known;
@@ -183,7 +185,9 @@ export function readWriteConcern(sent: string): WriteConcern | undefined {
 
 function numberIn(name: string, value: unknown): number {
   if (value === undefined || value === null) return 0;
-  return Number.isSafeInteger(value) ? Number(value) : refuse(`write_concern: ${name} must be an integer`);
+  return Number.isSafeInteger(value)
+    ? Number(value)
+    : throwInvalidRequest(`write_concern: ${name} must be an integer`);
 }
 
 function decodedText(text: string): string {

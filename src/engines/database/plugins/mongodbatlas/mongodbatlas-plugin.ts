@@ -1,12 +1,12 @@
 // MongoDB Atlas: database users of a project, by its Administration API
 // (https://www.mongodb.com/docs/atlas/reference/api-resources-spec/v2/#tag/Database-Users).
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { md5Of } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import { ApiRefusal, type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import type { OutsideExchange, OutsideExchangeAnswer } from "#sdk/logical/outside.ts";
+import { ApiRejection, type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import type { EgressExchange, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import {
   type CredentialUpdate,
   type DatabasePlugin,
@@ -37,10 +37,10 @@ export const mongodbatlasPlugin: DatabasePlugin<AtlasSettings> = {
     const [name, key, project] = ["public_key", "private_key", "project_id"].map((field) =>
       textIn(details, field),
     ) as [string, string, string];
-    if (name === "") refuse("public_key is not set");
-    if (key === "") refuse("private_key is not set");
+    if (name === "") throwInvalidRequest("public_key is not set");
+    if (key === "") throwInvalidRequest("private_key is not set");
     if (!/^[0-9a-f]{24}$/.test(project))
-      refuse("project_id: expected the 24 hexadecimal digits of a project");
+      throwInvalidRequest("project_id: expected the 24 hexadecimal digits of a project");
     return { name, key, project };
   },
   // The key only signs.
@@ -80,7 +80,8 @@ class MongodbatlasSession implements Session {
   async create({ username, credential, statements }: NewAccount): Promise<void> {
     const field = "creation_statements";
     const { database_name: databaseName, roles, scopes } = readStatement(field, statements);
-    if (!Array.isArray(roles) || roles.length === 0) refuse("roles array is required in creation statement");
+    if (!Array.isArray(roles) || roles.length === 0)
+      throwInvalidRequest("roles array is required in creation statement");
     const password = passwordOf(credential, "mongodbatlas");
     const user = {
       username,
@@ -92,8 +93,8 @@ class MongodbatlasSession implements Session {
     try {
       await this.#call({ method: "POST", path: "", body: user, field, secret: password });
     } catch (error) {
-      const isTaken = error instanceof ApiRefusal && error.status === 409;
-      throw isTaken ? new RefusedAct("taken", error.message, { cause: error }) : error;
+      const isTaken = error instanceof ApiRejection && error.status === 409;
+      throw isTaken ? new RejectedCallError("taken", error.message, { cause: error }) : error;
     }
   }
 
@@ -127,7 +128,7 @@ function pathOf(username: string, database = ADMIN): string {
 }
 
 // Logins by HTTP digest (RFC 7616), with the one algorithm that Atlas uses.
-type Exchange = Pick<OutsideExchange, "exchange">;
+type Exchange = Pick<EgressExchange, "exchange">;
 
 const FIRST_USE = "00000001";
 
@@ -154,7 +155,7 @@ function withDigestLogin(web: Exchange, { name, key }: { name: string; key: stri
   };
 }
 
-function challengeIn({ headers }: OutsideExchangeAnswer): Record<string, string> | undefined {
+function challengeIn({ headers }: EgressExchangeResponse): Record<string, string> | undefined {
   const written = [headers["www-authenticate"] ?? ""].flat().find((text) => /^digest /i.test(text));
   const words = written?.matchAll(/(\w+)=(?:"([^"]*)"|([^\s,]+))/g);
   return (

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { Duplex } from "node:stream";
 import type { Connection } from "tedious";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
-import type { SocketPlace } from "#sdk/logical/outside.ts";
+import type { SocketPlace } from "#sdk/logical/egress.ts";
 import type { ServerAddress } from "./server-address.ts";
 
 export interface Login {

@@ -1,12 +1,12 @@
 // Microsoft's SQL Server, and Azure SQL. The driver is loaded with the first connection.
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach, fillStatement, type StatementValues } from "../../statements/fill-statement.ts";
 import {
   connectionFailure,
   type DatabasePlugin,
   type Line,
-  LoginRefused,
+  LoginRejected,
   textIn,
   withoutSecrets,
 } from "../plugin.ts";
@@ -47,17 +47,17 @@ function failureOf(error: unknown, { host, port, encryption }: ServerAddress, li
   const { code, message, cause, isTransient } = error as Error & { code?: string; isTransient?: boolean };
   if (isTransient) {
     const report = `connection_url: ${host}:${port} reports: ${message}`;
-    return new OutsideError("unreachable", report, { cause: error });
+    return new EgressError("unreachable", report, { cause: error });
   }
   if (code === "ELOGIN")
-    return new LoginRefused(`username, password: the server rejected the login: ${message}`, {
+    return new LoginRejected(`username, password: the server rejected the login: ${message}`, {
       cause: error,
     });
-  if (error instanceof OutsideError) return error;
+  if (error instanceof EgressError) return error;
   if (code === "EENCRYPT") {
     const advice =
       encryption === "off" ? "requires TLS (encrypt=true)" : "does not support TLS (encrypt=disable)";
-    return new RefusedAct("refused", `connection_url: the server ${advice}`, { cause: error });
+    return new RejectedCallError("refused", `connection_url: the server ${advice}`, { cause: error });
   }
   return connectionFailure(line.fault ?? cause ?? error, {
     field: "connection_url",
@@ -106,15 +106,15 @@ class MssqlSession extends StatementSession {
     if (!(await this.exists(username))) return;
     const field = "revocation_statements";
     const own = statements.flatMap((statement) => fillEach(statement, this.valuesOf(username), SYNTAX));
-    const refusals: RefusedAct[] = [];
+    const rejections: RejectedCallError[] = [];
     for (const statement of own.length > 0 ? own : await this.#removalOf(username)) {
       await this.#query(field, statement).catch((error: unknown) => {
-        if (!(error instanceof RefusedAct)) throw error;
-        refusals.push(error);
+        if (!(error instanceof RejectedCallError)) throw error;
+        rejections.push(error);
       });
     }
     await this.#connection.reset();
-    const [first] = refusals;
+    const [first] = rejections;
     if (first && (await this.exists(username))) throw first;
   }
 
@@ -132,7 +132,7 @@ class MssqlSession extends StatementSession {
       values,
     );
     const mappings = await this.#ask(field, USERS_EVERYWHERE, values).catch((error: unknown) => {
-      if (!(error instanceof RefusedAct)) throw error;
+      if (!(error instanceof RejectedCallError)) throw error;
       return this.#ask(field, USERS_HERE, values);
     });
     const users = mappings.filter(([, database, user]) => database && user);
@@ -170,15 +170,15 @@ class MssqlSession extends StatementSession {
     try {
       return await this.#connection.query(text);
     } catch (error) {
-      throw refusalOf(error, field, secret);
+      throw rejectionOf(error, field, secret);
     }
   }
 }
 
-function refusalOf(error: unknown, field: string, secret: string): unknown {
+function rejectionOf(error: unknown, field: string, secret: string): unknown {
   const { number, message } = error as Error & { number?: number };
   if (number === undefined) return error;
   const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${number})`;
-  if (NOT_NOW.includes(number)) return new OutsideError("busy", report, { cause: error });
-  return new RefusedAct(EXISTS.includes(number) ? "taken" : "refused", report, { cause: error });
+  if (NOT_NOW.includes(number)) return new EgressError("busy", report, { cause: error });
+  return new RejectedCallError(EXISTS.includes(number) ? "taken" : "refused", report, { cause: error });
 }

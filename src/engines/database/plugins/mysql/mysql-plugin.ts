@@ -4,14 +4,14 @@ import type { Connection, QueryError } from "mysql2/promise";
 import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   type ConnectionDetails,
   connectionFailure,
   type DatabasePlugin,
   type Line,
-  LoginRefused,
+  LoginRejected,
   serverAt,
   textIn,
 } from "../plugin.ts";
@@ -123,30 +123,32 @@ function tlsOf({ tls, caPem, pairPem, isUnverified }: MysqlSettings): object {
 function failureOf(error: unknown, { place }: MysqlSettings): Error {
   const { errno = 0, code, sqlState, message } = error as Partial<QueryError & { sqlState: string }>;
   if (LOGIN_ERRORS.includes(errno))
-    return new LoginRefused(`username, password: the server rejected the login: ${message}`, {
+    return new LoginRejected(`username, password: the server rejected the login: ${message}`, {
       cause: error,
     });
   const method = UNKNOWN_METHOD.exec(message ?? "")?.[1];
   if (method) {
-    return new LoginRefused(
+    return new LoginRejected(
       `username: the account logs in with ${method}, which Coffer does not support: set another plugin for it, such as caching_sha2_password or ed25519`,
       { cause: error },
     );
   }
   if (code === WANTS_CLEAR_PASSWORD) {
-    return new LoginRefused(
+    return new LoginRejected(
       "connection_url: the server requires the password in clear text: add allowCleartextPasswords=true and tls=true",
       { cause: error },
     );
   }
   const address = "path" in place ? place.path : `${place.host}:${place.port}`;
   if (BUSY_ERRORS.includes(errno)) {
-    return new OutsideError("unreachable", `connection_url: ${address} reports: ${message}`, {
+    return new EgressError("unreachable", `connection_url: ${address} reports: ${message}`, {
       cause: error,
     });
   }
   if (sqlState !== undefined)
-    return new RefusedAct("refused", `connection_url: the server reports: ${message}`, { cause: error });
+    return new RejectedCallError("refused", `connection_url: the server reports: ${message}`, {
+      cause: error,
+    });
   const reason = code === NO_TLS ? new Error("it does not support TLS (tls=false)") : error;
   return connectionFailure(reason, { field: "connection_url", address, authorities: "tls_ca" });
 }

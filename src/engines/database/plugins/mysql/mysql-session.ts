@@ -1,7 +1,7 @@
 // Accounts of MySQL and MariaDB. These servers commit each statement about an account separately.
 import type { Connection, QueryError, RowDataPacket } from "mysql2/promise";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
 
@@ -42,7 +42,7 @@ export class MysqlSession extends StatementSession {
       const [rows] = await this.#connection.query<RowDataPacket[]>(text);
       return rows.length > 0 ? rows.map(({ name }) => String(name)) : undefined;
     } catch (error) {
-      throw refusalOf(error, { field: "username", secret: "", isFirst: true });
+      throw rejectionOf(error, { field: "username", secret: "", isFirst: true });
     }
   }
 
@@ -77,11 +77,11 @@ export class MysqlSession extends StatementSession {
       try {
         await this.#connection.query(statement);
       } catch (error) {
-        const refusal = refusalOf(error, { field, secret, isFirst: at === 0 });
+        const rejection = rejectionOf(error, { field, secret, isFirst: at === 0 });
         // Nothing was executed, and no account can be changed now.
         throw at === 0 && isReplica(error)
-          ? new OutsideError("busy", refusal.message, { cause: error })
-          : refusal;
+          ? new EgressError("busy", rejection.message, { cause: error })
+          : rejection;
       }
     }
   }
@@ -92,16 +92,16 @@ function isReplica(error: unknown): boolean {
   return PREVENTED.includes(errno) && message.includes("read-only");
 }
 
-function refusalOf(
+function rejectionOf(
   error: unknown,
   { field, secret, isFirst }: { field: string; secret: string; isFirst: boolean },
 ): Error {
   const { errno, sqlState, message = "" } = error as Partial<QueryError & { sqlState: string }>;
   if (sqlState === undefined) return error as Error;
   const isTaken = errno === CANNOT_USER && message.includes("CREATE USER");
-  const refusal = isTaken ? "taken" : "refused";
-  return new RefusedAct(
-    isFirst ? refusal : "half done",
+  const rejection = isTaken ? "taken" : "refused";
+  return new RejectedCallError(
+    isFirst ? rejection : "half done",
     `${field}: the database reports: ${withoutSecrets(message, [secret])} (${errno})`,
     // Without the message, which may hold a secret.
     { cause: { errno } },

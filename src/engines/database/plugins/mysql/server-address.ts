@@ -1,7 +1,7 @@
 // connection_url of MySQL, in the form of Go's driver (github.com/go-sql-driver/mysql#dsn-data-source-name):
 // `{{username}}:{{password}}@tcp(127.0.0.1:3306)/database`
-import { refuse } from "#lib/base/vault-error.ts";
-import type { SocketPlace } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import type { SocketPlace } from "#sdk/logical/egress.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 
 export interface ServerAddress extends LoginTemplate {
@@ -28,8 +28,8 @@ const NARROWING = ["allowNativePasswords"];
 
 export function readAddress(details: ConnectionDetails): ServerAddress {
   const url = textIn(details, "connection_url").trim();
-  if (url === "") refuse("connection_url cannot be empty");
-  const { login, net = "", address = "", database = "", query } = FORM.exec(url)?.groups ?? refuseForm();
+  if (url === "") throwInvalidRequest("connection_url cannot be empty");
+  const { login, net = "", address = "", database = "", query } = FORM.exec(url)?.groups ?? rejectForm();
   const colon = login?.indexOf(":") ?? -1;
   const written = {
     username: colon < 0 ? login : login?.slice(0, colon),
@@ -40,11 +40,13 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
   const hasFields = textIn(details, "tls_ca") !== "" || textIn(details, "tls_certificate_key") !== "";
   const tls = hasFields ? "on" : TLS[word.toLowerCase()];
   if (!tls)
-    refuse("connection_url: tls must be true, false, skip-verify or preferred; pass certificates as tls_ca");
+    throwInvalidRequest(
+      "connection_url: tls must be true, false, skip-verify or preferred; pass certificates as tls_ca",
+    );
   const narrowing = NARROWING.find((name) => words.has(name) && !isTrue(words.get(name)));
-  if (narrowing) refuse(`connection_url: ${narrowing} cannot be turned off in Coffer`);
+  if (narrowing) throwInvalidRequest(`connection_url: ${narrowing} cannot be turned off in Coffer`);
   if (words.has("serverPubKey"))
-    refuse("connection_url: serverPubKey is not supported by Coffer: use tls=true");
+    throwInvalidRequest("connection_url: serverPubKey is not supported by Coffer: use tls=true");
   const sendsClearPassword = isTrue(words.get("allowCleartextPasswords"));
   return { ...loginOf(details, written), place: placeOf(net, address), database, tls, sendsClearPassword };
 }
@@ -57,16 +59,17 @@ function isTrue(text: string | null): boolean {
 function placeOf(net: string, address: string): SocketPlace {
   if (net === "unix") return { path: address };
   if (!["tcp", "tcp4", "tcp6", ""].includes(net))
-    refuse("connection_url: expected tcp(host:port) or unix(/path)");
-  if (address.includes(",")) refuse("connection_url: expected one host: lists are not supported for MySQL");
+    throwInvalidRequest("connection_url: expected tcp(host:port) or unix(/path)");
+  if (address.includes(","))
+    throwInvalidRequest("connection_url: expected one host: lists are not supported for MySQL");
   const { host, port } =
-    /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>\d{1,5}))?$/.exec(address)?.groups ?? refuseForm();
+    /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>\d{1,5}))?$/.exec(address)?.groups ?? rejectForm();
   const number = Number(port ?? DEFAULT_PORT);
-  if (number < 1 || number > 65_535) refuse("connection_url: the port must be from 1 to 65535");
+  if (number < 1 || number > 65_535) throwInvalidRequest("connection_url: the port must be from 1 to 65535");
   return { host: host?.replace(/^\[|\]$/g, "") || "127.0.0.1", port: number };
 }
 
 /** Does not repeat the text, since it may contain a password. */
-function refuseForm(): never {
-  refuse("connection_url: expected {{username}}:{{password}}@tcp(host:3306)/");
+function rejectForm(): never {
+  throwInvalidRequest("connection_url: expected {{username}}:{{password}}@tcp(host:3306)/");
 }

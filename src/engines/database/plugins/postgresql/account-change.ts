@@ -75,8 +75,8 @@ async function changeStepByStep(client: Client, { statements, remainingMs }: Acc
     try {
       await client.query(statement);
     } catch (error) {
-      const isRefused = (error as Partial<DatabaseError>).severity !== undefined;
-      throw isRefused && at > 0 ? new PartialChange(error as DatabaseError) : error;
+      const isRejected = (error as Partial<DatabaseError>).severity !== undefined;
+      throw isRejected && at > 0 ? new PartialChange(error as DatabaseError) : error;
     }
   }
   await client.query("RESET statement_timeout");

@@ -3,14 +3,14 @@ import type { Duplex } from "node:stream";
 import type { Client, DatabaseError } from "pg";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   connectionFailure,
   type DatabasePlugin,
   type Line,
-  LoginRefused,
+  LoginRejected,
   type Session,
   serverAt,
   textIn,
@@ -35,7 +35,7 @@ const NOT_ADMITTED = "28000";
 /** Of a password's hash. The driver's own limit is below what some operators set as scram_iterations. */
 const MAX_ITERATIONS = 10_000_000;
 /** The last server that responded. It is tried first, since others may not respond at all. */
-const answered = new WeakMap<PostgresqlSettings, PostgresqlPlace>();
+const received = new WeakMap<PostgresqlSettings, PostgresqlPlace>();
 /** It starts or stops, or has no connection left. */
 const BUSY_CODES = /^(?:57P0[123]|53...)$/;
 
@@ -49,9 +49,9 @@ export const postgresqlPlugin: DatabasePlugin<PostgresqlSettings> = {
   settingsOf(details) {
     const authentication = textIn(details, "password_authentication") || "password";
     if (authentication !== "password" && authentication !== "scram-sha-256")
-      refuse('password_authentication: expected "password" or "scram-sha-256"');
+      throwInvalidRequest('password_authentication: expected "password" or "scram-sha-256"');
     if (textIn(details, "auth_type") !== "")
-      refuse("auth_type: cloud IAM authentication is not supported yet");
+      throwInvalidRequest("auth_type: cloud IAM authentication is not supported yet");
     return {
       ...readAddress(details),
       caPem: textIn(details, "tls_ca"),
@@ -62,22 +62,22 @@ export const postgresqlPlugin: DatabasePlugin<PostgresqlSettings> = {
   },
   serversOf: ({ places }) => places.map(serverAt),
   async connect(settings, password, line) {
-    const failures: OutsideError[] = [];
-    const last = answered.get(settings);
+    const failures: EgressError[] = [];
+    const last = received.get(settings);
     for (const place of new Set([...(last ? [last] : []), ...settings.places])) {
       try {
         const session = await connectTo({ ...settings, place }, password, line);
-        answered.set(settings, place);
+        received.set(settings, place);
         return session;
       } catch (error) {
         // The response of one server also applies to the others.
-        if (!(error instanceof OutsideError)) throw error;
+        if (!(error instanceof EgressError)) throw error;
         failures.push(error);
       }
     }
     const [first] = failures;
     if (first && failures.length === 1) throw first;
-    throw new OutsideError("unreachable", failures.map(({ message }) => message).join("; "), {
+    throw new EgressError("unreachable", failures.map(({ message }) => message).join("; "), {
       cause: first,
     });
   },
@@ -109,7 +109,7 @@ async function connectTo(server: OneServer, password: string, line: Line): Promi
 
 function isNotAdmitted(error: unknown): boolean {
   const cause =
-    error instanceof LoginRefused ? (error.cause as Partial<DatabaseError> | undefined) : undefined;
+    error instanceof LoginRejected ? (error.cause as Partial<DatabaseError> | undefined) : undefined;
   return cause?.code === NOT_ADMITTED;
 }
 
@@ -161,7 +161,7 @@ async function prepare(client: Client, server: OneServer): Promise<void> {
   if (!server.needsPrimary) return;
   const { rows } = await client.query<{ transaction_read_only: string }>("SHOW transaction_read_only");
   if (rows[0]?.transaction_read_only !== "on") return;
-  throw new OutsideError("unreachable", `connection_url: ${nameOf(server).address} is a standby`);
+  throw new EgressError("unreachable", `connection_url: ${nameOf(server).address} is a standby`);
 }
 
 function tlsOf({ caPem, certificatePem, keyPem, sslMode, requirements }: PostgresqlSettings): object {
@@ -182,24 +182,26 @@ function nameOf({ place }: OneServer): Parameters<typeof connectionFailure>[1] {
 }
 
 function failureOf(error: unknown, server: OneServer): Error {
-  if (error instanceof OutsideError || error instanceof LoginRefused) return error;
+  if (error instanceof EgressError || error instanceof LoginRejected) return error;
   const { code = "", message } = error as Partial<DatabaseError>;
   if (message === "The server does not support SSL connections") return new NoTls(message);
   // Of the driver, which has nothing to send.
   if (message?.includes("client password must be"))
-    return new LoginRefused("password: the server requires one, but none is set", { cause: error });
+    return new LoginRejected("password: the server requires one, but none is set", { cause: error });
   if (LOGIN_CODES.includes(code))
-    return new LoginRefused(`username, password: the server rejected the login: ${message}`, {
+    return new LoginRejected(`username, password: the server rejected the login: ${message}`, {
       cause: error,
     });
   if (BUSY_CODES.test(code)) {
     const { address } = nameOf(server);
-    return new OutsideError("unreachable", `connection_url: ${address} reports: ${message}`, {
+    return new EgressError("unreachable", `connection_url: ${address} reports: ${message}`, {
       cause: error,
     });
   }
   // Five characters: the server itself has answered, such as that there is no such database.
   if (/^[0-9A-Z]{5}$/.test(code) && "severity" in (error as object))
-    return new RefusedAct("refused", `connection_url: the server reports: ${message}`, { cause: error });
+    return new RejectedCallError("refused", `connection_url: the server reports: ${message}`, {
+      cause: error,
+    });
   return connectionFailure(error, nameOf(server));
 }

@@ -1,8 +1,8 @@
 // Accounts of PostgreSQL.
 import type { Client, DatabaseError } from "pg";
 import { scramVerifier } from "#lib/crypto/scram-verifier.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach, type StatementValues } from "../../statements/fill-statement.ts";
 import {
   type CredentialUpdate,
@@ -46,7 +46,7 @@ export class PostgresqlSession implements Session {
     try {
       await this.#run({ field: "creation_statements", statements, values, secret: credential }, remainingMs);
     } catch (error) {
-      if (!(error instanceof RefusedAct) || error.refusal !== "half done") throw error;
+      if (!(error instanceof RejectedCallError) || error.rejection !== "half done") throw error;
       const rollback = { field: "rollback_statements", statements: rollbackStatements, values };
       throw await rolledBack(error, () => this.#run(rollback, remainingMs));
     }
@@ -81,9 +81,9 @@ export class PostgresqlSession implements Session {
         // Where a standby answers questions, only the attempt shows that the account is gone already.
         if ((await this.exists(username)) === "unknown") return this.drop(username, [], remainingMs);
       }
-      const isLocked = error instanceof RefusedAct && (await this.#lock(username, remainingMs));
+      const isLocked = error instanceof RejectedCallError && (await this.#lock(username, remainingMs));
       throw isLocked
-        ? new RefusedAct("refused", `${error.message}; the account is locked`, { cause: error })
+        ? new RejectedCallError("refused", `${error.message}; the account is locked`, { cause: error })
         : error;
     }
   }
@@ -134,7 +134,7 @@ export class PostgresqlSession implements Session {
       await changeAccount(this.#client, { statements: filled, remainingMs });
     } catch (error) {
       const secrets = secret && "password" in secret ? [secret.password, values.password ?? ""] : [];
-      throw refusalOf(error, field, secrets);
+      throw rejectionOf(error, field, secrets);
     }
   }
 }
@@ -146,7 +146,7 @@ interface Change {
   readonly secret?: CredentialValues;
 }
 
-function refusalOf(error: unknown, field: string, secrets: readonly string[]): unknown {
+function rejectionOf(error: unknown, field: string, secrets: readonly string[]): unknown {
   const isHalfDone = error instanceof PartialChange;
   const {
     code = "",
@@ -159,11 +159,11 @@ function refusalOf(error: unknown, field: string, secrets: readonly string[]): u
   // Only this detail is useful for operators; others contain values.
   const cause = code === DEPENDENT_OBJECTS ? `: ${detail.replaceAll("\n", ", ")}` : "";
   const report = `${field}: the database reports: ${withoutSecrets(message, secrets)}${cause} (${code})`;
-  if (isHalfDone) return new RefusedAct("half done", report);
-  if (UNABLE_CODES.test(code)) return new OutsideError("busy", report, { cause: error });
+  if (isHalfDone) return new RejectedCallError("half done", report);
+  if (UNABLE_CODES.test(code)) return new EgressError("busy", report, { cause: error });
   const isTaken = code === "42710" && routine === "CreateRole";
   // Without the message, which may hold a secret.
-  return new RefusedAct(isTaken ? "taken" : "refused", report, { cause: { code } });
+  return new RejectedCallError(isTaken ? "taken" : "refused", report, { cause: { code } });
 }
 
 /**

@@ -1,14 +1,14 @@
 // A database whose driver is a registered plugin, with settings of its own. It names new accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import {
   type ConnectionDetails,
   type CredentialValues,
   type DatabasePlugin,
   type Line,
-  LoginRefused,
+  LoginRejected,
   type Session,
 } from "../plugin.ts";
 
@@ -57,12 +57,12 @@ class ProgramSession implements Session {
     this.#login = login;
   }
 
-  /** @throws LoginRefused, so that another password is tried */
+  /** @throws LoginRejected, so that another password is tried */
   async open(): Promise<void> {
     try {
       await this.#call("open", {}, this.#login.line.remainingMs());
     } catch (error) {
-      throw error instanceof RefusedAct ? new LoginRefused(error.message, { cause: error }) : error;
+      throw error instanceof RejectedCallError ? new LoginRejected(error.message, { cause: error }) : error;
     }
   }
 
@@ -126,7 +126,7 @@ class ProgramSession implements Session {
 
   #call(method: DatabaseCall["method"], message: JsonObject, timeoutMs: number): Promise<JsonObject> {
     const { details, password, line } = this.#login;
-    if (!line.programs) throw new OutsideError("busy", "plugins are disabled on this node");
+    if (!line.programs) throw new EgressError("busy", "plugins are disabled on this node");
     const settings = Object.entries(details).filter(([name]) => !OWN.has(name));
     const config = { ...Object.fromEntries(settings), ...(password !== "" && { password }) };
     const version = String(details.plugin_version ?? "");

@@ -1,16 +1,16 @@
 // Redis 6 and later, and Valkey: accounts are entries of the server's access control list.
 import type { Duplex } from "node:stream";
 import type { Redis } from "ioredis";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError, type SocketPlace, type SocketTls } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError, type SocketPlace, type SocketTls } from "#sdk/logical/egress.ts";
 import {
   type ConnectionDetails,
   connectionFailure,
   type DatabasePlugin,
   decodedPart,
   type Line,
-  LoginRefused,
+  LoginRejected,
   type LoginTemplate,
   loginOf,
   textIn,
@@ -40,7 +40,7 @@ export const redisPlugin: DatabasePlugin<RedisSettings> = {
   settingsOf(details) {
     const mode = textIn(details, "persistence_mode").toUpperCase();
     if (mode !== "" && mode !== "NONE" && !PERSISTENCE[mode])
-      refuse('persistence_mode: expected "ACLFILE", "REWRITE" or "None"');
+      throwInvalidRequest('persistence_mode: expected "ACLFILE", "REWRITE" or "None"');
     return { ...addressOf(details), persist: PERSISTENCE[mode] };
   },
   serversOf: ({ place }) => [place.host],
@@ -51,7 +51,7 @@ export const redisPlugin: DatabasePlugin<RedisSettings> = {
       await redis.call("AUTH", ...(username === "" ? [] : [username]), password);
       return new RedisSession(redis, persist);
     } catch (error) {
-      throw failureOf(isAnswer(error) ? error : (line.fault ?? error), place);
+      throw failureOf(isResponse(error) ? error : (line.fault ?? error), place);
     }
   },
 };
@@ -99,9 +99,9 @@ function endIfPlain(secured: Duplex, openPlain: () => Duplex): void {
   const probe = (): void => {
     if (secured.destroyed) return;
     plain = openPlain();
-    plain.once("data", (answer: Uint8Array) => {
+    plain.once("data", (response: Uint8Array) => {
       // `+PONG` or `-NOAUTH …`; TLS would begin otherwise.
-      if (/^[+-]/.test(String(answer))) secured.destroy(new Error("it does not support TLS (tls=false)"));
+      if (/^[+-]/.test(String(response))) secured.destroy(new Error("it does not support TLS (tls=false)"));
     });
     plain.write("PING\r\n");
   };
@@ -119,21 +119,22 @@ function addressOf(details: ConnectionDetails): Omit<RedisSettings, "persist"> {
   const url = textIn(details, "connection_url");
   if (url !== "") return addressOfUrl(url, details);
   const [host, port] = [textIn(details, "host"), Number(details.port ?? DEFAULT_PORT)];
-  if (host === "") refuse("host cannot be empty");
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) refuse("port must be from 1 to 65535");
+  if (host === "") throwInvalidRequest("host cannot be empty");
+  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+    throwInvalidRequest("port must be from 1 to 65535");
   const login = loginOf(details, {});
-  if (login.username === "") refuse("username cannot be empty");
+  if (login.username === "") throwInvalidRequest("username cannot be empty");
   return { ...login, place: { host, port, tls: tlsOf(details, details.tls === true) } };
 }
 
 function addressOfUrl(url: string, details: ConnectionDetails): Omit<RedisSettings, "persist"> {
   if (textIn(details, "host") !== "")
-    refuse("cannot specify both connection_url and individual connection parameters");
+    throwInvalidRequest("cannot specify both connection_url and individual connection parameters");
   const form =
     /^(?:redis|valkey)(?<secure>s?):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^@/]*))?@)?(?<server>[^@/?]+)\/?$/;
   const { secure, user, password, server } = form.exec(url)?.groups ?? {};
   const isServer = server !== undefined && URL.canParse(`http://${server}`);
-  if (!isServer) refuse("connection_url: expected redis://{{username}}:{{password}}@host:6379");
+  if (!isServer) throwInvalidRequest("connection_url: expected redis://{{username}}:{{password}}@host:6379");
   const { hostname, port } = new URL(`http://${server}`);
   return {
     ...loginOf(details, { username: decodedPart(user), password: decodedPart(password) }),
@@ -150,21 +151,21 @@ function tlsOf(details: ConnectionDetails, isSecure: boolean): SocketTls | undef
   return { caPem: textIn(details, "ca_cert"), isUnverified: details.insecure_tls === true };
 }
 
-function isAnswer(error: unknown): boolean {
+function isResponse(error: unknown): boolean {
   return error instanceof Error && error.name === "ReplyError";
 }
 
 function failureOf(error: unknown, place: RedisSettings["place"]): Error {
   const { message = "" } = error as Partial<Error>;
   const address = `${place.host}:${"port" in place ? place.port : ""}`;
-  if (!isAnswer(error)) {
+  if (!isResponse(error)) {
     const isCut = (error as { code?: unknown }).code === "ECONNRESET" && !("tls" in place && place.tls);
     const reason = isCut ? new Error("it closed the connection; it may require TLS (tls=true)") : error;
     return connectionFailure(reason, { field: "host, port", address, authorities: "ca_cert" });
   }
   const isLogin = /^(?:WRONGPASS|NOAUTH|ERR AUTH|ERR invalid password)/.test(message);
-  if (isLogin) return new LoginRefused(`username, password: the server rejected the login: ${message}`);
+  if (isLogin) return new LoginRejected(`username, password: the server rejected the login: ${message}`);
   if (message.startsWith("ERR max number of clients"))
-    return new OutsideError("unreachable", `host, port: ${address} reports: ${message}`, { cause: error });
-  return new RefusedAct("refused", `the server reports: ${message}`);
+    return new EgressError("unreachable", `host, port: ${address} reports: ${message}`, { cause: error });
+  return new RejectedCallError("refused", `the server reports: ${message}`);
 }

@@ -1,7 +1,7 @@
 // Accounts of Redis and Valkey (https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/).
 import type { Redis } from "ioredis";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import {
   type CredentialUpdate,
   type NewAccount,
@@ -27,7 +27,7 @@ export class RedisSession implements Session {
   async create({ username, credential, statements, rollbackStatements }: NewAccount): Promise<void> {
     const password = passwordOf(credential, "redis");
     if (await this.exists(username))
-      throw new RefusedAct("taken", `the user ${JSON.stringify(username)} already exists`);
+      throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     const rules =
       statements.length > 0 ? statements.flatMap((rule) => rule.trim().split(/\s+/)) : DEFAULT_RULES;
     const command = ["ACL", "SETUSER", username, "ON", `>${password}`, ...rules];
@@ -35,7 +35,7 @@ export class RedisSession implements Session {
     try {
       await this.#keep();
     } catch (error) {
-      if (!(error instanceof RefusedAct)) throw error;
+      if (!(error instanceof RejectedCallError)) throw error;
       throw await rolledBack(error, () => this.#rollBack(username, rollbackStatements));
     }
   }
@@ -54,14 +54,14 @@ export class RedisSession implements Session {
     try {
       await this.#keep();
     } catch (error) {
-      throw error instanceof RefusedAct ? new RefusedAct("not kept", error.message) : error;
+      throw error instanceof RejectedCallError ? new RejectedCallError("not kept", error.message) : error;
     }
   }
 
   async setCredential({ username, credential }: CredentialUpdate): Promise<void> {
     const password = passwordOf(credential, "redis");
     if (!(await this.exists(username)))
-      throw new RefusedAct("refused", `username: the user ${JSON.stringify(username)} does not exist`);
+      throw new RejectedCallError("refused", `username: the user ${JSON.stringify(username)} does not exist`);
     await this.#call("rotation", ["ACL", "SETUSER", username, "RESETPASS", `>${password}`], password);
     await this.#keep();
   }
@@ -89,7 +89,7 @@ export class RedisSession implements Session {
       return await this.#redis.call(name, ...rest);
     } catch (error) {
       if (!(error instanceof Error) || error.name !== "ReplyError") throw error;
-      throw new RefusedAct(
+      throw new RejectedCallError(
         "refused",
         `${field}: the server reports: ${withoutSecrets(error.message, [secret])}`,
       );

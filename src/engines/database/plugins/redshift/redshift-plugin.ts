@@ -1,8 +1,8 @@
 // Amazon Redshift: PostgreSQL's protocol, and accounts of its own kind.
 import type { Client, DatabaseError } from "pg";
-import { refuse } from "#lib/base/vault-error.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
 import { type DatabasePlugin, withoutSecrets } from "../plugin.ts";
 import { type PostgresqlSettings, postgresqlPlugin } from "../postgresql/postgresql-plugin.ts";
@@ -60,19 +60,19 @@ class RedshiftSession extends StatementSession {
     const user = quoted(username);
     const { rows } = await this.#client.query<{ table_schema: string }>(SCHEMAS, [username]);
     const schemas = new Set([...rows.map(({ table_schema: schema }) => schema), "public"]);
-    let refusal: unknown;
+    let rejection: unknown;
     for (const schema of schemas) {
       for (const right of ["ALL PRIVILEGES ON ALL TABLES IN SCHEMA", "USAGE ON SCHEMA"]) {
         const revocation = `REVOKE ${right} ${quoted(schema)} FROM ${user}`;
         await insist(() => this.#query(field, revocation)).catch((error: unknown) => {
-          refusal ??= error;
+          rejection ??= error;
         });
       }
     }
     const sessions = await this.#client.query<{ process: number }>(SESSIONS, [username]);
     for (const { process } of sessions.rows)
       await this.#client.query("SELECT pg_terminate_backend($1)", [process]);
-    if (refusal) throw refusal;
+    if (rejection) throw rejection;
     await insist(() => this.#query(field, `DROP USER IF EXISTS ${user}`));
     return undefined;
   }
@@ -84,7 +84,7 @@ class RedshiftSession extends StatementSession {
   ): Promise<void> {
     // Whether a backslash escapes the next character depends on the cluster's settings.
     if (Object.values(values).some((value) => value.includes("\\")))
-      refuse(`${field}: names and passwords in Redshift must not contain backslashes`);
+      throwInvalidRequest(`${field}: names and passwords in Redshift must not contain backslashes`);
     await super.run(field, statements, values);
   }
 
@@ -108,8 +108,8 @@ class RedshiftSession extends StatementSession {
       const { code = "", severity, message = "" } = error as Partial<DatabaseError>;
       if (severity === undefined) throw error;
       const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${code})`;
-      if (NOT_NOW.test(code)) throw new OutsideError("busy", report, { cause: error });
-      throw new RefusedAct(code === EXISTS ? "taken" : "refused", report, { cause: error });
+      if (NOT_NOW.test(code)) throw new EgressError("busy", report, { cause: error });
+      throw new RejectedCallError(code === EXISTS ? "taken" : "refused", report, { cause: error });
     }
   }
 }

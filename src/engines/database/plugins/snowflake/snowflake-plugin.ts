@@ -2,12 +2,12 @@
 // passwords, so Coffer logs in with a key.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { cleanPem } from "#lib/base/pem.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
-import { RefusedAct } from "#sdk/logical/effects/act.ts";
-import { OutsideError } from "#sdk/logical/outside.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
 import {
   type CredentialValues,
@@ -33,14 +33,15 @@ export const snowflakePlugin: DatabasePlugin<SnowflakeSettings> = {
     '{{ printf "v_%s_%s_%s_%s" (.DisplayName | truncate 32) (.RoleName | truncate 32) (random 20) (unix_time) | truncate 255 | replace "-" "_" }}',
   settingsOf(details) {
     const url = textIn(details, "connection_url");
-    if (url === "") refuse("connection_url cannot be empty");
+    if (url === "") throwInvalidRequest("connection_url cannot be empty");
     const { host, database = "", schema = "", options } = FORM.exec(url)?.groups ?? {};
-    if (!host) refuse("connection_url: expected account.snowflakecomputing.com/database?warehouse=name");
+    if (!host)
+      throwInvalidRequest("connection_url: expected account.snowflakecomputing.com/database?warehouse=name");
     const username = textIn(details, "username");
-    if (username === "") refuse("username is missing: it must be the user with the public key");
+    if (username === "") throwInvalidRequest("username is missing: it must be the user with the public key");
     const keyPem = textIn(details, "private_key");
     if (keyPem === "") {
-      refuse(
+      throwInvalidRequest(
         "private_key is missing: Snowflake's API requires the key for the user's RSA_PUBLIC_KEY instead of a password",
       );
     }
@@ -83,7 +84,7 @@ const DAY_MS = 86_400_000;
 /** "Object 'X' already exists." */
 const EXISTS = /already exists/;
 
-interface Answer {
+interface ServerResponse {
   readonly data?: readonly (readonly (string | null)[])[];
 }
 
@@ -118,8 +119,8 @@ class SnowflakeSession extends StatementSession {
       await super.create(account);
     } catch (error) {
       const isTaken =
-        error instanceof RefusedAct && error.refusal === "refused" && EXISTS.test(error.message);
-      throw isTaken ? new RefusedAct("taken", error.message, { cause: error }) : error;
+        error instanceof RejectedCallError && error.rejection === "refused" && EXISTS.test(error.message);
+      throw isTaken ? new RejectedCallError("taken", error.message, { cause: error }) : error;
     }
   }
 
@@ -145,14 +146,14 @@ class SnowflakeSession extends StatementSession {
     return oneByOne(statements, (statement) => this.#execute(field, statement, secret));
   }
 
-  async #execute(field: string, statement: string, secret = ""): Promise<Answer> {
+  async #execute(field: string, statement: string, secret = ""): Promise<ServerResponse> {
     const place = Object.entries(this.#settings.place).filter(([, value]) => value !== "");
     const timeout = Math.max(1, Math.floor(this.#line.remainingMs() / 1000));
     const body = { statement, timeout, ...Object.fromEntries(place) };
     const call = { method: "POST", path: "/statements", body, field, secret } as const;
-    const answer = (await callServer(this.#server, call, this.#line)) as Answer | undefined;
-    if (answer?.data) return answer;
-    throw new OutsideError("timed out", "Snowflake is still executing the statement");
+    const response = (await callServer(this.#server, call, this.#line)) as ServerResponse | undefined;
+    if (response?.data) return response;
+    throw new EgressError("timed out", "Snowflake is still executing the statement");
   }
 }
 
@@ -183,6 +184,8 @@ async function keyLogin({ host, username, keyPem }: User, nowMs: number): Promis
       .setExpirationTime(now + LIFETIME_SECONDS)
       .sign(await importPKCS8(cleanPem(keyPem), "RS256"));
   } catch {
-    return refuse("private_key: expected the PEM of an RSA key in PKCS #8, without a passphrase");
+    return throwInvalidRequest(
+      "private_key: expected the PEM of an RSA key in PKCS #8, without a passphrase",
+    );
   }
 }

@@ -40,8 +40,8 @@ before(async () => {
   cluster.addAccount("shop", "web");
   const { root } = server;
   const write = async (path: string, body: object) => {
-    const answer = await root.put(`/v1/${path}`, body);
-    assert.ok(answer.status < 300, `${path}: ${answer.text}`);
+    const response = await root.put(`/v1/${path}`, body);
+    assert.ok(response.status < 300, `${path}: ${response.text}`);
   };
   await write("sys/mounts/kv", { type: "kv", options: { version: "2" } });
   await write("kv/data/web/db", { data: { user: "web", password: "first", port: 5432, key: "AP8=" } });
@@ -89,9 +89,9 @@ const mount = (objects: string, parameters: Readonly<Record<string, string>> = {
   });
 
 test("the driver learns the version that the provider speaks", async () => {
-  const answer = await driver.version();
-  assert.equal(answer.version, "v1alpha1");
-  assert.match(answer.runtimeVersion ?? "", /^\d+\.\d+\.\d+$/);
+  const response = await driver.version();
+  assert.equal(response.version, "v1alpha1");
+  assert.match(response.runtimeVersion ?? "", /^\d+\.\d+\.\d+$/);
 });
 
 test("fields and whole secrets become files with their modes, and change with the secret", async () => {

@@ -90,7 +90,7 @@ function secretsOfPods(): FakeSecrets {
 }
 
 /** A login of Kubernetes in place of the other one. */
-const answering =
+const responding =
   (secrets: FakeSecrets): FakeSecrets["handle"] =>
   (request, response) =>
     secrets.handle({ ...request, url: request.url.replace("/kubernetes/login", "/login/app") }, response);
@@ -98,7 +98,7 @@ const answering =
 test("an account that a volume no longer asks for is not waited for", async () => {
   const secrets = secretsOfPods();
   secrets.leaseSeconds = 1;
-  await using stage = new Stage(tmpdir(), await FakeVault.start(answering(secrets)));
+  await using stage = new Stage(tmpdir(), await FakeVault.start(responding(secrets)));
   await stage.mount(ACCOUNT);
   await stage.mount(SECRET);
   const dueMs = performance.now() + 1500;
@@ -110,7 +110,7 @@ test("an account that a volume no longer asks for is not waited for", async () =
 test("a change that crosses the driver's own look arrives", async () => {
   const secrets = secretsOfPods();
   secrets.hasEvents = true;
-  await using stage = new Stage(tmpdir(), await FakeVault.start(answering(secrets)));
+  await using stage = new Stage(tmpdir(), await FakeVault.start(responding(secrets)));
   const volume = join(stage.folder, "volume");
   const shows = (text: string) =>
     until(text, () => readFileSync(join(volume, "password"), "utf8") === text || undefined, 10_000);
@@ -127,7 +127,7 @@ test("a change that crosses the driver's own look arrives", async () => {
 test("a volume that cannot be looked at for a moment keeps its login, one that is gone ends it", async () => {
   const secrets = secretsOfPods();
   secrets.hasEvents = true;
-  await using stage = new Stage(tmpdir(), await FakeVault.start(answering(secrets)));
+  await using stage = new Stage(tmpdir(), await FakeVault.start(responding(secrets)));
   const [volume, away] = [join(stage.folder, "volume"), join(stage.folder, "away")];
   writeVolume(volume, await stage.mount(SECRET));
   await until("it listens", () => secrets.isListenedTo || undefined);
@@ -149,7 +149,7 @@ test("a volume that cannot be looked at for a moment keeps its login, one that i
 });
 
 test("a provider that cannot save its logins serves on", { skip: !existsSync(MEMORY) }, async () => {
-  await using stage = new Stage(MEMORY, await FakeVault.start(answering(secretsOfPods())));
+  await using stage = new Stage(MEMORY, await FakeVault.start(responding(secretsOfPods())));
   mkdirSync(join(stage.folder, "coffer-volumes.json"));
   await stage.mount(SECRET);
   await until("the warning", () => {
@@ -176,9 +176,9 @@ test("a server that does not answer keeps no provider from starting", {
 }, async () => {
   let isSilent = false;
   let hasGivenUp = false;
-  const answer = answering(secretsOfPods());
+  const respond = responding(secretsOfPods());
   const vault = await FakeVault.start((request, response) => {
-    if (!isSilent) return answer(request, response);
+    if (!isSilent) return respond(request, response);
     // The provider's first question. The volume before it may still be asking for events.
     if (request.url.endsWith("/lookup-self"))
       response.once("close", () => {

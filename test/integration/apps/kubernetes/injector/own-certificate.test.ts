@@ -111,7 +111,7 @@ test("a certificate is renewed after 20 days, and served once the API knows it",
   const second = await own.current(now + 21 * DAY_MS);
   assert.notEqual(second, first);
   assert.ok(bundleOf(api).includes(second.certificatePem.trim().slice(30, 200)));
-  api.refusal = { status: 403, message: "no patch for you" };
+  api.rejection = { status: 403, message: "no patch for you" };
   await assert.rejects(own.current(now + 42 * DAY_MS), /403: no patch for you/);
 });
 

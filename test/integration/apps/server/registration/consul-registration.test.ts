@@ -73,8 +73,10 @@ test("a node is found in Consul by its service, and its tags follow its state", 
   const registration = aRegistration(consul.address, { state: () => state });
   /** Those that Consul lets others find, with the tag. */
   const found = async (tag: string): Promise<string[]> => {
-    const answer = await fetch(`${consul.address}/v1/health/service/vault?passing&tag=${tag}`);
-    const entries = (await answer.json()) as { Service: { Address: string; Port: number; Tags: string[] } }[];
+    const response = await fetch(`${consul.address}/v1/health/service/vault?passing&tag=${tag}`);
+    const entries = (await response.json()) as {
+      Service: { Address: string; Port: number; Tags: string[] };
+    }[];
     return entries.map(({ Service }) => `${Service.Address}:${Service.Port} ${Service.Tags.join()}`);
   };
   const one = (tag: string) => until(tag, async () => (await found(tag))[0]);

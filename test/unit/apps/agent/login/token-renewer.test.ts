@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { syncBuiltinESMExports } from "node:module";
 import { mock, test } from "node:test";
 import { TokenRenewer } from "#apps/agent/login/token-renewer.ts";
-import { ApiError } from "#lib/client/answer.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { testFile } from "#test/fakes/fake-vault.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
@@ -26,7 +26,7 @@ function keeperWith(client: VaultClient, onToken: (token: string) => void): Toke
   });
 }
 
-const REFUSAL = { method: "GET", url: "", status: 403, warnings: [], rawBody: undefined, data: undefined };
+const REJECTION = { method: "GET", url: "", status: 403, warnings: [], rawBody: undefined, data: undefined };
 
 test("a token without an end is kept beyond the longest time that a timer can wait", async () => {
   const client = {
@@ -93,7 +93,7 @@ test("a refusal while the token is looked up is followed by another look", async
     with: () => client,
     read: async () => {
       lookups++;
-      if (lookups > 2) throw new ApiError({ ...REFUSAL, errors: ["invalid token"] });
+      if (lookups > 2) throw new ApiError({ ...REJECTION, errors: ["invalid token"] });
       // The server refuses a template between its answer to the agent and the agent's reading of it.
       if (lookups === 2) keeper.recheck();
       return { data: { ttl: 3000, renewable: true } };

@@ -32,26 +32,30 @@ async function firstRendering(contents: string, options: object, afterStart = (_
 
 test("wait does not delay the first rendering", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
-  let answer: object | undefined;
+  let response: object | undefined;
   const wanted: VaultDependency[] = [];
-  const answers = { get: () => answer, want: (missing: VaultDependency[]) => wanted.push(...missing) };
+  const responses = { get: () => response, want: (missing: VaultDependency[]) => wanted.push(...missing) };
   const wait = { minMs: 600_000, maxMs: 3_600_000 };
-  const output = await firstRendering('{{ with secret "a" }}done{{ end }}', { answers, wait }, (template) => {
-    answer = {
-      kind: "secret",
-      secret: {
-        data: anyDict([]),
-        warnings: [],
-        requestId: "",
-        leaseId: "",
-        leaseDurationSeconds: 0,
-        isRenewable: false,
-      },
-      isKv2: false,
-    };
-    for (const dependency of wanted) template.answered(nameOfDependency(dependency));
-    t.mock.timers.tick(1);
-  });
+  const output = await firstRendering(
+    '{{ with secret "a" }}done{{ end }}',
+    { responses, wait },
+    (template) => {
+      response = {
+        kind: "secret",
+        secret: {
+          data: anyDict([]),
+          warnings: [],
+          requestId: "",
+          leaseId: "",
+          leaseDurationSeconds: 0,
+          isRenewable: false,
+        },
+        isKv2: false,
+      };
+      for (const dependency of wanted) template.responded(nameOfDependency(dependency));
+      t.mock.timers.tick(1);
+    },
+  );
   assert.equal(output, "done");
 });
 
@@ -63,8 +67,8 @@ test("a certificate is reused if writeToFile put its key in another file", async
   writeFileSync(destination, pem);
   writeFileSync(keyFile, keyPem);
   let kept: ExistingCertificate | undefined;
-  const answers = {
-    get: () => kept?.answer,
+  const responses = {
+    get: () => kept?.response,
     want: (missing: VaultDependency[]) => assert.deepEqual(missing, []),
     adopt: (_: VaultDependency, found: ExistingCertificate) => {
       kept = found;
@@ -72,7 +76,7 @@ test("a certificate is reused if writeToFile put its key in another file", async
     },
   };
   const contents = `{{ with pkiCert "pki/issue/web" "common_name=web" }}{{ .Cert }}{{ .Key | writeToFile "${keyFile}" "" "" "0600" }}{{ end }}`;
-  assert.equal((await firstRendering(contents, { answers, destination })).trim(), pem.trim());
+  assert.equal((await firstRendering(contents, { responses, destination })).trim(), pem.trim());
   assert.equal(readFileSync(keyFile, "utf8").trim(), keyPem.trim());
 });
 
@@ -91,7 +95,7 @@ test("a certificate that fits two calls is reused for neither", async (t) => {
   const destination = join(folder, "web.pem");
   writeFileSync(destination, `${pem}\n${keyPem}`);
   const wanted: VaultDependency[] = [];
-  const answers = {
+  const responses = {
     get: () => undefined,
     want: (missing: VaultDependency[]) => wanted.push(...missing),
     adopt: () => assert.fail("reused"),
@@ -100,7 +104,7 @@ test("a certificate that fits two calls is reused for neither", async (t) => {
     .map((role) => `{{ with pkiCert "pki/issue/${role}" "common_name=web" }}{{ .Cert }}{{ end }}`)
     .join("");
   const heap = { collectIfGrown: () => {} };
-  using template = new LiveTemplate({ text: { contents }, name: "t", heap, answers, destination } as never);
+  using template = new LiveTemplate({ text: { contents }, name: "t", heap, responses, destination } as never);
   template.render();
   assert.equal(wanted.length, 2);
 });

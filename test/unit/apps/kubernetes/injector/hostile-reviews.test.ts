@@ -32,10 +32,10 @@ function reviewOf(annotations: Readonly<Record<string, unknown>>, spec: object =
 async function messageFor(annotations: Readonly<Record<string, unknown>>, spec?: object): Promise<string> {
   const { status, text } = await injector.review(reviewOf({ "agent-inject": "true", ...annotations }, spec));
   assert.equal(status, 200, text);
-  const { allowed, status: refusal } = JSON.parse(text).response;
+  const { allowed, status: rejection } = JSON.parse(text).response;
   assert.equal(allowed, false);
-  assert.doesNotMatch(refusal.message, /\n/);
-  return refusal.message;
+  assert.doesNotMatch(rejection.message, /\n/);
+  return rejection.message;
 }
 
 test("the message names the annotation and what to write there", async () => {
@@ -76,12 +76,12 @@ test("what is no review gets a status that says so, and the next one is answered
     [new Uint8Array(9 * 1024 * 1024).fill(0x20), 413, /request body too large: at most 8388608 bytes/],
   ];
   for (const [body, status, text] of statuses) {
-    const answer = await injector.review(body);
-    assert.equal(answer.status, status);
-    assert.match(answer.text, text);
+    const response = await injector.review(body);
+    assert.equal(response.status, status);
+    assert.match(response.text, text);
   }
-  const answer = await injector.review(reviewOf({}));
-  assert.deepEqual(JSON.parse(answer.text).response, { uid: "1", allowed: true });
+  const response = await injector.review(reviewOf({}));
+  assert.deepEqual(JSON.parse(response.text).response, { uid: "1", allowed: true });
 });
 
 test("probes and Prometheus are answered, and nothing else", async () => {

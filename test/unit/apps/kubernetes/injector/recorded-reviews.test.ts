@@ -72,12 +72,12 @@ async function replay(
   }
   assert.equal(status, 200, text);
   const given = JSON.parse(text);
-  const { uid, allowed, status: refusal, patch } = response.response;
+  const { uid, allowed, status: rejection, patch } = response.response;
   assert.deepEqual([given.kind, given.apiVersion], [response.kind, response.apiVersion]);
   assert.deepEqual([given.response.uid, given.response.allowed], [uid, allowed]);
   const message = given.response.status?.message;
   if (messagePrefix !== undefined) assert.ok(message.startsWith(messagePrefix), message);
-  else assert.equal(message, refusal?.message);
+  else assert.equal(message, rejection?.message);
   const operations =
     given.response.patch && JSON.parse(Buffer.from(given.response.patch, "base64").toString());
   assert.equal(operations === undefined, patch === undefined);

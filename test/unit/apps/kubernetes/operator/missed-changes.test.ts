@@ -120,8 +120,8 @@ test("kinds that the API does not show, for missing rights or a broken webhook, 
 test("an operator that lost the lease while it was starting does nothing more", async () => {
   await using stage = await OperatorStage.start();
   const { cluster } = stage;
-  const answering = Promise.withResolvers<undefined>();
-  cluster.fault = ({ path }) => (path.endsWith("/vaultauths") ? answering.promise : undefined);
+  const responding = Promise.withResolvers<undefined>();
+  cluster.fault = ({ path }) => (path.endsWith("/vaultauths") ? responding.promise : undefined);
   using other = stage.another();
   cluster.calls.length = 0;
   const starting = other.start();
@@ -131,7 +131,7 @@ test("an operator that lost the lease while it was starting does nothing more", 
   other[Symbol.dispose]();
   stage.operator[Symbol.dispose]();
   cluster.calls.length = 0;
-  answering.resolve(undefined);
+  responding.resolve(undefined);
   await starting;
   assert.deepEqual([...lists()], []);
 });
@@ -171,8 +171,8 @@ test("what was done is not done again when its status could not be written", asy
   await using stage = await OperatorStage.start();
   const { cluster, secrets, vault } = stage;
   const status = `${RESOURCES}/made/status`;
-  let refusals = 0;
-  cluster.fault = ({ path }) => (path === status && ++refusals <= 3 ? [500, "busy"] : undefined);
+  let rejections = 0;
+  cluster.fault = ({ path }) => (path === status && ++rejections <= 3 ? [500, "busy"] : undefined);
   secrets.secrets.set("made", { password: "once" });
   stage.addResource("made", { refreshPolicy: "OnChange" });
   const isWritten = () => cluster.objects.get(`${RESOURCES}/made`)?.status?.syncedResourceVersion;
@@ -188,11 +188,11 @@ test("an operator that has to stop ends what it has begun, and then does nothing
   const { provider } = cluster.objects.get(`${STORES}/coffer`)?.spec ?? {};
   cluster.put(`${generators}/account`, { spec: { path: "/db/creds/app", provider: provider.vault } });
   const asked = Promise.withResolvers<void>();
-  const answering = Promise.withResolvers<undefined>();
+  const responding = Promise.withResolvers<undefined>();
   cluster.fault = ({ path }) => {
     if (!path.startsWith(generators)) return undefined;
     asked.resolve();
-    return answering.promise;
+    return responding.promise;
   };
   const generatorRef = { kind: "VaultDynamicSecret", name: "account" };
   stage.addResource("made", { dataFrom: [{ sourceRef: { generatorRef } }] });
@@ -201,7 +201,7 @@ test("an operator that has to stop ends what it has begun, and then does nothing
   // Others follow the server meanwhile.
   secrets.change("db", { password: "second" });
   await stage.shows("db", "second");
-  answering.resolve(undefined);
+  responding.resolve(undefined);
   await finishing;
   const { username = "" } = cluster.objects.get(`${SECRETS}/made`)?.data ?? {};
   assert.equal(Buffer.from(username, "base64").toString(), `account-${secrets.accounts}`);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDynamicSecret } from "#apps/kubernetes/operator/sources/dynamic-secret.ts";
 import { readCertificate } from "#apps/kubernetes/operator/sources/pki-secret.ts";
-import type { SourceAnswer, SourceCall } from "#apps/kubernetes/operator/sources/source.ts";
+import type { SourceCall, SourceResponse } from "#apps/kubernetes/operator/sources/source.ts";
 import { readStaticSecret } from "#apps/kubernetes/operator/sources/static-secret.ts";
 
 const HOUR_MS = 3_600_000;
@@ -11,7 +11,7 @@ const HOUR_MS = 3_600_000;
 const followed: string[] = [];
 
 async function resyncAfterMs(
-  read: (call: SourceCall) => Promise<SourceAnswer>,
+  read: (call: SourceCall) => Promise<SourceResponse>,
   spec: object,
   data: object,
 ): Promise<number | undefined> {

@@ -49,12 +49,12 @@ test("a store that is closed while it is looked through without haste ends nothi
   const store = await open("closed");
   await store.write(Array.from({ length: 5000 }, (_, at) => ({ key: `k${at}`, value: new Uint8Array(8) })));
   const failures: unknown[] = [];
-  const refuse = async (): Promise<never> => assert.fail("nothing replaces it");
+  const reject = async (): Promise<never> => assert.fail("nothing replaces it");
   const port = new LevelStatePort({
     disk: { room: () => "ample", hasRoom: async () => true, isSafe: () => true, dataDirectory: folder },
     store: () => store,
-    install: refuse,
-    restore: refuse,
+    install: reject,
+    restore: reject,
     work: () => {},
     written: () => {},
     fail: (error) => failures.push(error),

@@ -84,11 +84,11 @@ test("while the API refuses, the newest state is kept for when it does not, and 
   let state = STANDBY;
   const { logger } = registered(t, api, () => state);
   await labelled(api, { "vault-active": "false" });
-  api.refusal = { status: 500, message: "etcdserver: leader changed" };
+  api.rejection = { status: 500, message: "etcdserver: leader changed" };
   state = ACTIVE;
   while (!JSON.stringify(logger.lines).includes("leader changed")) await delay(5);
   state = { ...STANDBY, isSealed: true };
-  api.refusal = undefined;
+  api.rejection = undefined;
   await labelled(api, { "vault-active": "false", "vault-sealed": "true" });
   assert.ok(!api.patches.some((patch) => JSON.stringify(patch).includes('vault-active","value":"true"')));
 });

@@ -21,7 +21,7 @@ const KIB = 1024;
 
 /** A leader that knows the token "writer", which may write, and "reader", which may not. */
 function aLeader(options: Partial<LargeBodiesOptions> = {}) {
-  const refused: [Request, VaultError][] = [];
+  const rejected: [Request, VaultError][] = [];
   const allows = ({ operation, isWithoutBody }: AclQuestion) =>
     operation === "update" && isWithoutBody === true;
   const tokens = new Map([
@@ -45,9 +45,9 @@ function aLeader(options: Partial<LargeBodiesOptions> = {}) {
       if (!acl) throw denied;
       return { acl } as unknown as ReturnType<LargeBodiesOptions["identify"]>;
     },
-    async refuse(request, refusal) {
-      refused.push([request, refusal]);
-      throw refusal;
+    async reject(request, rejection) {
+      rejected.push([request, rejection]);
+      throw rejection;
     },
     ...options,
   });
@@ -56,18 +56,18 @@ function aLeader(options: Partial<LargeBodiesOptions> = {}) {
     ...request,
     token: token === undefined ? undefined : Secret.ofText(token),
   });
-  return { as, bodies, refused, tokens, ask: async (token?: string) => bodies.admit(as(token)) };
+  return { as, bodies, rejected, tokens, ask: async (token?: string) => bodies.admit(as(token)) };
 }
 
 test("who may not write is refused and recorded before the body is read, and so is who is unknown", async () => {
-  const { ask, refused, bodies } = aLeader();
+  const { ask, rejected, bodies } = aLeader();
   for (const token of [undefined, "guessed", "reader"]) {
     await assert.rejects(ask(token), { code: "permission_denied" });
   }
-  assert.equal(refused.length, 3);
+  assert.equal(rejected.length, 3);
   const { limit, budget } = await ask("writer");
   assert.deepEqual([limit, budget === bodies.budget], [undefined, true]);
-  assert.equal(refused.length, 3);
+  assert.equal(rejected.length, 3);
 });
 
 test("a path that stores the body takes no more than an entry may have, others what the listener allows", async () => {
@@ -94,7 +94,7 @@ test("a standby asks the leader about whom it does not know, and believes it", a
   const standby = (says: boolean | undefined) =>
     aLeader({ readGate: () => false, leaderAdmits: async () => says });
   await assert.rejects(standby(false).ask("new"), { code: "permission_denied" });
-  assert.deepEqual(standby(false).refused, [], "the leader has recorded it");
+  assert.deepEqual(standby(false).rejected, [], "the leader has recorded it");
   for (const says of [true, undefined]) {
     const { ask, bodies } = standby(says);
     assert.equal((await ask("new")).budget === bodies.budget, says === true);

@@ -20,8 +20,8 @@ after(async () => {
 
 /** Nothing but the fakes is reached. */
 function identityBy(variables: Record<string, string>) {
-  const outside = connectOnlyTo([azure.address, gcp.address]);
-  return ownCloudIdentity({ outside, pause: async () => {}, wallMs: Date.now }, variables);
+  const egress = connectOnlyTo([azure.address, gcp.address]);
+  return ownCloudIdentity({ egress, pause: async () => {}, wallMs: Date.now }, variables);
 }
 
 const WANTED = {

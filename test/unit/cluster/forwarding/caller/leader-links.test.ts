@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
-import type { ForwardedAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
+import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
@@ -20,10 +20,10 @@ test("a forwarded request is answered as the leader answers it", async () => {
       return said("done");
     },
   });
-  const answer = await pair.links.forward(pair.leader, aRequest());
-  assert.equal(answer.status, 200);
-  assert.equal(text(answer.body), "done");
-  assert.deepEqual(answer.headers, { "X-A": "b" });
+  const response = await pair.links.forward(pair.leader, aRequest());
+  assert.equal(response.status, 200);
+  assert.equal(text(response.body), "done");
+  assert.deepEqual(response.headers, { "X-A": "b" });
   assert.equal(seen[0]?.connection.remoteAddress, "10.1.2.3");
 });
 
@@ -36,7 +36,7 @@ test("many at once keep their answers apart, large ones among them", async () =>
     },
   });
   const sizes = Array.from({ length: 100 }, (_, at) => (at % 10 === 0 ? 300_000 : 10) + at);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     sizes.map((size, at) =>
       pair.links.forward(
         pair.leader,
@@ -45,7 +45,7 @@ test("many at once keep their answers apart, large ones among them", async () =>
     ),
   );
   assert.deepEqual(
-    answers.map(({ body }) => text(body)),
+    responses.map(({ body }) => text(body)),
     sizes.map((size, at) => `p${at} ${size}`),
   );
 });
@@ -73,7 +73,7 @@ test("a caller that does not hold them is sent away unheard", async () => {
     callerProves: (message) => (++asked === 1 ? lies(message) : new Uint8Array(32)),
   });
   await assert.rejects(pair.links.forward(pair.leader, aRequest()));
-  assert.deepEqual(pair.refusals, ["the caller has not proved that it holds the barrier's keys"]);
+  assert.deepEqual(pair.rejections, ["the caller has not proved that it holds the barrier's keys"]);
 });
 
 test("a sealed node forwards nothing, and nothing is forwarded to one", async () => {
@@ -92,7 +92,7 @@ test("a leader that is killed leaves what it had unknown, and what it had not ye
   await using pair = await aForwardingPair({
     serve: () => {
       arrived();
-      return new Promise<ForwardedAnswer>(() => {});
+      return new Promise<ForwardedResponse>(() => {});
     },
   });
   const lost = pair.links.forward(pair.leader, aRequest());
@@ -108,7 +108,7 @@ test("a leader that says it has not executed a request is believed", async () =>
 });
 
 test("a leader that hangs is given up a while after somebody else leads", async () => {
-  await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedAnswer>(() => {}) });
+  await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedResponse>(() => {}) });
   const hanging = pair.links.forward(pair.leader, aRequest());
   setTimeout(() => pair.lead({ id: 33, apiAddress: "" }), 50);
   const startedAt = performance.now();
@@ -121,8 +121,8 @@ test("a member has time to answer about itself, whoever leads", async () => {
     serve: ({ question }) => new Promise((resolve) => setTimeout(resolve, 1300, said(`${question}`))),
   });
   pair.lead({ id: 33, apiAddress: "" });
-  const answer = await pair.links.forward(pair.leader, aRequest({ question: "{}" }));
-  assert.equal(text(answer.body), "{}");
+  const response = await pair.links.forward(pair.leader, aRequest({ question: "{}" }));
+  assert.equal(text(response.body), "{}");
 });
 
 test("an answer beyond the limit is no answer, and the link lives on", async () => {
@@ -135,16 +135,16 @@ test("an answer beyond the limit is no answer, and the link lives on", async () 
 });
 
 test("a leader that stops answers what it has, and takes nothing more", async () => {
-  const waiting: ((answer: ForwardedAnswer) => void)[] = [];
+  const waiting: ((response: ForwardedResponse) => void)[] = [];
   await using pair = await aForwardingPair({
-    serve: () => new Promise<ForwardedAnswer>((resolve) => waiting.push(resolve)),
+    serve: () => new Promise<ForwardedResponse>((resolve) => waiting.push(resolve)),
   });
   const first = pair.links.forward(pair.leader, aRequest());
   while (waiting.length === 0) await new Promise((resolve) => setImmediate(resolve));
   const left = pair.leave(5000);
   const second = pair.links.forward(pair.leader, aRequest());
-  const refused = assert.rejects(second, outcomeIs("not-executed"));
-  await refused;
+  const rejected = assert.rejects(second, outcomeIs("not-executed"));
+  await rejected;
   for (const resolve of waiting) resolve(said("done"));
   assert.equal(text((await first).body), "done");
   await left;
@@ -165,7 +165,7 @@ test("whoever may lead next is dialled before it does, and left alone when it ma
 });
 
 test("links are asked for signs of life, busy ones too, and nobody there is told from somebody silent", async () => {
-  await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedAnswer>(() => {}) });
+  await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedResponse>(() => {}) });
   const waiting = pair.links.forward(pair.leader, aRequest());
   const tookMs = await until("a sign of life", () => pair.echoes[0]);
   assert.ok(tookMs > 0 && tookMs < 1000);
@@ -189,7 +189,7 @@ async function aHangingRequest() {
   const pair = await aForwardingPair({
     serve: () => {
       arrival.resolve();
-      return new Promise<ForwardedAnswer>(() => {});
+      return new Promise<ForwardedResponse>(() => {});
     },
   });
   const lost = assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("unknown"));

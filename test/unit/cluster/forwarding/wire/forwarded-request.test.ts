@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
-import { decodeAnswer, encodeAnswer } from "#cluster/forwarding/wire/forwarded-answer.ts";
+import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { decodeRequest, encodeRequest } from "#cluster/forwarding/wire/forwarded-request.ts";
+import { decodeResponse, encodeResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { coffer } from "#proto/forwarding.js";
 import { aRequest } from "#test/forwarding/a-request.ts";
@@ -40,14 +40,14 @@ test("no token is no token, and an empty one is an empty one", () => {
 test("what is no request or no answer is none", () => {
   for (const bytes of [Uint8Array.of(0xff, 0xff, 0xff), new Uint8Array(), Uint8Array.of(0x12, 0x01, 0x78)]) {
     assert.equal(decodeRequest(bytes), undefined);
-    assert.equal(decodeAnswer(bytes), undefined);
+    assert.equal(decodeResponse(bytes), undefined);
   }
 });
 
 test("an answer without a body has none", () => {
-  const answer = new RelayedAnswer({ status: 204, contentType: undefined, headers: {}, body: undefined });
-  assert.deepEqual(decodeAnswer(encodeAnswer({ answer, isNotExecuted: false })), {
-    answer,
+  const response = new RelayedResponse({ status: 204, contentType: undefined, headers: {}, body: undefined });
+  assert.deepEqual(decodeResponse(encodeResponse({ response, isNotExecuted: false })), {
+    response,
     isNotExecuted: false,
   });
 });

@@ -69,7 +69,7 @@ function framed(message: Uint8Array, { compressed = 0, length = message.length }
 }
 
 /** The status with which the stream ends; -1 when it is reset. */
-function answerTo(session: ClientHttp2Session, bytes: Uint8Array, headers = {}): Promise<number> {
+function respondTo(session: ClientHttp2Session, bytes: Uint8Array, headers = {}): Promise<number> {
   const stream = streamOf(session, headers);
   return new Promise((resolve, reject) => {
     const late = setTimeout(() => reject(new Error("the stream stays open")), 10_000);
@@ -78,8 +78,8 @@ function answerTo(session: ClientHttp2Session, bytes: Uint8Array, headers = {}):
       clearTimeout(late);
       resolve(Number(status));
     };
-    stream.on("response", (answer) => ended(answer["grpc-status"]));
-    stream.on("trailers", (answer) => ended(answer["grpc-status"]));
+    stream.on("response", (response) => ended(response["grpc-status"]));
+    stream.on("trailers", (response) => ended(response["grpc-status"]));
     stream.on("close", () => ended(-1));
     stream.resume();
     stream.write(bytes);
@@ -103,14 +103,14 @@ const greeting = (from: number, to: number) => {
 test("R2: a certificate that is no member's finds no service but the one that says so", async (t) => {
   const [first] = await scene(t);
   const session = await sessionWith(first, await nodeCertificate("stranger"));
-  assert.equal(await answerTo(session, framed(greeting(2, 1))), UNIMPLEMENTED);
+  assert.equal(await respondTo(session, framed(greeting(2, 1))), UNIMPLEMENTED);
 });
 
 test("R5: a member that greets as another one is refused", async (t) => {
   const [first, second, third] = await scene(t);
   const session = await sessionWith(first, second.credentials);
-  assert.equal(await answerTo(session, framed(greeting(3, 1))), FAILED_PRECONDITION);
-  assert.equal(await answerTo(session, framed(greeting(2, 3))), FAILED_PRECONDITION);
+  assert.equal(await respondTo(session, framed(greeting(3, 1))), FAILED_PRECONDITION);
+  assert.equal(await respondTo(session, framed(greeting(2, 3))), FAILED_PRECONDITION);
   await arrives(third, first, 7);
 });
 
@@ -131,7 +131,7 @@ test("R13: what is no frame ends its stream", async (t) => {
       FAILED_PRECONDITION,
     ],
   ] as const) {
-    assert.equal(await answerTo(session, framed(bytes)), status, what);
+    assert.equal(await respondTo(session, framed(bytes)), status, what);
   }
   assert.equal(first.heard(second, 99), false);
   await arrives(third, first, 8);
@@ -141,7 +141,7 @@ test("R14: a frame of 64 MiB is refused when it is announced", async (t) => {
   const [first, second] = await scene(t);
   const session = await sessionWith(first, second.credentials);
   const announced = framed(new Uint8Array(10), { length: 64 * MIB });
-  assert.equal(await answerTo(session, announced), RESOURCE_EXHAUSTED);
+  assert.equal(await respondTo(session, announced), RESOURCE_EXHAUSTED);
 });
 
 test("R15: a compressed frame is not unpacked beyond the limit", async (t) => {
@@ -149,7 +149,7 @@ test("R15: a compressed frame is not unpacked beyond the limit", async (t) => {
   const session = await sessionWith(first, second.credentials);
   const bomb = framed(gzipSync(new Uint8Array(100 * MIB), { level: 1 }), { compressed: 1 });
   const before = process.memoryUsage().arrayBuffers;
-  assert.notEqual(await answerTo(session, bomb, { "grpc-encoding": "gzip" }), 0);
+  assert.notEqual(await respondTo(session, bomb, { "grpc-encoding": "gzip" }), 0);
   assert.ok(process.memoryUsage().arrayBuffers - before < 50 * MIB);
   await arrives(third, first, 9);
 });
@@ -173,7 +173,7 @@ test("CVE-2020-7768, CVE-2024-37168, CVE-2026-48068, CVE-2026-48069: hundreds of
     const session = await sessionWith(first, second.credentials);
     const bad = Array.from({ length: 100 }, (_, at) => {
       const message = Buffer.alloc(1 + ((at * 37) % 500), at);
-      return answerTo(
+      return respondTo(
         session,
         framed(message, { compressed: at % 3 }),
         at % 2 ? { "grpc-encoding": "gzip" } : {},

@@ -9,7 +9,7 @@ import { addMemberStatusService, askMemberStatus } from "#cluster/membership/net
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import { PinnedListener } from "#cluster/membership/network/pinned-listener.ts";
-import type { Refusal } from "#cluster/membership/network/refusal-log.ts";
+import type { Rejection } from "#cluster/membership/network/rejection-log.ts";
 import { DialError } from "#raft/grpc/peer-dialer.ts";
 import { nodeCertificate } from "#test/cluster/node-certificate.ts";
 import { until } from "#test/until.ts";
@@ -21,7 +21,7 @@ const expired = await nodeCertificate("expired", -0.5);
 
 const members = new Map<string, number>();
 const clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
-let told: Refusal[] = [];
+let told: Rejection[] = [];
 let listener = await listening();
 let port = await listener.listen();
 after(() => listener.close());
@@ -47,7 +47,7 @@ async function listening(limits = {}): Promise<PinnedListener> {
     memberOf: (pin) => members.get(pin),
     services,
     clock,
-    refused: (refusal) => told.push(refusal),
+    rejected: (rejection) => told.push(rejection),
     limits,
   });
 }
@@ -57,11 +57,11 @@ function standing(credentials: NodeCredentials, pins = [own.pin]): Promise<strin
     { host: "127.0.0.1", port, pins },
     { lineage: { clusterId: "c", lineageId: "l" }, members: undefined, incarnation: 7 },
     { credentials, timeoutMs: 20_000, wallMs: Date.now() },
-  ).then((reply) => reply?.status);
+  ).then((response) => response?.status);
 }
 
 /** Settles when the listener has ended the connection. */
-async function refused(options: ConnectionOptions): Promise<void> {
+async function rejected(options: ConnectionOptions): Promise<void> {
   const socket = connect({
     host: "127.0.0.1",
     port,
@@ -90,15 +90,15 @@ const pair = ({ keyPem, certificatePem }: NodeCredentials) => ({ key: keyPem, ce
 test("a member finds the members' services, a stranger one service that says what it is", async () => {
   assert.equal(await standing(member), "member");
   assert.equal(await standing(stranger), "stranger");
-  assert.equal(listener.refusals, 0);
+  assert.equal(listener.rejections, 0);
 });
 
 test("R1 no certificate, R3 an expired one, R6 TLS 1.2, another protocol: refused", async () => {
-  await refused({});
-  await refused(pair(expired));
-  await refused({ ...pair(member), maxVersion: "TLSv1.2" });
-  await refused({ ...pair(member), ALPNProtocols: ["http/1.1"] });
-  assert.equal(listener.refusals, 4);
+  await rejected({});
+  await rejected(pair(expired));
+  await rejected({ ...pair(member), maxVersion: "TLSv1.2" });
+  await rejected({ ...pair(member), ALPNProtocols: ["http/1.1"] });
+  assert.equal(listener.rejections, 4);
   assert.equal(listener.open.members, 0);
 });
 
@@ -108,12 +108,12 @@ test("R7 plain HTTP and plain HTTP/2 are refused", async () => {
     socket.write(text);
     await ended(socket);
   }
-  assert.equal(listener.refusals, 2);
+  assert.equal(listener.rejections, 2);
 });
 
 test("the same refusal from the same place is logged once", async () => {
-  for (let at = 0; at < 5; at++) await refused({});
-  assert.equal(listener.refusals, 5);
+  for (let at = 0; at < 5; at++) await rejected({});
+  assert.equal(listener.rejections, 5);
   assert.deepEqual(told, [{ source: "127.0.0.1", reason: "it presents no certificate" }]);
 });
 
@@ -220,15 +220,15 @@ test("strangers begin only so many handshakes a second; an address from which a 
   await listener.close();
   listener = await listening({ strangersPerSecond: 3 });
   port = await listener.listen();
-  let refusals = 0;
+  let rejections = 0;
   for (let at = 0; at < 10; at++) {
     try {
       await standing(stranger);
     } catch {
-      refusals++;
+      rejections++;
     }
   }
-  assert.ok(refusals > 0);
+  assert.ok(rejections > 0);
   // The same address: until a token is there again it is one of the many.
   await until(
     "the member is in",

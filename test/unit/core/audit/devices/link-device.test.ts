@@ -114,8 +114,8 @@ test("a peer that takes nothing costs the write timeout, and what waits for it i
   const device = new LinkDevice({ timeoutMs: 2000, scheduler, monotonicMs: () => 0, open });
   await device.append(EMPTY_BYTES);
   const large = device.append(new Uint8Array(8 * 1024 * 1024));
-  const refused = assert.rejects(device.append(utf8("more\n")), /more than 8388608 bytes are waiting/);
-  await refused;
+  const rejected = assert.rejects(device.append(utf8("more\n")), /more than 8388608 bytes are waiting/);
+  await rejected;
   const failed = assert.rejects(large, /the entries were not accepted within 2000 ms/);
   scheduler.advanceMs(2000);
   await until("the lines arrive", () => links === 2 || undefined);

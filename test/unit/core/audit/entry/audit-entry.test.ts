@@ -8,7 +8,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { aStrangersSubject, aSubject, SUBJECT_ACCESSOR, SUBJECT_TOKEN } from "../stage/a-subject.ts";
-import { anAnswer, entryOf, hash, MOUNT, made, minted, TIME } from "../stage/made-entry.ts";
+import { anResponse, entryOf, hash, MOUNT, made, minted, TIME } from "../stage/made-entry.ts";
 
 const AUTH = {
   client_token: hash(SUBJECT_TOKEN),
@@ -54,13 +54,13 @@ test("a request's entry has exactly these members", () => {
 
 test("a response's entry repeats the request and adds what is answered", () => {
   const value = new RawJson(utf8('{"password":"p","n":1.50}'));
-  const reply = { data: { data: value, metadata: { created_time: TIME, deletion_time: "", version: 1 } } };
-  const answer = anAnswer({
-    reply,
+  const response = { data: { data: value, metadata: { created_time: TIME, deletion_time: "", version: 1 } } };
+  const result = anResponse({
+    response,
     lease: { id: "secret/x/1", seconds: 60, renewable: true },
     warnings: ["w"],
   });
-  const entry = made("response", aSubject(), { answer });
+  const entry = made("response", aSubject(), { response: result });
   assert.deepEqual(Object.keys(entry), ["time", "type", "auth", "request", "response"]);
   assert.deepEqual(entry.auth, AUTH);
   assert.deepEqual(entry.response, {
@@ -146,15 +146,15 @@ test("nobody known: the token that was tried is hashed, and nothing is said of a
 });
 
 test("accessors may stay readable; tokens and data may not, but for log_raw", () => {
-  const reply = { data: { id: "x", accessor: "y" } };
-  const answer = anAnswer({ reply, auth: minted });
-  const open = made("response", aSubject(), { answer }, { hmacAccessor: false });
+  const response = { data: { id: "x", accessor: "y" } };
+  const result = anResponse({ response, auth: minted });
+  const open = made("response", aSubject(), { response: result }, { hmacAccessor: false });
   assert.equal(open.auth.accessor, SUBJECT_ACCESSOR);
   assert.equal(open.request.client_token_accessor, SUBJECT_ACCESSOR);
   assert.equal(open.response.auth.accessor, "new-accessor");
   assert.equal(open.auth.client_token, hash(SUBJECT_TOKEN));
   assert.equal(open.response.data.accessor, hash("y"));
-  const raw = made("response", aSubject(), { answer }, { values: CLEAR_VALUES });
+  const raw = made("response", aSubject(), { response: result }, { values: CLEAR_VALUES });
   assert.equal(raw.auth.client_token, SUBJECT_TOKEN);
   assert.deepEqual(raw.response.data, { id: "x", accessor: "y" });
 });
@@ -169,8 +169,8 @@ test("what a mount exempts is clear in its own direction only", () => {
     auditNonHmacRequestKeys: ["asked"],
     auditNonHmacResponseKeys: ["told"],
   };
-  const answer = anAnswer({ reply: { data: { asked: "a", told: "b" } } });
-  const entry = made("response", aSubject({ parameters, mount: { config } }), { answer });
+  const result = anResponse({ response: { data: { asked: "a", told: "b" } } });
+  const entry = made("response", aSubject({ parameters, mount: { config } }), { response: result });
   assert.deepEqual(entry.request.data, { asked: "a", told: hash("b") });
   assert.deepEqual(entry.response.data, { asked: hash("a"), told: "b" });
 });
@@ -193,7 +193,7 @@ test("names and paths with every kind of letter stay JSON on one line", () => {
     policies: [odd],
   });
   const entry = made("response", subject, {
-    answer: anAnswer({ lease: { id: odd, seconds: 1, renewable: false } }),
+    response: anResponse({ lease: { id: odd, seconds: 1, renewable: false } }),
   });
   assert.equal(entry.request.path, odd);
   assert.equal(entry.auth.metadata[odd], odd);
@@ -204,23 +204,25 @@ test("keys of the seal stay hashed, whatever the device and its mount leave in c
   const parameters = new Map([["key", "a share"]]);
   const mount = { config: { ...aSubject().mount?.config, auditNonHmacRequestKeys: ["key"] } } as never;
   const inClear = { values: CLEAR_VALUES };
-  const answer = anAnswer({ reply: { data: { keys: ["a new share"] } } });
+  const result = anResponse({ response: { data: { keys: ["a new share"] } } });
   const entryOfKeys = made(
     "response",
     aSubject({ parameters, mount, carriesKeys: true }),
-    { answer },
+    { response: result },
     inClear,
   );
   assert.deepEqual(entryOfKeys.request.data, { key: hash("a share") });
   assert.deepEqual(entryOfKeys.response.data, { keys: [hash("a new share")] });
-  const another = made("response", aSubject({ parameters }), { answer }, inClear);
+  const another = made("response", aSubject({ parameters }), { response: result }, inClear);
   assert.deepEqual(another.request.data, { key: "a share" });
 });
 
 test("an error response of another protocol, such as a rejected Apollo signature, is a failed request", () => {
   const raw = { contentType: "application/json", body: utf8("{}") };
   const codeOf = (status: number) => {
-    const entry = made("response", aStrangersSubject(), { answer: anAnswer({ reply: { status, raw } }) });
+    const entry = made("response", aStrangersSubject(), {
+      response: anResponse({ response: { status, raw } }),
+    });
     return readEvent(JSON.stringify(entry))?.event.errorCode;
   };
   assert.deepEqual([200, 304, 400, 401, 403, 404, 500].map(codeOf), [

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { aStrangersSubject, aSubject } from "../stage/a-subject.ts";
-import { anAnswer, hash, MOUNT, made, minted } from "../stage/made-entry.ts";
+import { anResponse, hash, MOUNT, made, minted } from "../stage/made-entry.ts";
 
 test("an answer without a body leaves the mount alone in the response", () => {
-  assert.deepEqual(made("response", aSubject(), { answer: anAnswer() }).response, MOUNT);
+  assert.deepEqual(made("response", aSubject(), { response: anResponse() }).response, MOUNT);
 });
 
 test("a token that was minted stands in the response; a login's is also who asked", () => {
@@ -23,10 +23,10 @@ test("a token that was minted stands in the response; a login's is also who aske
     token_type: "service",
     token_ttl: 7200,
   };
-  const created = made("response", aSubject(), { answer: anAnswer({ auth: minted }) });
+  const created = made("response", aSubject(), { response: anResponse({ auth: minted }) });
   assert.deepEqual(created.response.auth, auth);
   assert.equal(created.auth.display_name, "token-app");
-  const login = made("response", aStrangersSubject(), { answer: anAnswer({ auth: minted }) });
+  const login = made("response", aStrangersSubject(), { response: anResponse({ auth: minted }) });
   assert.deepEqual(login.auth, auth);
 });
 
@@ -74,8 +74,8 @@ test("no error's message, cause, data or warning is in clear, whatever its code 
 
 test("raw bodies are hashed as bytes, streams pass by, headers of answers are hashed (CVE-2025-62513)", () => {
   const raw = { contentType: "text/plain", body: utf8("CANARY bytes") };
-  const reply = { raw, status: 201, headers: { etag: "CANARY" } };
-  const { response } = made("response", aSubject(), { answer: anAnswer({ reply }) });
+  const handlerResponse = { raw, status: 201, headers: { etag: "CANARY" } };
+  const { response } = made("response", aSubject(), { response: anResponse({ response: handlerResponse }) });
   assert.deepEqual(response, {
     ...MOUNT,
     data: {
@@ -86,24 +86,24 @@ test("raw bodies are hashed as bytes, streams pass by, headers of answers are ha
     headers: { etag: [hash("CANARY")] },
   });
   const streamed = { raw: { contentType: "x", body: new ReadableStream<Uint8Array>() } };
-  const passed = made("response", aSubject(), { answer: anAnswer({ reply: streamed }) });
+  const passed = made("response", aSubject(), { response: anResponse({ response: streamed }) });
   assert.deepEqual(passed.response.data, { http_content_type: hash("x"), http_status_code: 200 });
 });
 
 test("elided, lists are their lengths; other answers stay", () => {
-  const reply = { data: { keys: ["a", "b/"], key_info: { a: { x: "1" }, "b/": {} }, more: "m" } };
-  const list = anAnswer({ reply, operation: "list" });
-  const read = anAnswer({ reply, operation: "read" });
-  const dataOf = (answer: Answer, elideListResponses: boolean) =>
-    made("response", aSubject(), { answer }, { elideListResponses }).response.data;
+  const response = { data: { keys: ["a", "b/"], key_info: { a: { x: "1" }, "b/": {} }, more: "m" } };
+  const list = anResponse({ response, operation: "list" });
+  const read = anResponse({ response, operation: "read" });
+  const dataOf = (result: CoreResponse, elideListResponses: boolean) =>
+    made("response", aSubject(), { response: result }, { elideListResponses }).response.data;
   assert.deepEqual(dataOf(list, true), { keys: 2, key_info: 2, more: hash("m") });
   assert.deepEqual(dataOf(read, true).keys, [hash("a"), hash("b/")]);
   assert.deepEqual(dataOf(list, false).keys, [hash("a"), hash("b/")]);
-  assert.deepEqual(reply.data.keys, ["a", "b/"], "the answer itself is untouched");
+  assert.deepEqual(response.data.keys, ["a", "b/"], "the answer itself is untouched");
 });
 
 test("both entries say what the request turned out to be: a create, not an update", () => {
   const subject = { ...aSubject({ operation: "update" }), operation: "create" as const };
   assert.equal(made("request", subject).request.operation, "create");
-  assert.equal(made("response", subject, { answer: anAnswer() }).request.operation, "create");
+  assert.equal(made("response", subject, { response: anResponse() }).request.operation, "create");
 });

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { AuditEntry, type EntryOptions } from "#core/audit/entry/audit-entry.ts";
 import { MountTexts } from "#core/audit/entry/mount-text.ts";
 import { HashedValues } from "#core/audit/entry/value-text.ts";
-import type { Answer, MintedToken } from "#core/model/answer.ts";
 import type { AuditOutcome, AuditSubject } from "#core/model/audit-log.ts";
-import type { AnyJson } from "#test/core-harness/test-answer.ts";
+import type { CoreResponse, MintedToken } from "#core/model/core-response.ts";
+import type { AnyJson } from "#test/core-harness/test-response.ts";
 
 export const TIME = "2026-01-02T03:04:05.678Z";
 const hashed = new HashedValues(new Uint8Array(32).fill(7));
@@ -35,8 +35,8 @@ export function made(
   return JSON.parse(line);
 }
 
-export function anAnswer(answer: Partial<Answer> = {}): Answer {
-  return { requestId: "r", reply: undefined, operation: "read", warnings: [], mountType: "kv", ...answer };
+export function anResponse(result: Partial<CoreResponse> = {}): CoreResponse {
+  return { requestId: "r", response: undefined, operation: "read", warnings: [], mountType: "kv", ...result };
 }
 
 export const minted: MintedToken = {

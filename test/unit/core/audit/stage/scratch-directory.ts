@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { AnyJson } from "#test/core-harness/test-answer.ts";
+import type { AnyJson } from "#test/core-harness/test-response.ts";
 
 /** A directory of a test's own, gone afterwards. */
 export class ScratchDirectory implements Disposable {

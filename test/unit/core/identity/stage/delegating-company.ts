@@ -7,8 +7,8 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { brokerEngine } from "#engines/broker/broker-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 export const SECRET = "secret/finance/payroll";
 const rule = (path: string, ...capabilities: string[]): string =>
@@ -25,10 +25,10 @@ const POLICIES = {
   "no-payroll": rule(SECRET, "deny"),
 };
 
-export async function done(asking: Promise<TestAnswer>): Promise<TestAnswer> {
-  const answer = await asking;
-  assert.ok(answer.status < 300, answer.errors.join());
-  return answer;
+export async function done(asking: Promise<TestResponse>): Promise<TestResponse> {
+  const response = await asking;
+  assert.ok(response.status < 300, response.errors.join());
+  return response;
 }
 
 export function commit(core: TestCore, work: (transaction: Transaction) => unknown): Promise<unknown> {
@@ -40,7 +40,7 @@ type CoreOptions = NonNullable<Parameters<typeof aCore>[0]>;
 export type Company = Awaited<ReturnType<typeof aCompany>>;
 
 /** @param more a further auth method */
-export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "outside"> = {}) {
+export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "egress"> = {}) {
   const core = await aCore({
     ...more,
     engines: [userpassEngine, approleEngine, kvEngine, brokerEngine, ...(more.engines ?? [])],
@@ -56,7 +56,7 @@ export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "o
     namespaces: ["team/", "other/"],
   });
   await done(core.post(SECRET, { key: "a-credential-of-sufficient-length" }));
-  const tokenOf = async (asking: Promise<TestAnswer>): Promise<string> =>
+  const tokenOf = async (asking: Promise<TestResponse>): Promise<string> =>
     (await done(asking)).auth.client_token;
   const user = async (name: string, token_policies: string, more: object = {}) => {
     const password = "correct-horse";
@@ -71,7 +71,7 @@ export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "o
   const writeService = (token: string) =>
     core.post("broker/services/pay", { hosts: "pay.example.com", source: SECRET }, token);
   const use = { token: dora, address: "127.0.0.1", host: "pay.example.com", method: "GET", path: "/" };
-  const isAllowed = ({ status, errors }: TestAnswer): boolean => {
+  const isAllowed = ({ status, errors }: TestResponse): boolean => {
     assert.ok(status === 200 || status === 403, errors.join());
     return status === 200;
   };
@@ -97,12 +97,12 @@ export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "o
         writePolicy(transaction, "root", { name, text, version: 2, casRequired: false, modifiedAtMs: 0 }),
       ),
     /** Both return whether dora can use the secret. */
-    async grant(giver: string) {
-      await done(decide(giver, await ask()));
+    async grant(delegator: string) {
+      await done(decide(delegator, await ask()));
       return async () => isAllowed(await core.get(SECRET, dora));
     },
-    async service(giver: string) {
-      await done(writeService(giver));
+    async service(delegator: string) {
+      await done(writeService(delegator));
       return async () => isAllowed(await core.post("broker/proxy/fetch/pay", use));
     },
   };

@@ -1,7 +1,7 @@
 // A core with `identity/` and two auth mounts whose users the test names.
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { loginEngine, type Users } from "../../tokens/stage/login-engine.ts";
 
 export const MOUNTS = [
@@ -14,7 +14,7 @@ export function identityCore(users: Users, more: CoreOptions = {}): Promise<Test
   return aCore({ engines: [loginEngine(users)], mounts: MOUNTS, ...more });
 }
 
-export function login(core: TestCore, name: string, mount = "staff"): Promise<TestAnswer> {
+export function login(core: TestCore, name: string, mount = "staff"): Promise<TestResponse> {
   return core.request({ method: "POST", path: `auth/${mount}/login/${name}`, token: null });
 }
 

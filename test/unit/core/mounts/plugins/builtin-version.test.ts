@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mountsCore } from "../stage/mounts-core.ts";
 
-const REFUSED = "cannot select non-builtin version of secrets plugin kv";
+const REJECTED = "cannot select non-builtin version of secrets plugin kv";
 
 test("an engine is not mounted, nor tuned, as a version that is not there: `secrets enable -plugin-version` said that it was", async () => {
   const { core } = await mountsCore();
@@ -11,9 +11,9 @@ test("an engine is not mounted, nor tuned, as a version that is not there: `secr
     { type: "kv", config: pinned },
     { type: "kv", ...pinned },
   ]) {
-    assert.deepEqual((await core.post("sys/mounts/new", body)).errors, [REFUSED]);
+    assert.deepEqual((await core.post("sys/mounts/new", body)).errors, [REJECTED]);
   }
-  assert.deepEqual((await core.post("sys/mounts/kv/tune", pinned)).errors, [REFUSED]);
+  assert.deepEqual((await core.post("sys/mounts/kv/tune", pinned)).errors, [REJECTED]);
 });
 
 test("the built-in version may be named, as a list of plugins shows it or without its v", async () => {

@@ -48,11 +48,11 @@ test("a plugin is found with its type or without, and nowhere else", async () =>
 
 test("without a plugin directory none can be added, and none is there to be removed", async () => {
   const core = await aServer();
-  const refused = await core.post("sys/plugins/catalog/secret/mine", {
+  const rejected = await core.post("sys/plugins/catalog/secret/mine", {
     sha256: "ab".repeat(32),
     command: "mine",
   });
-  assert.equal(refused.status, 400);
-  assert.deepEqual(refused.errors, ["could not set plugin, plugin directory is not configured"]);
+  assert.equal(rejected.status, 400);
+  assert.deepEqual(rejected.errors, ["could not set plugin, plugin directory is not configured"]);
   assert.equal((await core.delete("sys/plugins/catalog/secret/mine")).status, 204);
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
-import { refuse } from "#lib/base/vault-error.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { ALL_PROGRAMS, catalogueCore } from "./stage/catalogue-core.ts";
 
 const sha256 = "ab".repeat(32);
@@ -75,12 +75,12 @@ test("a pinned version can not be removed until it is unpinned", async () => {
   const pin = { name: "a", type: "secret", version: "v1.0.0" };
   assert.deepEqual((await core.get("sys/plugins/pins/secret/a")).data, pin);
   assert.deepEqual((await core.get("sys/plugins/pins")).data, { pinned_versions: [pin] });
-  const refused = await core.request({
+  const rejected = await core.request({
     method: "DELETE",
     path: "sys/plugins/catalog/secret/a",
     query: { version: "v1.0.0" },
   });
-  assert.deepEqual([refused.status, refused.errors], [400, ["cannot delete a pinned version"]]);
+  assert.deepEqual([rejected.status, rejected.errors], [400, ["cannot delete a pinned version"]]);
   assert.equal((await core.delete("sys/plugins/pins/secret/a")).status, 200);
   assert.equal((await core.get("sys/plugins/pins/secret/a")).status, 404);
   assert.equal(
@@ -103,7 +103,10 @@ test("only a registered version can be pinned", async () => {
 });
 
 test("a program that does not fit is refused when it is registered, and not kept", async () => {
-  const core = await aServer({ isEnabled: true, check: async () => refuse("checksums did not match") });
+  const core = await aServer({
+    isEnabled: true,
+    check: async () => throwInvalidRequest("checksums did not match"),
+  });
   const { status, errors } = await core.post("sys/plugins/catalog/secret/a", program);
   assert.deepEqual([status, errors], [400, ["checksums did not match"]]);
   assert.equal((await core.get("sys/plugins/catalog/secret/a")).status, 404);

@@ -46,9 +46,9 @@ for (const [what, path, body, status] of [
     const core = await aServer();
     assert.equal(await opened(core, "notes"), 1);
     assert.equal(await opened(core, "notes"), 1);
-    const answer = await core.post(`sys/plugins/reload/${path}`, body);
-    assert.equal(answer.status, status);
-    assert.match(answer.data.reload_id, /^[0-9a-f-]{36}$/);
+    const response = await core.post(`sys/plugins/reload/${path}`, body);
+    assert.equal(response.status, status);
+    assert.match(response.data.reload_id, /^[0-9a-f-]{36}$/);
     assert.equal(await opened(core, "notes"), 2);
   });
 }

@@ -40,8 +40,8 @@ export async function mountsCore(): Promise<MountsCore> {
     ],
   });
   const { thread, clock, node, store } = core;
-  const { mounts, tokens, outside } = thread;
-  const { leases } = outside;
+  const { mounts, tokens, effectServices } = thread;
+  const { leases } = effectServices;
   const monotonicMs = () => clock.monotonicMs();
   const jobs = new Jobs({ store, monotonicMs, pause: clock.pause });
   const removal = new MountRemoval({

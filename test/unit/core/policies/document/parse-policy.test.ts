@@ -4,7 +4,7 @@ import { DENY, wordsOf } from "#core/policies/capability-set.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 
-function refusal(text: string): { code: ErrorCode; message: string } {
+function rejection(text: string): { code: ErrorCode; message: string } {
   try {
     parsePolicy(text);
   } catch (error) {
@@ -18,18 +18,18 @@ const capabilitiesOf = (text: string) =>
   parsePolicy(text).rules.map((rule) => wordsOf(rule.capabilities).sort());
 
 test("A1: a brace left open is refused with its line", () => {
-  const { code, message } = refusal('# first\npath "x" {\n  capabilities = ["read"]\n');
+  const { code, message } = rejection('# first\npath "x" {\n  capabilities = ["read"]\n');
   assert.equal(code, "invalid_request");
   assert.match(message, /^failed to parse policy: line \d+, column \d+: /);
 });
 
 test("A2: an unknown capability is refused with its path and line", () => {
   assert.equal(
-    refusal('path "x" {\n  capabilities = ["fly"]\n}').message,
+    rejection('path "x" {\n  capabilities = ["fly"]\n}').message,
     'failed to parse policy: path "x": invalid capability "fly" on line 2',
   );
   for (const word of ["READ", "root", "walk", "__proto__", "constructor", ""]) {
-    assert.match(refusal(`path "x" { capabilities = ["${word}"] }`).message, /invalid capability/);
+    assert.match(rejection(`path "x" { capabilities = ["${word}"] }`).message, /invalid capability/);
   }
 });
 
@@ -48,7 +48,7 @@ test("subscribe is a capability, with the types of events that it grants; so is 
 test("A3: +* is refused wherever it stands", () => {
   for (const path of ["a/+*", "a+*", "+*", "+*/b", "{{identity.entity.id}}/+*"]) {
     assert.match(
-      refusal(`path "${path}" { capabilities = ["read"] }`).message,
+      rejection(`path "${path}" { capabilities = ["read"] }`).message,
       /invalid use of wildcards \('\+\*' is forbidden\) on line 1$/,
     );
   }
@@ -63,20 +63,20 @@ test("A4: * in the middle of a path is literal, with a warning", () => {
 });
 
 test("A5: a policy that is too long, or has too many paths, is refused by its limit", () => {
-  assert.deepEqual(refusal(`# ${"x".repeat(512 * 1024)}`), {
+  assert.deepEqual(rejection(`# ${"x".repeat(512 * 1024)}`), {
     code: "invalid_request",
     message: "failed to parse policy: line 1, column 1: longer than 524288 characters",
   });
-  assert.deepEqual(refusal('path "a" {}\n'.repeat(10_001)), {
+  assert.deepEqual(rejection('path "a" {}\n'.repeat(10_001)), {
     code: "too_large",
     message: "failed to parse policy: more than 10000 paths",
   });
 });
 
 test("A6: deep nesting is refused", () => {
-  assert.match(refusal("a {".repeat(1000)).message, /nested more than 16 deep/);
+  assert.match(rejection("a {".repeat(1000)).message, /nested more than 16 deep/);
   assert.match(
-    refusal(`path "a" { allowed_parameters = { "x" = ${"[".repeat(500)}`).message,
+    rejection(`path "a" { allowed_parameters = { "x" = ${"[".repeat(500)}`).message,
     /nested more than/,
   );
 });
@@ -95,12 +95,12 @@ test("A9: a path that stands twice is two rules", () => {
 test("A11: a template that nobody knows is refused", () => {
   for (const path of ["{{identity.entity.nope}}", "x/{{foo}}", "a/{{}}", "{{identity.entity.metadata.}}"]) {
     assert.match(
-      refusal(`path "${path}" {}`).message,
+      rejection(`path "${path}" {}`).message,
       /failed to validate policy templating: unknown template/,
     );
   }
   for (const path of ["{{identity.entity.id", "x}}", "{{a {{identity.entity.id}}"]) {
-    assert.match(refusal(`path "${path}" {}`).message, /unbalanced templating characters/);
+    assert.match(rejection(`path "${path}" {}`).message, /unbalanced templating characters/);
   }
 });
 
@@ -111,32 +111,32 @@ test("A13: HCL's interpolation is plain text", () => {
 });
 
 test("keys that are not known are refused with their line, above all those that would demand more", () => {
-  assert.equal(refusal('\nfoo = "bar"').message, 'failed to parse policy: invalid key "foo" on line 2');
+  assert.equal(rejection('\nfoo = "bar"').message, 'failed to parse policy: invalid key "foo" on line 2');
   assert.equal(
-    refusal('path "x" {\n  foo = "bar"\n}').message,
+    rejection('path "x" {\n  foo = "bar"\n}').message,
     'failed to parse policy: path "x": invalid key "foo" on line 2',
   );
   for (const key of ["mfa_methods", "control_group", "expiration", "pagination_limit", "Capabilities"]) {
-    assert.match(refusal(`path "x" { ${key} = ["y"] }`).message, new RegExp(`invalid key "${key}"`));
+    assert.match(rejection(`path "x" { ${key} = ["y"] }`).message, new RegExp(`invalid key "${key}"`));
   }
-  assert.match(refusal('path "x" { control_group = {} }').message, /does not support approvals/);
-  for (const key of ["paths", "Path"]) assert.match(refusal(`${key} "x" {}`).message, /invalid key/);
+  assert.match(rejection('path "x" { control_group = {} }').message, /does not support approvals/);
+  for (const key of ["paths", "Path"]) assert.match(rejection(`${key} "x" {}`).message, /invalid key/);
 });
 
 test("an attribute given twice is refused", () => {
   assert.match(
-    refusal('path "x" {\n capabilities = ["read"]\n capabilities = ["list"]\n}').message,
+    rejection('path "x" {\n capabilities = ["read"]\n capabilities = ["list"]\n}').message,
     /argument "capabilities" at 3:2 was already set/,
   );
   assert.match(
-    refusal('{"path":{"x":{"capabilities":["read"],"capabilities":["list"]}}}').message,
+    rejection('{"path":{"x":{"capabilities":["read"],"capabilities":["list"]}}}').message,
     /already set/,
   );
 });
 
 test("a name and comments are taken and mean nothing", () => {
   assert.deepEqual(capabilitiesOf('name = "n"\npath "y" { comment = "c" }'), [["deny"]]);
-  assert.match(refusal('name = ["x"]').message, /name must be text/);
+  assert.match(rejection('name = ["x"]').message, /name must be text/);
 });
 
 test("the words from before there were capabilities", () => {
@@ -150,7 +150,7 @@ test("the words from before there were capabilities", () => {
   ]);
   assert.deepEqual(capabilitiesOf('path "x" { capabilities = ["read"] policy = "deny" }'), [["deny"]]);
   assert.equal(
-    refusal('path "x" { policy = "fly" }').message,
+    rejection('path "x" { policy = "fly" }').message,
     'failed to parse policy: path "x": invalid policy "fly" on line 1',
   );
 });
@@ -187,7 +187,7 @@ test("values of the wrong kind are refused with what they should be", () => {
     ['{"path":', /failed to parse policy/],
     ["nope", /failed to parse policy/],
   ];
-  for (const [text, reason] of cases) assert.match(refusal(text).message, reason, text);
+  for (const [text, reason] of cases) assert.match(rejection(text).message, reason, text);
 });
 
 test("TTLs are numbers of seconds or durations; half a second is still a bound", () => {
@@ -215,7 +215,7 @@ test("a path with an empty segment is warned about; warnings have an end", () =>
 });
 
 test("a long path in a refusal is cut", () => {
-  const { message } = refusal(`path "${"a".repeat(5000)}" { foo = 1 }`);
+  const { message } = rejection(`path "${"a".repeat(5000)}" { foo = 1 }`);
   assert.ok(message.length < 400, `${message.length}`);
-  assert.match(refusal(`path "${"a".repeat(40_000)}" {}`).message, /path is longer than 32768/);
+  assert.match(rejection(`path "${"a".repeat(40_000)}" {}`).message, /path is longer than 32768/);
 });

@@ -20,7 +20,7 @@ const sent = (value: unknown, field?: Field<unknown>) => ({
 });
 
 /** What of these is refused by `denied_parameters` with the values. */
-const refused = (values: Values, given: readonly unknown[], field?: Field<unknown>): unknown[] =>
+const rejected = (values: Values, given: readonly unknown[], field?: Field<unknown>): unknown[] =>
   given.filter((value) => isDenied(sent(value, field), values));
 /** What of these `allowed_parameters` with the values lets through. */
 const accepted = (values: Values, given: readonly unknown[], field?: Field<unknown>): unknown[] =>
@@ -39,14 +39,14 @@ describe("a value that the path keeps as it came", () => {
       " admin",
     ];
     const open = ["ADMIN", "dev", ["dev"], [], null, [null], [["admin"]], { admin: 1 }, { a: "admin" }];
-    assert.deepEqual(refused(["admin"], [...denied, ...open]), denied);
-    assert.deepEqual(refused(["adm*"], [...denied, ...open]), denied);
+    assert.deepEqual(rejected(["admin"], [...denied, ...open]), denied);
+    assert.deepEqual(rejected(["adm*"], [...denied, ...open]), denied);
   });
 
   test("is allowed when each element is, or each part between commas", () => {
     const allowed = ["dev", ["dev"], ["dev", "web"], "dev,web", "dev, web", [], ""];
-    const refusedHere = [["dev", "x"], "dev,x", "DEV", null, ["dev", null], ["dev,web"], [["dev"]]];
-    assert.deepEqual(accepted(["dev", "web"], [...allowed, ...refusedHere]), allowed);
+    const rejectedHere = [["dev", "x"], "dev,x", "DEV", null, ["dev", null], ["dev,web"], [["dev"]]];
+    assert.deepEqual(accepted(["dev", "web"], [...allowed, ...rejectedHere]), allowed);
     assert.deepEqual(accepted(["dev-*"], ["dev-a", ["dev-a", "dev-b"], ["dev-a", "admin"]]), [
       "dev-a",
       ["dev-a", "dev-b"],
@@ -57,7 +57,7 @@ describe("a value that the path keeps as it came", () => {
     assert.deepEqual(accepted([["a", "b"]], [["a", "b"], ["a"], "a", ["b", "a"], ["a", "b", "b"]]), [
       ["a", "b"],
     ]);
-    assert.deepEqual(refused([["a", "b"]], [["a", "b"], ["a"], "a", ["z"]]), [["a", "b"]]);
+    assert.deepEqual(rejected([["a", "b"]], [["a", "b"], ["a"], "a", ["z"]]), [["a", "b"]]);
     assert.deepEqual(accepted([{ a: "b" }], [{ a: "b" }, { a: "c" }, [{ a: "b" }], "x"]), [
       { a: "b" },
       [{ a: "b" }],
@@ -65,7 +65,7 @@ describe("a value that the path keeps as it came", () => {
   });
 
   test("is denied as number and as text alike", () => {
-    assert.deepEqual(refused([5, "6", true], [5, "5", 6, "6", [5], ["6"], true, "true", 7, "7", false]), [
+    assert.deepEqual(rejected([5, "6", true], [5, "5", 6, "6", [5], ["6"], true, "true", 7, "7", false]), [
       5,
       "5",
       6,
@@ -82,8 +82,8 @@ describe("a value that the path reads", () => {
   test("as names of policies is compared without case, one by one", () => {
     const admin = ["admin", "ADMIN", ["Admin"], "dev-a,admin", ["dev-a,admin"], [" admin "]];
     const field = policyNames("");
-    assert.deepEqual(refused(["admin"], [...admin, "dev-a", ["administrator"]], field), admin);
-    assert.deepEqual(refused(["Admin"], admin, field), admin);
+    assert.deepEqual(rejected(["admin"], [...admin, "dev-a", ["administrator"]], field), admin);
+    assert.deepEqual(rejected(["Admin"], admin, field), admin);
     const fine = ["dev-a", "DEV-A", ["dev-a", "dev-b"], "dev-a,dev-b", ["dev-a,dev-b"]];
     assert.deepEqual(accepted(["dev-*"], [...fine, ...admin], field), fine);
   });
@@ -97,7 +97,7 @@ describe("a value that the path reads", () => {
   test("as one text is compared as a whole, but denied by its parts too", () => {
     assert.deepEqual(accepted(["a", "b"], ["a", "a,b"], text("")), ["a"]);
     assert.deepEqual(accepted(["5"], [5, "5", 6], text("")), [5, "5"]);
-    assert.deepEqual(refused(["b"], ["a", "a,b"], text("")), ["a,b"]);
+    assert.deepEqual(rejected(["b"], ["a", "a,b"], text("")), ["a,b"]);
   });
 
   test("as a text of several names is compared name by name", () => {
@@ -108,7 +108,7 @@ describe("a value that the path reads", () => {
   });
 
   test("as a number or a duration is compared by what it means", () => {
-    assert.deepEqual(refused([5], [5, "5", "+5", 6], integer("")), [5, "5", "+5"]);
+    assert.deepEqual(rejected([5], [5, "5", "+5", 6], integer("")), [5, "5", "+5"]);
     assert.deepEqual(accepted(["1h"], ["1h", 3600, "60m", "3600", "2h", ""], seconds("")), [
       "1h",
       3600,
@@ -125,8 +125,8 @@ test("null is denied as the zero value that the handler reads", () => {
     ["", text("")],
     ["", textList("")],
   ] as const;
-  for (const [zero, field] of zeros) assert.deepEqual(refused([zero], [null], field), [null]);
-  assert.deepEqual(refused([true], [null], boolean("")), []);
+  for (const [zero, field] of zeros) assert.deepEqual(rejected([zero], [null], field), [null]);
+  assert.deepEqual(rejected([true], [null], boolean("")), []);
 });
 
 test("a null duration is denied as 0 only in a patch, since an update ignores it", () => {

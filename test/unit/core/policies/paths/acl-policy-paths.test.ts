@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { POLICIES_GUARD } from "#core/policies/policy-record.ts";
+import { POLICIES_GENERATION_KEY } from "#core/policies/policy-record.ts";
 import { may, policyText } from "#test/policies/acl-of.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
 import {
@@ -8,7 +8,7 @@ import {
   list,
   patch,
   read,
-  refusal,
+  rejection,
   POLICY_TEXT as TEXT,
   write,
 } from "#test/policies/policy-requests.ts";
@@ -18,7 +18,7 @@ const NOW = "2026-01-02T03:04:05.000Z";
 describe("reading and writing", () => {
   test("a policy is written without an answer and read back under both paths", async () => {
     const harness = new PolicyHarness();
-    assert.deepEqual(await write(harness, "p"), { reply: undefined, warnings: [] });
+    assert.deepEqual(await write(harness, "p"), { response: undefined, warnings: [] });
     const shown = {
       name: "p",
       version: 1,
@@ -36,8 +36,8 @@ describe("reading and writing", () => {
     const project = "identity.entity.aliases.jwt_1.metadata.project_path";
     const policy = policyText({ [`secret/{{${project}}}/*`]: "read" });
     const slashes = "allow_slashes_in_identity_templates";
-    const { warnings, reply } = await write(harness, "ci", { policy, [slashes]: true });
-    assert.match([...warnings, ...(reply?.warnings ?? [])].join(), /gets access to paths under a/);
+    const { warnings, response } = await write(harness, "ci", { policy, [slashes]: true });
+    assert.match([...warnings, ...(response?.warnings ?? [])].join(), /gets access to paths under a/);
     const templates = { valueOf: () => "shop/web" };
     const reads = (path: string) => may(harness.policies.aclFor("root", ["ci"], templates), "read", path);
     assert.equal(reads("secret/shop/web/db"), true);
@@ -57,7 +57,7 @@ describe("reading and writing", () => {
     const harness = new PolicyHarness();
     for (const path of ["policies/acl/p", "policy/p", "policies/acl/control-group"])
       assert.equal(await read(harness, path), undefined);
-    assert.equal((await harness.ask("delete", "policies/acl/p")).reply, undefined);
+    assert.equal((await harness.ask("delete", "policies/acl/p")).response, undefined);
   });
 
   test("a deleted policy is gone, and begins at version 1 again", async () => {
@@ -78,10 +78,10 @@ describe("reading and writing", () => {
 
   test("a policy that cannot be parsed is refused and nothing is written", async () => {
     const harness = new PolicyHarness();
-    const before = harness.store.get(POLICIES_GUARD)?.version;
+    const before = harness.store.get(POLICIES_GENERATION_KEY)?.version;
     await assert.rejects(write(harness, "p", { policy: "path {" }), invalid(/^failed to parse policy: /));
     assert.equal(await read(harness, "policies/acl/p"), undefined);
-    assert.equal(harness.store.get(POLICIES_GUARD)?.version, before);
+    assert.equal(harness.store.get(POLICIES_GENERATION_KEY)?.version, before);
   });
 
   test("a policy must be given", async () => {
@@ -98,7 +98,7 @@ describe("reading and writing", () => {
     const { warnings } = await harness.ask("update", "policy/p", { body: { rules: TEXT } });
     assert.deepEqual(warnings, ["'rules' is deprecated, please use 'policy' instead"]);
     const both = await harness.ask("update", "policy/q", { body: { rules: "nonsense", policy: TEXT } });
-    assert.deepEqual(both, { reply: undefined, warnings: [] });
+    assert.deepEqual(both, { response: undefined, warnings: [] });
     await assert.rejects(
       harness.ask("update", "policies/acl/r", { body: { rules: TEXT } }),
       invalid(/not supplied/),
@@ -112,7 +112,7 @@ describe("reading and writing", () => {
 
   test("every change and no refusal bumps the guard", async () => {
     const harness = new PolicyHarness();
-    const version = () => harness.store.get(POLICIES_GUARD)?.version ?? 0;
+    const version = () => harness.store.get(POLICIES_GENERATION_KEY)?.version ?? 0;
     const steps: [() => Promise<unknown>, boolean][] = [
       [() => write(harness, "p"), true],
       [() => write(harness, "p"), true],
@@ -191,7 +191,7 @@ describe("names", () => {
         "sys/policies/acl/team/*": "deny",
       }),
     );
-    const denied = refusal("permission_denied", "1 error occurred:\n\t* permission denied\n\n");
+    const denied = rejection("permission_denied", "1 error occurred:\n\t* permission denied\n\n");
     for (const name of ["AdMiN", "admin ", " ADMIN", "Team/x"]) {
       const path = `policies/acl/${name}`;
       const asked = { as: ["clerk"], body: { policy: TEXT } };

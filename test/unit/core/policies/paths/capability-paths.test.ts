@@ -19,7 +19,7 @@ function auditedHarness(): PolicyHarness {
 }
 
 async function ask(path: string, body: Record<string, unknown>, as: string[] = ["p"]) {
-  const { data } = (await auditedHarness().ask("update", path, { body, as })).reply ?? {};
+  const { data } = (await auditedHarness().ask("update", path, { body, as })).response ?? {};
   return { ...data };
 }
 
@@ -63,8 +63,8 @@ test("root is told as root", async () => {
 });
 
 test("paths named like members of every object are paths", async () => {
-  const answer = await ask("capabilities-self", { paths: ["__proto__", "constructor", "capabilities"] });
-  assert.deepEqual(Object.keys(answer).sort(), ["__proto__", "capabilities", "constructor"]);
+  const result = await ask("capabilities-self", { paths: ["__proto__", "constructor", "capabilities"] });
+  assert.deepEqual(Object.keys(result).sort(), ["__proto__", "capabilities", "constructor"]);
 });
 
 test("another token is asked for by id, or by accessor", async () => {
@@ -81,8 +81,8 @@ test("another token is asked for by id, or by accessor", async () => {
 });
 
 test("-self answers for the caller, whatever token is named", async () => {
-  const answer = await ask("capabilities-self", { paths: ["x"], token: "token-1" }, ["root"]);
-  assert.deepEqual(answer.x, ["root"]);
+  const result = await ask("capabilities-self", { paths: ["x"], token: "token-1" }, ["root"]);
+  assert.deepEqual(result.x, ["root"]);
 });
 
 test("what is missing or unknown is refused in Vault's words", async () => {
@@ -121,9 +121,9 @@ test("explain names the rules that decide, with their lines, for a token or for 
   );
   harness.tokens.set("token-2", ["p", "q"]);
   const body = { paths: ["exact", "secret/no/x", "nowhere"], explain: true };
-  const { reply } = await harness.ask("update", "capabilities", { body: { ...body, token: "token-2" } });
-  assert.ok(reply?.data);
-  const { rules } = reply.data as {
+  const { response } = await harness.ask("update", "capabilities", { body: { ...body, token: "token-2" } });
+  assert.ok(response?.data);
+  const { rules } = response.data as {
     rules: Record<string, { policy: string; path: string; line: number }[]>;
   };
   const named = (path: string) => rules[path]?.map((one) => `${one.policy}:${one.line} ${one.path}`);
@@ -131,10 +131,10 @@ test("explain names the rules that decide, with their lines, for a token or for 
   assert.deepEqual(named("secret/no/x"), ["p:2 secret/no/*"]);
   assert.deepEqual(named("nowhere"), []);
   const planned = { policies: ["Q"], paths: ["secret/a"], explain: true };
-  const { reply: other } = await harness.ask("update", "capabilities", { body: planned });
+  const { response: other } = await harness.ask("update", "capabilities", { body: planned });
   assert.deepEqual({ ...other?.data }.capabilities, ["list"]);
   const hers = { entity_id: "token-2", policies: ["r"], paths: ["exact"] };
-  const { reply: ofEntity } = await harness.ask("update", "capabilities", { body: hers });
+  const { response: ofEntity } = await harness.ask("update", "capabilities", { body: hers });
   assert.deepEqual({ ...ofEntity?.data }.capabilities, ["delete", "read", "update"]);
 });
 
@@ -147,7 +147,7 @@ test("other work runs while many paths are compared with many rules", async () =
   const paths = Array.from({ length: 5000 }, (_, at) => `s/x/a${at}/b`);
   const asked = harness.ask("update", "capabilities-self", { body: { paths }, as: ["p"] });
   assert.equal(await Promise.race([asked, setImmediate("other work")]), "other work");
-  const { data } = (await asked).reply ?? {};
+  const { data } = (await asked).response ?? {};
   assert.deepEqual([data?.["s/x/a1999/b"], data?.["s/x/a4999/b"]], [["read"], ["deny"]]);
 });
 

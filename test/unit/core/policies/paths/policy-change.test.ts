@@ -89,7 +89,7 @@ describe("a patch", () => {
     const harness = new PolicyHarness();
     await write(harness, "p", { ttl: "1h", cas_required: true, cas: 0 });
     assert.deepEqual(await patch(harness, "p", { policy: policyText({ y: "list" }) }), {
-      reply: {},
+      response: {},
       warnings: [],
     });
     const { policy, version, cas_required, expiration } = (await read(harness, "policies/acl/p")) ?? {};

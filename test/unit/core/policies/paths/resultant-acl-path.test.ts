@@ -9,7 +9,7 @@ async function describe(as: readonly string[], ...texts: string[]) {
     harness.put(`p${at}`, text);
   });
   return JSON.parse(
-    JSON.stringify((await harness.ask("read", "internal/ui/resultant-acl", { as })).reply?.data),
+    JSON.stringify((await harness.ask("read", "internal/ui/resultant-acl", { as })).response?.data),
   );
 }
 

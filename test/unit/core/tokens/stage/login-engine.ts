@@ -5,7 +5,7 @@ import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant, TokenSettings } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, writes } from "#sdk/logical/path.ts";
-import type { ReadView } from "#sdk/logical/view.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** Users by name, which a test may change between requests. */
 export type Users = Record<string, Partial<TokenSettings> & Reported>;
@@ -59,6 +59,6 @@ export function loginEngine(users: Users) {
 }
 
 /** Renewal gets the storage of the mount that made the token. */
-function usable(storage: ReadView): void {
+function usable(storage: ReadStorageView): void {
   storage.get("anything");
 }

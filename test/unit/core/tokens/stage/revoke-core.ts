@@ -1,7 +1,7 @@
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { childOf } from "./child-of.ts";
 
 /** A core with cubbyholes, whose policy `tok` may do anything with tokens. */
@@ -21,7 +21,7 @@ export async function revokeCore(options: CoreOptions = {}): Promise<TestCore> {
   return core;
 }
 
-export function revoke(core: TestCore, token: string): Promise<TestAnswer> {
+export function revoke(core: TestCore, token: string): Promise<TestResponse> {
   return core.post("auth/token/revoke", { token });
 }
 

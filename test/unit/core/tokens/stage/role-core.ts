@@ -1,6 +1,6 @@
 import { aCore } from "#test/core-harness/a-core.ts";
-import type { TestAnswer } from "#test/core-harness/test-answer.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 const ALL = ["create", "read", "update", "delete", "list"] as const;
 
@@ -15,11 +15,11 @@ export function roleCore(): Promise<TestCore> {
   return aCore({ policies });
 }
 
-export function putRole(core: TestCore, name: string, body: object): Promise<TestAnswer> {
+export function putRole(core: TestCore, name: string, body: object): Promise<TestResponse> {
   return core.post(`auth/token/roles/${name}`, { ...body });
 }
 
 /** Makes a token by a role. */
-export function makeBy(core: TestCore, role: string, body: object, token?: string): Promise<TestAnswer> {
+export function makeBy(core: TestCore, role: string, body: object, token?: string): Promise<TestResponse> {
   return core.post(`auth/token/create/${role}`, { ...body }, token);
 }

@@ -119,8 +119,8 @@ test("a key that others have made is deleted for a static role, and stops the ro
   const { id } = await cloud.create();
   cloud.nowMs += 60_000;
   const wish = wishFor("rotate", cloud);
-  const refused = changeKeys(cloud, { ring, wish, sparesOthers: true }, timeOf(cloud));
-  await assert.rejects(refused, new RegExp(`the user has another access key, ${id},`));
+  const rejected = changeKeys(cloud, { ring, wish, sparesOthers: true }, timeOf(cloud));
+  await assert.rejects(rejected, new RegExp(`the user has another access key, ${id},`));
   assert.deepEqual([...cloud.keys.keys()], [ring.current?.id, id]);
   await changeKeys(cloud, { ring, wish }, timeOf(cloud));
   assert.ok(!cloud.keys.has(id));

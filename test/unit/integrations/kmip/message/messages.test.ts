@@ -6,7 +6,7 @@ import {
   writeRequest,
   writeResponse,
 } from "#integrations/kmip/message/messages.ts";
-import { KmipRefusal } from "#integrations/kmip/message/refusal.ts";
+import { KmipRejection } from "#integrations/kmip/message/rejection.ts";
 import { decodeItem, encodeItem, type Item, itemMaker } from "#integrations/kmip/message/ttlv.ts";
 import { item, OPERATION, operationName, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
@@ -57,8 +57,8 @@ test("a response is read as it was written, and a refusal keeps its reason", () 
   const request = readRequest(writeRequest(2, OPERATION.get, [item.text("uniqueIdentifier", "a")]));
   const content = [item.text("uniqueIdentifier", "a")];
   assert.equal(textOf(readResponse(writeResponse(request, [{ content }], 0)), "uniqueIdentifier"), "a");
-  const refusal = new KmipRefusal("itemNotFound", "there is no such object");
-  assert.throws(() => readResponse(writeResponse(request, [{ refusal }], 0)), refusal);
+  const rejection = new KmipRejection("itemNotFound", "there is no such object");
+  assert.throws(() => readResponse(writeResponse(request, [{ rejection }], 0)), rejection);
 });
 
 const hex = (text: string) => Uint8Array.fromHex(text.replaceAll(" ", ""));
@@ -86,7 +86,7 @@ test("malformed messages are refused, each with its reason", () => {
   for (const [title, bytes, reason] of MALFORMED)
     assert.throws(
       () => readRequest(bytes),
-      (error) => error instanceof KmipRefusal && reason.test(error.message),
+      (error) => error instanceof KmipRejection && reason.test(error.message),
       title,
     );
 });

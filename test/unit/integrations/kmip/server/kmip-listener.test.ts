@@ -18,24 +18,24 @@ const asIs = async (message: Uint8Array) => message;
 
 interface Started {
   readonly to: ConnectionOptions;
-  readonly refusals: string[];
+  readonly rejections: string[];
   readonly listener: KmipListener;
 }
 
-async function start(t: TestContext, limits: Partial<KmipLimits> = {}, answer = asIs): Promise<Started> {
-  const refusals: string[] = [];
+async function start(t: TestContext, limits: Partial<KmipLimits> = {}, respond = asIs): Promise<Started> {
+  const rejections: string[] = [];
   const listener = new KmipListener({
     host: "127.0.0.1",
     port: 0,
     tls: { cert: server.certificatePem, key: server.keyPem, ca: authority.certificatePem },
     limits,
-    answer,
-    refused: (reason) => refusals.push(reason),
+    respond,
+    rejected: (reason) => rejections.push(reason),
   });
   const port = await listener.listen();
   t.after(() => listener.close(0));
   const to = { port, ca: authority.certificatePem, cert: client.certificatePem, key: client.keyPem };
-  return { to, refusals, listener };
+  return { to, rejections, listener };
 }
 
 test("messages in pieces, and several in one piece, are answered in order on one connection", async (t) => {
@@ -66,21 +66,21 @@ test("sessions of TLS 1.2 can be resumed, with the client's certificate: Veeam d
 });
 
 test("a client without a certificate of its CA is refused, and the reason is told to the server's log", async (t) => {
-  const { to, refusals } = await start(t);
+  const { to, rejections } = await start(t);
   const stranger = await makeSelfSignedCertificate({ names: ["x"], addresses: [] });
   for (const identity of [{}, { cert: stranger.certificatePem, key: stranger.keyPem }]) {
     const { cert: _, key: __, ...rest } = to;
     const reached = KmipConnection.open({ ...rest, ...identity, maxVersion: "TLSv1.2" });
     await assert.rejects(reached);
   }
-  assert.equal(refusals.length, 2);
+  assert.equal(rejections.length, 2);
 });
 
 test("a message that is too long is refused in words, and ends the connection", async (t) => {
   const { to } = await start(t, { messageBytes: 100 });
   using connection = await KmipConnection.open(to);
-  const answer = decodeItem(await connection.ask(QUERY.subarray(0, 8)));
-  assert.match(textOf(find(answer, "batchItem"), "resultMessage") ?? "", /at most 100 bytes/);
+  const response = decodeItem(await connection.ask(QUERY.subarray(0, 8)));
+  assert.match(textOf(find(response, "batchItem"), "resultMessage") ?? "", /at most 100 bytes/);
   await once(connection.socket, "close");
 });
 
@@ -109,12 +109,12 @@ test("a listener that closes answers what it was asked, and takes nothing more",
   });
   using busy = await KmipConnection.open(to);
   using idle = await KmipConnection.open(to);
-  const answer = busy.ask(QUERY);
+  const response = busy.ask(QUERY);
   await asked.promise;
   const closed = listener.close(5000);
   await once(idle.socket, "close");
   await assert.rejects(KmipConnection.open(to));
   free.resolve();
-  assert.deepEqual(new Uint8Array(await answer), QUERY);
+  assert.deepEqual(new Uint8Array(await response), QUERY);
   await closed;
 });

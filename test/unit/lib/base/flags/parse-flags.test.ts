@@ -69,7 +69,7 @@ test("after -- everything is an argument; - is one anyway", () => {
 });
 
 test("what cannot be read is refused in one line that says how to write it", () => {
-  const refused: [string, RegExp][] = [
+  const rejected: [string, RegExp][] = [
     ["-unknown", /^flag provided but not defined: -unknown \(-help lists the flags;/],
     ["-cuont=1", /^flag provided but not defined: -cuont \(did you mean -count\?\)$/],
     ["-name", /^flag needs an argument: -name$/],
@@ -80,7 +80,7 @@ test("what cannot be read is refused in one line that says how to write it", () 
     ["-ttl=-1s", /cannot be negative/],
     ["-meta=x", /expected key=value/],
   ];
-  for (const [line, message] of refused) {
+  for (const [line, message] of rejected) {
     assert.throws(() => parse(line), { constructor: FlagError, message }, line);
   }
 });

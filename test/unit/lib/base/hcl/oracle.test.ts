@@ -6,7 +6,7 @@ import { describe, test } from "node:test";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { generateHcl, generateJson } from "./generated-document.ts";
 import { flattenJson, jsonShape } from "./json-shape.ts";
-import { oracleRefusesSyntax, oracleShape } from "./oracle.ts";
+import { oracleRejectsSyntax, oracleShape } from "./oracle.ts";
 
 const CORPUS = join(import.meta.dirname, "testdata");
 const RUNS = Number(process.env.HCL_ORACLE_RUNS ?? 400);
@@ -39,7 +39,7 @@ describe("agreement with Go's HCL 1", () => {
         const text = generate(seed);
         const actual = ours(text);
         const expected = oracleShape(text);
-        assert.ok(!oracleRefusesSyntax(text), `seed ${seed}: the oracle refuses\n${text}`);
+        assert.ok(!oracleRejectsSyntax(text), `seed ${seed}: the oracle refuses\n${text}`);
         // Go's decoder gives up where blocks of one name have labels here and none there; its parser does not.
         if (expected === undefined) continue;
         compared++;
@@ -50,17 +50,17 @@ describe("agreement with Go's HCL 1", () => {
   }
 
   test("a text that Go's parser refuses is refused, when one character of a good one is lost", () => {
-    let refusedByBoth = 0;
+    let rejectedByBoth = 0;
     for (let seed = 1; seed <= RUNS; seed++) {
       const whole = generateHcl(seed);
       if (whole === "") continue;
       const at = (seed * 7919) % whole.length;
       const text = whole.slice(0, at) + whole.slice(at + 1);
-      if (!oracleRefusesSyntax(text) || DELIBERATE.some((pattern) => pattern.test(text))) continue;
+      if (!oracleRejectsSyntax(text) || DELIBERATE.some((pattern) => pattern.test(text))) continue;
       if (isAccepted(text)) assert.fail(`seed ${seed}: accepted, Go refuses:\n${text}`);
-      refusedByBoth++;
+      rejectedByBoth++;
     }
-    assert.ok(refusedByBoth > RUNS / 20, `only ${refusedByBoth} cut texts were refused`);
+    assert.ok(rejectedByBoth > RUNS / 20, `only ${rejectedByBoth} cut texts were refused`);
   });
 });
 

@@ -9,12 +9,12 @@ const goHcl = createRequire(import.meta.url)("js-hcl-parser") as GoHcl;
 
 /** The JSON shape of `text`, or `undefined` when Go refuses it. */
 export function oracleShape(text: string): unknown {
-  const answer = ask(text);
-  return answer.startsWith("unable to parse") ? undefined : JSON.parse(answer);
+  const response = ask(text);
+  return response.startsWith("unable to parse") ? undefined : JSON.parse(response);
 }
 
 /** Whether Go's parser refuses `text`; what only its decoder cannot put into maps does not count. */
-export function oracleRefusesSyntax(text: string): boolean {
+export function oracleRejectsSyntax(text: string): boolean {
   return /^unable to parse JSON: (At )?\d+:\d+: (?!.*(slice type|string keys))/s.test(ask(text));
 }
 

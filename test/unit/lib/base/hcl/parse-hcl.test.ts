@@ -6,7 +6,7 @@ import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { processorMs } from "#test/check-time.ts";
 import { jsonShape } from "./json-shape.ts";
 
-function refusal(text: string): HclError {
+function rejection(text: string): HclError {
   try {
     parseHcl(text);
   } catch (error) {
@@ -71,7 +71,7 @@ describe("every refusal names its place", () => {
   ];
   for (const [text, place, reason] of cases) {
     test(JSON.stringify(text), () => {
-      const error = refusal(text);
+      const error = rejection(text);
       assert.equal(`${error.line}:${error.column}`, place);
       assert.match(error.reason, reason);
       assert.equal(error.message, `line ${error.line}, column ${error.column}: ${error.reason}`);
@@ -92,7 +92,7 @@ describe("every refusal names its place", () => {
       `token = "${canary}" "`,
       `token = ["${canary}" 1]`,
     ]) {
-      assert.ok(!refusal(text).message.includes("CANARY"), text);
+      assert.ok(!rejection(text).message.includes("CANARY"), text);
     }
   });
 });

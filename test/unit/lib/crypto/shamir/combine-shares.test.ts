@@ -9,7 +9,7 @@ import { splitSecret } from "#lib/crypto/shamir/split-secret.ts";
 
 const share = (hex: string): Uint8Array => Uint8Array.fromHex(hex);
 
-const refused: [string, Uint8Array[], ShamirProblem][] = [
+const rejected: [string, Uint8Array[], ShamirProblem][] = [
   ["no shares", [], "no-shares"],
   ["an empty share", [new Uint8Array(0)], "share-too-short"],
   ["empty shares", [new Uint8Array(0), new Uint8Array(0)], "share-too-short"],
@@ -23,7 +23,7 @@ const refused: [string, Uint8Array[], ShamirProblem][] = [
   ["two values at one coordinate", [share("aa01"), share("bb02"), share("cc01")], "duplicate-coordinate"],
 ];
 
-for (const [what, shares, problem] of refused) {
+for (const [what, shares, problem] of rejected) {
   test(`${what}: refused as ${problem}, and no byte is told`, () => {
     const before = shares.map((each) => each.slice());
     assert.throws(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkShareCounts, ShamirError } from "#lib/crypto/shamir/share-counts.ts";
 
-const refused: [number, number, string][] = [
+const rejected: [number, number, string][] = [
   [0, 0, "shares must be at least one"],
   [0, 1, "shares must be at least one"],
   [-1, 1, "shares must be at least one"],
@@ -18,7 +18,7 @@ const refused: [number, number, string][] = [
   [5, 1, "threshold must be greater than one for multiple shares"],
 ];
 
-for (const [shares, threshold, message] of refused) {
+for (const [shares, threshold, message] of rejected) {
   test(`${threshold} of ${shares} is refused: ${message}`, () => {
     assert.throws(
       () => checkShareCounts({ shares, threshold }),

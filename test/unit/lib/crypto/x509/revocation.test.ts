@@ -79,12 +79,12 @@ test("a question about a certificate is answered with its status", async () => {
     },
     signerOf(key),
   );
-  const answer = readOcspResponse(der);
-  assert.deepEqual(answer?.statuses[0]?.status, { kind: "revoked", atMs: AT_MS, reason: 1 });
-  assert.equal(answer?.statuses[0]?.nextUpdateMs, AT_MS + 5000);
-  assert.equal(answer && isSignedBy(answer.signature, key), true);
+  const response = readOcspResponse(der);
+  assert.deepEqual(response?.statuses[0]?.status, { kind: "revoked", atMs: AT_MS, reason: 1 });
+  assert.equal(response?.statuses[0]?.nextUpdateMs, AT_MS + 5000);
+  assert.equal(response && isSignedBy(response.signature, key), true);
   // Go's clients would take one for that of a delegate, whom the issuer must have signed.
-  assert.deepEqual(answer?.certificates, []);
+  assert.deepEqual(response?.certificates, []);
   for (const failure of ["malformed", "unauthorized"] as const) {
     assert.equal(readOcspResponse(ocspFailure(failure)), undefined);
   }

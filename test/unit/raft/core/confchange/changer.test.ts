@@ -24,7 +24,7 @@ function drawSteps(below: (limit: number) => number): ConfChangeStep[] {
 }
 
 function membershipOf(outcome: ChangeOutcome): Membership {
-  assert.ok(outcome.ok, outcome.ok ? "" : outcome.refusal);
+  assert.ok(outcome.ok, outcome.ok ? "" : outcome.rejection);
   return outcome.membership;
 }
 
@@ -99,12 +99,12 @@ describe("membership changes", () => {
     const change = { transition: "auto", steps: [], context: EMPTY_BYTES } as const;
     assert.deepEqual(applyChange(voters(1), change), {
       ok: false,
-      refusal: "can't leave a non-joint config",
+      rejection: "can't leave a non-joint config",
     });
     const removal = [{ action: "remove", nodeId: 1 }] as const;
     assert.deepEqual(applyChange(voters(1), { ...change, steps: removal }), {
       ok: false,
-      refusal: "removed all voters",
+      rejection: "removed all voters",
     });
   });
 

@@ -153,8 +153,8 @@ describe("asynchronous storage work", () => {
     node.raft.step({ kind: "vote", from: 3, to: 1, term: 3, lastIndex: 1, lastTerm: 1, transfer: false });
     const probe = { kind: "append", from: 2, to: 1, term: 3, previousIndex: 1, previousTerm: 1 } as const;
     node.raft.step({ ...probe, entries: [], commit: 0 });
-    const answers = ofKind(node.raft.ready().append?.responses ?? [], "append-response");
-    assert.deepEqual(answers.at(-1), { ...answers.at(-1), index: 1, rejected: false });
+    const responses = ofKind(node.raft.ready().append?.responses ?? [], "append-response");
+    assert.deepEqual(responses.at(-1), { ...responses.at(-1), index: 1, rejected: false });
 
     finish(node, third);
     assert.equal(node.log.term(1), 1);

@@ -26,8 +26,8 @@ const APPEND: MessageOf<"append"> = {
 test("R8: an append of a former leader is answered with the present term", () => {
   const node = follower();
   node.raft.step({ ...APPEND, term: 4, entries: entriesOf([4], 4) });
-  const [answer] = ofKind(node.settle(), "append-response");
-  assert.deepEqual([answer?.term, answer?.index, node.log.lastIndex()], [5, 0, 3]);
+  const [response] = ofKind(node.settle(), "append-response");
+  assert.deepEqual([response?.term, response?.index, node.log.lastIndex()], [5, 0, 3]);
 });
 
 test("R9: a term from nowhere is refused and worth an alarm", () => {
@@ -45,8 +45,8 @@ test("R9: a term from nowhere is refused and worth an alarm", () => {
 test("R10: entries behind a gap are refused with where the log ends", () => {
   const node = follower();
   node.raft.step({ ...APPEND, from: 2, previousIndex: 9, previousTerm: 5, entries: entriesOf([5], 10) });
-  const [answer] = ofKind(node.settle(), "append-response");
-  assert.deepEqual([answer?.rejected, answer?.hintIndex, node.log.lastIndex()], [true, 3, 3]);
+  const [response] = ofKind(node.settle(), "append-response");
+  assert.deepEqual([response?.rejected, response?.hintIndex, node.log.lastIndex()], [true, 3, 3]);
 });
 
 test("R11: what is committed is not overwritten, whoever asks", () => {
@@ -68,8 +68,8 @@ test("R11: what is committed is not overwritten, whoever asks", () => {
 test("R12: no vote for who lacks what this node has", () => {
   const node = follower();
   node.raft.step({ kind: "vote", from: 3, to: 1, term: 6, lastIndex: 9, lastTerm: 3, transfer: true });
-  const [answer] = ofKind(node.settle(), "vote-response");
-  assert.equal(answer?.rejected, true);
+  const [response] = ofKind(node.settle(), "vote-response");
+  assert.equal(response?.rejected, true);
 });
 
 test("R18: what was said in an earlier term says nothing any more, however often", () => {

@@ -26,7 +26,7 @@ describe("proposals", () => {
       term: 1,
       firstIndex: 2,
       lastIndex: 4,
-      refusedChange: undefined,
+      rejectedChange: undefined,
     });
   });
 
@@ -103,8 +103,8 @@ describe("proposals", () => {
     test("a leader without it takes none from others: they have passed no check", () => {
       const leader = anEstablishedLeader();
       const entries = [{ kind: "data", data: Uint8Array.of(1) }] as const;
-      const refusal = leader.raft.step({ kind: "propose", from: 2, to: 1, entries });
-      assert.deepEqual(refusal, { kind: "dropped", reason: "not-leader" });
+      const rejection = leader.raft.step({ kind: "propose", from: 2, to: 1, entries });
+      assert.deepEqual(rejection, { kind: "dropped", reason: "not-leader" });
       assert.equal(leader.raft.status().lastIndex, 1);
     });
   });

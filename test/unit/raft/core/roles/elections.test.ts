@@ -40,14 +40,14 @@ describe("pre-vote", () => {
     const node = aNode({ options: careful });
     node.raft.campaign();
     node.settle();
-    const answer = { kind: "pre-vote-response", to: 1, term: 1 } as const;
-    node.raft.step({ ...answer, from: 2, rejected: false });
+    const response = { kind: "pre-vote-response", to: 1, term: 1 } as const;
+    node.raft.step({ ...response, from: 2, rejected: false });
     assert.deepEqual([node.raft.status().role, node.raft.status().term], ["candidate", 1]);
 
     const loser = aNode({ options: careful, voters: [1, 2, 3, 4, 5], hardState: { term: 1 } });
     loser.raft.campaign();
     loser.settle();
-    for (const from of [2, 3, 4]) loser.raft.step({ ...answer, from, rejected: true });
+    for (const from of [2, 3, 4]) loser.raft.step({ ...response, from, rejected: true });
     assert.deepEqual([loser.raft.status().role, loser.raft.status().term], ["follower", 1]);
   });
 

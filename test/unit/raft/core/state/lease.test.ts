@@ -15,7 +15,7 @@ function leased() {
 }
 
 /** Whether a read is answered without a word to anyone. */
-function answersAlone(cluster: RaftCluster): boolean {
+function responsesAlone(cluster: RaftCluster): boolean {
   const leader = cluster.node(1);
   const before = leader.reads.length;
   assert.equal(leader.raft.readIndex().kind, "pending");
@@ -28,14 +28,14 @@ function answersAlone(cluster: RaftCluster): boolean {
 describe("reads by lease", () => {
   test("are answered at once while a quorum answers heartbeats", () => {
     const { cluster } = leased();
-    assert.equal(answersAlone(cluster), true);
+    assert.equal(responsesAlone(cluster), true);
   });
 
   test("need a quorum again once the lease runs out, before any other node can be elected", () => {
     const { cluster } = leased();
     cluster.isolate(1);
     let ticks = 0;
-    while (answersAlone(cluster)) {
+    while (responsesAlone(cluster)) {
       cluster.tick(1);
       ticks++;
     }
@@ -48,10 +48,10 @@ describe("reads by lease", () => {
   test("need a quorum again after a gap in time, even a short one", () => {
     const { cluster, leader } = leased();
     leader.raft.tickGap();
-    assert.equal(answersAlone(cluster), false);
+    assert.equal(responsesAlone(cluster), false);
     cluster.settle();
     assert.equal(leader.reads.length, 1, "the quorum was asked");
-    assert.equal(answersAlone(cluster), true, "and a new lease began");
+    assert.equal(responsesAlone(cluster), true, "and a new lease began");
   });
 
   test("answers from before the gap do not bring the lease back", () => {
@@ -62,7 +62,7 @@ describe("reads by lease", () => {
     leader.settle();
     leader.raft.step({ kind: "heartbeat-response", from: 2, to: 1, term: 1, round });
     leader.raft.step({ kind: "heartbeat-response", from: 3, to: 1, term: 1, round });
-    assert.equal(answersAlone(cluster), false);
+    assert.equal(responsesAlone(cluster), false);
     cluster.settle();
   });
 
@@ -72,7 +72,7 @@ describe("reads by lease", () => {
     leader.raft.transferLeader(2);
     cluster.tick(40);
     assert.equal(leader.raft.status().transferee, 0);
-    assert.equal(answersAlone(cluster), false);
+    assert.equal(responsesAlone(cluster), false);
   });
 
   test("stop for a moment when the membership changes", () => {
@@ -80,9 +80,9 @@ describe("reads by lease", () => {
     const removal = [{ action: "remove", nodeId: 3 }] as const;
     leader.raft.proposeConfChange({ transition: "auto", steps: removal, context: new Uint8Array(0) });
     cluster.settle();
-    assert.equal(answersAlone(cluster), false);
+    assert.equal(responsesAlone(cluster), false);
     cluster.tick(4);
-    assert.equal(answersAlone(cluster), true);
+    assert.equal(responsesAlone(cluster), true);
   });
 
   test("forbid forgetting the leader", () => {

@@ -77,7 +77,7 @@ describe("a member's progress", () => {
     test(`while replicating, a refusal ${what}`, () => {
       const progress = replicating(5);
       progress.sentEntries(4, 40);
-      assert.equal(progress.refuse(rejected, hint), moved);
+      assert.equal(progress.reject(rejected, hint), moved);
       assert.equal(progress.next, next);
     });
   }
@@ -91,7 +91,7 @@ describe("a member's progress", () => {
     test(`while probing, a refusal ${what}`, () => {
       const progress = progressAt(match, next);
       progress.sentEntries(1, 1);
-      assert.equal(progress.refuse(rejected, hint), moved);
+      assert.equal(progress.reject(rejected, hint), moved);
       assert.deepEqual([progress.next, progress.paused], [then, !moved]);
     });
   }
@@ -110,7 +110,7 @@ describe("a member's progress", () => {
     const progress = replicating(5);
     progress.sentEntries(5, 5);
     progress.sentCommit(10);
-    progress.refuse(10, 7);
+    progress.reject(10, 7);
     progress.becomeProbe();
     progress.acknowledge(9);
     assert.equal(progress.canBumpCommit(10), true);

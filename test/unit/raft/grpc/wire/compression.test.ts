@@ -16,7 +16,7 @@ test("far members get the same messages in fewer bytes", async (t) => {
   service.addService(
     { send: byteMethod(PATH, "request") },
     {
-      send(call: ServerReadableStream<Buffer, Buffer>, done: (error: null, reply: Buffer) => void) {
+      send(call: ServerReadableStream<Buffer, Buffer>, done: (error: null, response: Buffer) => void) {
         const messages: Buffer[] = [];
         call.on("data", (message: Buffer) => messages.push(message));
         call.on("end", () => {

@@ -53,15 +53,15 @@ test("a program makes a message of its variables", async () => {
   });
 });
 
-const refusals: [string, string, string][] = [
+const rejections: [string, string, string][] = [
   ["a text", "'too heavy: ' + string(request.weight)", "too heavy: 7"],
   ["false", "request.weight == 8", ""],
   ["the caller's name", 'identity("identity.entity.name")', "ann"],
   ["a text from JSON", `decode_json('{"a":["b"]}').a[0]`, "b"],
 ];
-for (const [what, expression, refusal] of refusals) {
+for (const [what, expression, rejection] of rejections) {
   test(`a program refuses with ${what}`, async () => {
-    assert.deepEqual(await verdict(expression, [], { weight: 7 }), { refusal });
+    assert.deepEqual(await verdict(expression, [], { weight: 7 }), { rejection });
   });
 }
 
@@ -81,7 +81,7 @@ for (const [what, expression, variables, reason] of faults) {
 
 test("a pattern that is slow elsewhere keeps nobody waiting", async () => {
   const text = `${"a".repeat(50_000)}b`;
-  assert.deepEqual(await verdict("request.text.matches('^(a+)+$')", [], { text }), { refusal: "" });
+  assert.deepEqual(await verdict("request.text.matches('^(a+)+$')", [], { text }), { rejection: "" });
 });
 
 function doubling(first: string, step: string): [string, string][] {
@@ -116,12 +116,12 @@ for (const [expression, limit, variables] of COSTLY) {
 test("a program can filter 1,000 names and search a large text", async () => {
   const expression = "request.text.contains('b') ? '' : request.names.filter(n, n.endsWith('99')).join(' ')";
   assert.deepEqual(await verdict(expression, [], large), {
-    refusal: "n99 n199 n299 n399 n499 n599 n699 n799 n899 n999",
+    rejection: "n99 n199 n299 n399 n499 n599 n699 n799 n899 n999",
   });
-  assert.deepEqual(await verdict("request.names.map(n, n + '!')[999]", [], large), { refusal: "n999!" });
+  assert.deepEqual(await verdict("request.names.map(n, n + '!')[999]", [], large), { rejection: "n999!" });
 });
 
 test("a string counts as one token, however long it is", async () => {
   const text = "a, ".repeat(15_000);
-  assert.deepEqual(await verdict(`"${text}"`), { refusal: text });
+  assert.deepEqual(await verdict(`"${text}"`), { rejection: text });
 });

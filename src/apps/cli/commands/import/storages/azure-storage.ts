@@ -5,7 +5,7 @@ import {
   type AzureProof,
   azureProofs,
   blobHeaders,
-  blobRefusal,
+  blobRejection,
 } from "#integrations/clouds/azure/blob-service.ts";
 import type { ServiceCall } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
@@ -55,9 +55,10 @@ function blobCall(accountName: string, url: string, proof: AzureProof): ServiceC
   return {
     async request(nowMs) {
       const headers = Object.fromEntries(blobHeaders(accountName, proof, request, nowMs));
-      return { method: "GET", url, headers, maxAnswerBytes: MAX_OBJECT_BYTES };
+      return { method: "GET", url, headers, maxResponseBytes: MAX_OBJECT_BYTES };
     },
-    refusalOf: (answer) => (answer.status >= 200 && answer.status < 300 ? undefined : blobRefusal(answer)),
+    rejectionOf: (response) =>
+      response.status >= 200 && response.status < 300 ? undefined : blobRejection(response),
     isRepeatable: true,
   };
 }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
 import { type CloudContext, isAbsent, type ServiceCall } from "#integrations/clouds/service-call.ts";
 import { whileThrottled } from "#integrations/clouds/while-throttled.ts";
-import { MountOutside } from "#integrations/egress/mount-outside.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
@@ -12,7 +12,7 @@ const TIMEOUT_MS = 60_000;
 const PATIENCE_MS = 300_000;
 
 export class CloudService<Credentials> implements Disposable {
-  readonly #outside: MountOutside;
+  readonly #egress: MountEgress;
   readonly #context: CloudContext;
   readonly #account: CloudAccount<Credentials>;
 
@@ -20,12 +20,12 @@ export class CloudService<Credentials> implements Disposable {
     { environment }: StorageAccess,
     source: (context: CloudContext) => CredentialSource<Credentials>,
   ) {
-    this.#outside = new MountOutside({ proxy: proxyOfEnvironment(environment), timeoutMs: TIMEOUT_MS });
-    this.#context = { outside: this.#outside, pause: (ms) => delay(ms), wallMs: () => Date.now() };
+    this.#egress = new MountEgress({ proxy: proxyOfEnvironment(environment), timeoutMs: TIMEOUT_MS });
+    this.#context = { egress: this.#egress, pause: (ms) => delay(ms), wallMs: () => Date.now() };
     this.#account = new CloudAccount(source(this.#context), this.#context);
   }
 
-  /** @throws ServiceRefusal, OutsideError, CredentialError */
+  /** @throws ServiceRejection, EgressError, CredentialError */
   async call(callWith: (credentials: Credentials) => ServiceCall): Promise<Uint8Array> {
     const repetition = { pause: this.#context.pause, patienceMs: PATIENCE_MS, isClosed: () => false };
     return (await whileThrottled(repetition, () => this.#account.call(callWith))).bytes;
@@ -45,6 +45,6 @@ export class CloudService<Credentials> implements Disposable {
 
   [Symbol.dispose](): void {
     this.#account.close();
-    this.#outside.close();
+    this.#egress.close();
   }
 }

@@ -3,7 +3,7 @@ import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { isJsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
-import { JsonServer, refusal } from "./json-server.ts";
+import { JsonServer, rejection } from "./json-server.ts";
 import { type StorageAccess, stillRuns } from "./storage-settings.ts";
 
 /** Operations that a transaction of any version may have. */
@@ -39,10 +39,10 @@ export function consulAddress({ settings, environment }: StorageAccess): string 
 
 /** Consul lists without pages, so one folder is read at a time. */
 async function* keysBelow(server: JsonServer, folder: string): AsyncGenerator<string> {
-  const answer = await server.ask("GET", `${keyPath(folder)}?keys&separator=/`);
-  if (answer.status === 404) return;
-  if (answer.status !== 200 || !Array.isArray(answer.json)) throw refusal("Consul", answer);
-  for (const key of answer.json as readonly string[]) {
+  const response = await server.ask("GET", `${keyPath(folder)}?keys&separator=/`);
+  if (response.status === 404) return;
+  if (response.status !== 200 || !Array.isArray(response.json)) throw rejection("Consul", response);
+  for (const key of response.json as readonly string[]) {
     // A folder in its own list is an entry whose key ends in a slash.
     if (!key.endsWith("/") || key === folder) yield key;
     else yield* keysBelow(server, key);
@@ -55,16 +55,16 @@ async function* entriesOf(
   keys: readonly string[],
 ): AsyncGenerator<VaultEntry> {
   if (keys.length === 0) return;
-  const answer = await server.ask(
+  const response = await server.ask(
     "PUT",
     "/v1/txn",
     keys.map((Key) => ({ KV: { Verb: "get", Key } })),
   );
-  const { Results, Errors } = objectOf(answer.json) as unknown as {
+  const { Results, Errors } = objectOf(response.json) as unknown as {
     readonly Results?: readonly Result[];
     readonly Errors?: readonly { readonly OpIndex: number }[];
   };
-  if (answer.status === 409 && Errors?.length) {
+  if (response.status === 409 && Errors?.length) {
     // Keys that were deleted since they were listed.
     const gone = new Set(Errors.map(({ OpIndex }) => OpIndex));
     yield* entriesOf(
@@ -74,7 +74,7 @@ async function* entriesOf(
     );
     return;
   }
-  if (answer.status !== 200 || !Results) throw refusal("Consul", answer);
+  if (response.status !== 200 || !Results) throw rejection("Consul", response);
   // Consul leaves out what a token may not read.
   if (Results.length < keys.length) throw new Error("the token may not read all keys of the old server");
   for (const { KV } of Results)

@@ -4,7 +4,7 @@
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
 import {
   type AwsCredentials,
-  awsRefusal,
+  awsRejection,
   endpointOf,
   signedRequest,
 } from "#integrations/clouds/aws/aws-request.ts";
@@ -49,7 +49,7 @@ export async function* dynamodbEntries(access: StorageAccess): AsyncGenerator<Va
     const bytes = await service.call((keys) => ({
       request: (nowMs) =>
         signedRequest({ method: "POST", url, headers, body: utf8(input) }, scope, keys, nowMs),
-      refusalOf: (answer) => awsRefusal(`DynamoDB at ${new URL(url).host}`, answer),
+      rejectionOf: (response) => awsRejection(`DynamoDB at ${new URL(url).host}`, response),
       isRepeatable: true,
     }));
     const page: Page = JSON.parse(utf8Text(bytes));

@@ -5,7 +5,7 @@ import { withoutSlashes } from "#lib/base/slashes.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
-import { type JsonAnswer, JsonServer, refusal } from "./json-server.ts";
+import { type JsonResponse, JsonServer, rejection } from "./json-server.ts";
 import { PAGE_ENTRIES, type StorageAccess } from "./storage-settings.ts";
 
 interface Pair {
@@ -55,10 +55,11 @@ async function login(server: JsonServer, { settings, environment }: StorageAcces
   return [["Authorization", String(token)]] as const;
 }
 
-function wellDone(answer: JsonAnswer): JsonObject {
-  if (answer.status === 404) throw new Error("this etcd has no /v3 gateway: version 3.4 or later is needed");
-  if (answer.status !== 200 || !isJsonObject(answer.json)) throw refusal("etcd", answer);
-  return answer.json;
+function wellDone(response: JsonResponse): JsonObject {
+  if (response.status === 404)
+    throw new Error("this etcd has no /v3 gateway: version 3.4 or later is needed");
+  if (response.status !== 200 || !isJsonObject(response.json)) throw rejection("etcd", response);
+  return response.json;
 }
 
 function bytesOf(text: string): Uint8Array {

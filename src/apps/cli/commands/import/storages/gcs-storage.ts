@@ -31,7 +31,7 @@ export async function* gcsEntries(access: StorageAccess): AsyncGenerator<VaultEn
       method: "GET",
       url,
       isRepeatable: true,
-      maxAnswerBytes: MAX_OBJECT_BYTES,
+      maxResponseBytes: MAX_OBJECT_BYTES,
     });
   const reader: ObjectReader = {
     async *names(prefix) {

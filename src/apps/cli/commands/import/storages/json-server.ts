@@ -1,22 +1,22 @@
 // A storage that answers with JSON over HTTP.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { utf8 } from "#lib/base/bytes.ts";
-import { readBody, readJson } from "#lib/client/answer.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import { NodeTransport } from "#lib/client/node-transport.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import { readBody, readJson } from "#lib/client/response.ts";
 import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
 import { requestLineOf, TransportError } from "#lib/client/transport.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
-export interface JsonAnswer {
+export interface JsonResponse {
   readonly status: number;
   readonly json: Json;
 }
 
 const TIMEOUT_MS = 60_000;
 /** A page of the largest entries, in base64. */
-const MAX_ANSWER_BYTES = 512 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 
 export class JsonServer implements Disposable {
   readonly #transport: NodeTransport;
@@ -48,7 +48,7 @@ export class JsonServer implements Disposable {
     target: string,
     body?: JsonObject | readonly Json[],
     headers = this.#headers,
-  ): Promise<JsonAnswer> {
+  ): Promise<JsonResponse> {
     const [first, ...others] = this.#addresses;
     if (first === undefined) throw new TypeError("address is empty");
     const request = {
@@ -60,9 +60,9 @@ export class JsonServer implements Disposable {
       signal: AbortSignal.timeout(TIMEOUT_MS),
     };
     try {
-      const answer = await this.#transport.send(request);
-      const bytes = await readBody(answer, MAX_ANSWER_BYTES, requestLineOf(request));
-      return { status: answer.status, json: jsonIn(bytes, requestLineOf(request)) };
+      const response = await this.#transport.send(request);
+      const bytes = await readBody(response, MAX_RESPONSE_BYTES, requestLineOf(request));
+      return { status: response.status, json: jsonIn(bytes, requestLineOf(request)) };
     } catch (error) {
       if (!(error instanceof TransportError) || error.delivery !== "not-sent" || others.length === 0)
         throw error;
@@ -86,7 +86,7 @@ function jsonIn(bytes: Uint8Array, asked: Parameters<typeof readJson>[1]): Json 
 }
 
 /** @throws Error with the server's reason */
-export function refusal(storage: string, { status, json }: JsonAnswer): Error {
+export function rejection(storage: string, { status, json }: JsonResponse): Error {
   const reason = isJsonObject(json) ? (json.message ?? json.error ?? "") : json;
   return new Error(
     `${storage} returned ${status}: ${typeof reason === "string" ? reason : "no reason given"}`,

@@ -1,7 +1,7 @@
 // `storage "s3"`: an object each (https://docs.aws.amazon.com/AmazonS3/latest/API/API_ListObjectsV2.html).
 import { posix } from "node:path";
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
-import { type AwsCredentials, awsRefusal, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -23,11 +23,11 @@ export async function* s3Entries(access: StorageAccess): AsyncGenerator<VaultEnt
 function objectsOf(service: CloudService<AwsCredentials>, { address, region }: S3StoreOptions): ObjectReader {
   const get = (target: string) => {
     const url = address + target;
-    const request = { method: "GET", url, maxAnswerBytes: MAX_OBJECT_BYTES } as const;
+    const request = { method: "GET", url, maxResponseBytes: MAX_OBJECT_BYTES } as const;
     return (keys: AwsCredentials) => ({
       request: (nowMs: number) => signedRequest(request, { service: "s3", region }, keys, nowMs),
-      refusalOf: (answer: Parameters<typeof awsRefusal>[1]) =>
-        awsRefusal(`S3 at ${new URL(url).host}`, answer),
+      rejectionOf: (response: Parameters<typeof awsRejection>[1]) =>
+        awsRejection(`S3 at ${new URL(url).host}`, response),
       isRepeatable: true,
     });
   };

@@ -8,11 +8,11 @@ const PLAN = { id: "0123456789abcdef", imported: { secrets: 1 }, left_behind: []
 const handler: FakeHandler = ({ url }) =>
   url === "/v1/sys/import" ? { json: { data: PLAN } } : { status: 204 };
 
-async function outcome(answers?: readonly string[]) {
+async function outcome(responses?: readonly string[]) {
   await using vault = await FakeVault.start(handler);
   const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "t" };
   const words = ["import", "-share=key", testFile("test-ca.pem")];
-  const { code, stderr } = await runCommand(words, { environment, ...(answers && { answers }) });
+  const { code, stderr } = await runCommand(words, { environment, ...(responses && { responses }) });
   // Those for the progress may come or not.
   const sent = vault.requests.filter(({ method }) => method !== "GET");
   return { code, stderr, sent: sent.map(({ method, url }) => `${method} ${url.slice(4)}`) };

@@ -13,7 +13,7 @@ test("a request whose path is no address does not end the wait for the browser",
     });
     assert.equal(status, 400);
     const page = fetch(`http://127.0.0.1:${port}/oidc/callback?state=s&code=c`);
-    assert.equal(await listener.answer(async ({ code }) => code), "c");
+    assert.equal(await listener.respond(async ({ code }) => code), "c");
     assert.match(await (await page).text(), /logged in/);
   } finally {
     listener.close();

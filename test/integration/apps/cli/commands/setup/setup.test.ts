@@ -16,7 +16,7 @@ const SEAL = 'seal "awskms" {\n  kms_key_id = "alias/unseal"\n  region     = "eu
 
 test("without flags it asks five questions, then shows what it would write", async () => {
   const cluster = join(folder, "cluster");
-  const answers = [
+  const responses = [
     "a.example.com, b.example.com c.example.com",
     "vault.example.com",
     "",
@@ -24,7 +24,7 @@ test("without flags it asks five questions, then shows what it would write", asy
     cluster,
     "y",
   ];
-  const run = await runCommand("setup", { answers });
+  const run = await runCommand("setup", { responses });
   assert.equal(run.code, 0, run.stderr);
   assert.match(run.questions.at(-1)?.text ?? "", /^Write 20 files to .*\? \[Y\/n\]/);
   assert.match(run.stdout, /api_addr {5}= "https:\/\/a\.example\.com:8200"/);
@@ -74,7 +74,9 @@ function installedBy(script: string): string {
 }
 
 test("whoever says no at the end has no files", async () => {
-  const run = await runCommand(["setup", join(folder, "c")], { answers: ["a.example.com", "", "", "", "n"] });
+  const run = await runCommand(["setup", join(folder, "c")], {
+    responses: ["a.example.com", "", "", "", "n"],
+  });
   assert.equal(run.code, 1);
   assert.equal(existsSync(join(folder, "c")), false);
 });

@@ -9,7 +9,7 @@ import { dynamodbEntries } from "#apps/cli/commands/import/storages/dynamodb-sto
 import { gcsEntries } from "#apps/cli/commands/import/storages/gcs-storage.ts";
 import { s3Entries } from "#apps/cli/commands/import/storages/s3-storage.ts";
 import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
-import type { OutsideExchangeRequest } from "#sdk/logical/outside.ts";
+import type { EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import { Moto, motoMissing } from "#test/aws/moto.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
@@ -56,7 +56,7 @@ test("the container of a Vault at Azure, with the key of its account", async () 
 
 const REGION = "us-east-1";
 
-async function askAws(moto: Moto, service: string, request: OutsideExchangeRequest): Promise<void> {
+async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
   const keys = {
     accessKeyId: moto.admin.id,
     secretAccessKey: moto.admin.secret,
@@ -69,8 +69,8 @@ async function askAws(moto: Moto, service: string, request: OutsideExchangeReque
     Date.now(),
   );
   const sent = { method, headers: { ...headers }, ...(body && { body: Buffer.from(body) }) };
-  const answer = await fetch(url, sent);
-  assert.equal(answer.status, 200, await answer.text());
+  const response = await fetch(url, sent);
+  assert.equal(response.status, 200, await response.text());
 }
 
 test("the bucket and the table of a Vault at AWS", { skip: motoMissing() }, async (story) => {

@@ -8,7 +8,7 @@ const api = await FakeKubernetesApi.start();
 after(() => api[Symbol.asyncDispose]());
 beforeEach(() => {
   api.neighbours.length = 0;
-  api.refusal = undefined;
+  api.rejection = undefined;
 });
 
 const POD = { KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: String(api.port) };
@@ -27,7 +27,7 @@ test("pods are named by their addresses, or by their hosts'", async () => {
 
 test("what keeps it from finding any is said", async () => {
   await assert.rejects(find(), /auto_join found no ready pod/);
-  api.refusal = { status: 403, message: "pods is forbidden: cannot list resource" };
+  api.rejection = { status: 403, message: "pods is forbidden: cannot list resource" };
   await assert.rejects(find(), /the Kubernetes API responded with 403: pods is forbidden/);
   await assert.rejects(find("", {}), /requires KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT/);
   await assert.rejects(find("provider=aws"), /auto_join contains a parameter twice/);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MeteredActs } from "#apps/server/observability/metrics/databases.ts";
-import type { ActRunner } from "#core/model/outside-work.ts";
+import { MeteredExternalCalls } from "#apps/server/observability/metrics/databases.ts";
+import type { ExternalCallRunner } from "#core/model/external-work.ts";
 import type { OpenMount } from "#core/model/route.ts";
 import { Meter } from "#lib/metrics/meter.ts";
 
@@ -11,12 +11,15 @@ const server = { connection: "app" };
 test("accounts of databases are counted by what became of them, and questions are not", async () => {
   const meter = new Meter();
   const plain = { run: (_mount: unknown, _where: unknown, work: () => unknown) => work() };
-  const acts = new MeteredActs(plain as unknown as ActRunner, meter);
-  const refuse = () => Promise.reject(new Error("no"));
-  await acts.run(mountOf("database"), server, async () => {}, { purpose: "create" });
-  await assert.rejects(acts.run(mountOf("database"), server, refuse, { purpose: "revoke" }), /^Error: no$/);
-  await acts.run(mountOf("database"), server, async () => {});
-  await acts.run(mountOf("ldap"), server, async () => {}, { purpose: "create" });
+  const externalCalls = new MeteredExternalCalls(plain as unknown as ExternalCallRunner, meter);
+  const reject = () => Promise.reject(new Error("no"));
+  await externalCalls.run(mountOf("database"), server, async () => {}, { purpose: "create" });
+  await assert.rejects(
+    externalCalls.run(mountOf("database"), server, reject, { purpose: "revoke" }),
+    /^Error: no$/,
+  );
+  await externalCalls.run(mountOf("database"), server, async () => {});
+  await externalCalls.run(mountOf("ldap"), server, async () => {}, { purpose: "create" });
   const { counters, timers } = meter.read();
   const counted = [
     ...timers.map(({ name, count }) => [name, count]),

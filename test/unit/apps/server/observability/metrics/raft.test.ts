@@ -12,7 +12,7 @@ const append = (previousIndex: number, entries: number) => ({
   previousIndex,
   entries: Array.from({ length: entries }, () => ({})),
 });
-const answer = (index: number, rejected = false) => ({ kind: "append-response", index, rejected });
+const respond = (index: number, rejected = false) => ({ kind: "append-response", index, rejected });
 
 function measured() {
   let nowMs = 0;
@@ -68,11 +68,11 @@ test("a peer's answer ends the oldest append that it covers; a rejection ends it
   meters.sent(2, batch(append(5, 2)));
   pass(4);
   meters.sent(2, batch(append(7, 1)));
-  meters.received(2, batch(answer(6)));
+  meters.received(2, batch(respond(6)));
   pass(4);
-  meters.received(2, batch(answer(8)));
+  meters.received(2, batch(respond(8)));
   meters.sent(2, batch(append(8, 1)));
-  meters.received(2, batch(answer(8, true)));
+  meters.received(2, batch(respond(8, true)));
   const expected = [{ labels: { peer_id: "node2" }, count: 1, sum: 8 }];
   assert.deepEqual(timer("raft.replication.appendEntries.rpc"), expected);
 });

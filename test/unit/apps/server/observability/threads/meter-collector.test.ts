@@ -16,26 +16,26 @@ const totals = (readings: readonly Reading[]) => readings.map(({ counters }) => 
 
 test("a thread that is late is shown with its former figures, and asked once at a time", async () => {
   let asked = 0;
-  let answer = (): Promise<Reading> => Promise.resolve(reading(1));
+  let respond = (): Promise<Reading> => Promise.resolve(reading(1));
   const collector = new MeterCollector({ timeout: () => new Promise((resolve) => setImmediate(resolve)) });
   collector.add({ name: "quick", read: () => Promise.resolve(reading(10)) });
   collector.add({
     name: "slow",
     read: () => {
       asked++;
-      return answer();
+      return respond();
     },
   });
   assert.deepEqual(totals((await collector.collect()).readings), [10, 1]);
   const held = Promise.withResolvers<Reading>();
-  answer = () => held.promise;
+  respond = () => held.promise;
   const late = await collector.collect();
   assert.deepEqual([totals(late.readings), late.lateThreads], [[10, 1], 1]);
   await collector.collect();
   assert.equal(asked, 2, "the question that was not answered was not put again");
   held.resolve(reading(5));
   await new Promise((resolve) => setImmediate(resolve));
-  answer = () => Promise.resolve(reading(6));
+  respond = () => Promise.resolve(reading(6));
   assert.deepEqual(totals((await collector.collect()).readings)[1], 6);
   assert.equal(collector.lateReadings, 2);
 });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConfigClients } from "#apps/server/request/config-clients/config-clients.ts";
-import { DEFERRED } from "#engines/config/apollo/deferred-answer.ts";
-import type { Outcome } from "#http-api/write-answer.ts";
+import { DEFERRED } from "#engines/config/apollo/deferred-response.ts";
+import type { Outcome } from "#http-api/write-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { EVENT_RING_BYTES } from "#storage/shared/event-ring.ts";
@@ -14,12 +14,12 @@ const clients = new ConfigClients(
 );
 
 async function nodeFor(request: Partial<Request>): Promise<string> {
-  const begun = { reply: { raw: { contentType: DEFERRED, body: utf8('{"kind":"nodes"}') } } };
-  const outcome = await clients.answer(
+  const begun = { response: { raw: { contentType: DEFERRED, body: utf8('{"kind":"nodes"}') } } };
+  const outcome = await clients.respond(
     { operation: "read", headers: { get: () => undefined, names: () => [] }, ...request } as Request,
     () => begun as Outcome,
   );
-  const body = "reply" in outcome ? outcome.reply?.raw?.body : undefined;
+  const body = "response" in outcome ? outcome.response?.raw?.body : undefined;
   return JSON.parse(utf8Text(body as Uint8Array))[0].homepageUrl;
 }
 

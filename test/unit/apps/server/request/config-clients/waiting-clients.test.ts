@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { WaitingClients } from "#apps/server/request/config-clients/waiting-clients.ts";
-import { encodeEvents } from "#core/state/event-note.ts";
-import type { Poll } from "#engines/config/apollo/deferred-answer.ts";
+import { encodeEvents } from "#core/state/event-record.ts";
+import type { Poll } from "#engines/config/apollo/deferred-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EVENT_RING_BYTES, EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
@@ -49,9 +49,9 @@ class Stage {
   async wait(after: number, since = this.clients.begin()): Promise<unknown> {
     const watched = { [PATH]: { namespaces: ["application"], after } };
     const poll: Poll = { kind: "poll", watched, known: { application: after } };
-    const answer = this.clients.wait(utf8(JSON.stringify(poll)), since);
+    const response = this.clients.wait(utf8(JSON.stringify(poll)), since);
     this.clients.asked();
-    const body = await answer;
+    const body = await response;
     return body && JSON.parse(utf8Text(body))[0].notificationId;
   }
 }

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isSnapshotRequest, saveLocalSnapshot } from "#apps/server/request/forwarding/local-snapshot.ts";
-import { RelayedAnswer } from "#cluster/forwarding/outcome.ts";
+import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 const { wrapTtlSeconds: _, ...request } = aRequest({ operation: "read", path: "sys/storage/raft/snapshot" });
 const relayed = (status: number, body: object) =>
-  new RelayedAnswer({
+  new RelayedResponse({
     status,
     contentType: "application/json",
     headers: {},
@@ -25,7 +25,7 @@ test("the leader is asked for the ticket under which this node's data are saved"
   const archive = new ReadableStream<Uint8Array>();
   const asked: Request[] = [];
   const tickets: number[] = [];
-  const answer = await saveLocalSnapshot(request, {
+  const result = await saveLocalSnapshot(request, {
     forward: async (one) => {
       asked.push(one);
       return relayed(200, { data: { ticket: 7 } });
@@ -36,11 +36,11 @@ test("the leader is asked for the ticket under which this node's data are saved"
     },
   });
   assert.deepEqual([asked.length, asked[0]?.parameters.get("only_ticket"), tickets], [1, "true", [7]]);
-  assert.ok(!(answer instanceof RelayedAnswer) && answer.reply?.raw?.body === archive);
+  assert.ok(!(result instanceof RelayedResponse) && result.response?.raw?.body === archive);
 });
 
 test("what the leader refuses is refused in its words, and nothing is saved", async () => {
-  const refusal = relayed(403, { errors: ["permission denied"] });
+  const rejection = relayed(403, { errors: ["permission denied"] });
   const save = () => Promise.reject(new Error("nobody may save"));
-  assert.equal(await saveLocalSnapshot(request, { forward: async () => refusal, save }), refusal);
+  assert.equal(await saveLocalSnapshot(request, { forward: async () => rejection, save }), rejection);
 });

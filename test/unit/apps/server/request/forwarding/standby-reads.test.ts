@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StandbyReads, type StandbyReadsOptions } from "#apps/server/request/forwarding/standby-reads.ts";
-import type { Answer } from "#core/model/answer.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
-const ANSWER = { requestId: "1" } as Answer;
+const RESPONSE = { requestId: "1" } as CoreResponse;
 
 function aStandby(options: Partial<StandbyReadsOptions> = {}): StandbyReads {
   return new StandbyReads({
@@ -16,13 +16,13 @@ function aStandby(options: Partial<StandbyReadsOptions> = {}): StandbyReads {
     staleMs: () => undefined,
     nowMs: () => 0,
     generation: () => 1,
-    serve: async () => ANSWER,
+    serve: async () => RESPONSE,
     failed: () => {},
     ...options,
   });
 }
 
-const refusing = (code: ErrorCode) => aStandby({ serve: () => Promise.reject(new VaultError(code, "no")) });
+const rejecting = (code: ErrorCode) => aStandby({ serve: () => Promise.reject(new VaultError(code, "no")) });
 const aRead = (more: Partial<Request> = {}): Request => {
   const { wrapTtlSeconds, ...request } = aRequest({ operation: "read" });
   return { ...request, ...more };
@@ -39,26 +39,28 @@ test("a read is served once the leader has confirmed the state, and never before
     },
     serve: async () => {
       order.push("served");
-      return ANSWER;
+      return RESPONSE;
     },
   });
-  assert.equal(await standby.answer(aRead()), ANSWER);
+  assert.equal(await standby.respond(aRead()), RESPONSE);
   assert.deepEqual(order, ["confirmed", "served"]);
   const alone = aStandby({ gate: () => false, serve: () => assert.fail("it would be old") });
-  assert.equal(await alone.answer(aRead()), undefined);
+  assert.equal(await alone.respond(aRead()), undefined);
 });
 
 test("what follows from the state alone is refused here, all else by the leader", async () => {
-  await assert.rejects(async () => refusing("invalid_request").answer(aRead()), { code: "invalid_request" });
+  await assert.rejects(async () => rejecting("invalid_request").respond(aRead()), {
+    code: "invalid_request",
+  });
   for (const code of ["permission_denied", "audit_failed", "sealed", "not_executed"] as const)
-    assert.equal(await refusing(code).answer(aRead()), undefined, code);
+    assert.equal(await rejecting(code).respond(aRead()), undefined, code);
 });
 
 test("a fault of this node is logged, and the leader answers", async () => {
   const failures: unknown[] = [];
   const fault = new Error("a table is damaged");
   const standby = aStandby({ serve: () => Promise.reject(fault), failed: (error) => failures.push(error) });
-  assert.equal(await standby.answer(aRead()), undefined);
+  assert.equal(await standby.respond(aRead()), undefined);
   assert.deepEqual(failures, [fault]);
 });
 
@@ -68,10 +70,10 @@ test("an answer is dropped when a snapshot has replaced the state meanwhile", as
     generation: () => generation,
     serve: async () => {
       generation++;
-      return ANSWER;
+      return RESPONSE;
     },
   });
-  assert.equal(await standby.answer(aRead()), undefined);
+  assert.equal(await standby.respond(aRead()), undefined);
 });
 
 test("after a read that waited in vain the next ones do not wait, for a while", async () => {
@@ -84,26 +86,26 @@ test("after a read that waited in vain the next ones do not wait, for a while", 
     },
     nowMs: () => nowMs,
   });
-  for (let turn = 0; turn < 3; turn++) assert.equal(await standby.answer(aRead()), undefined);
+  for (let turn = 0; turn < 3; turn++) assert.equal(await standby.respond(aRead()), undefined);
   assert.equal(asked, 1);
   nowMs = 1000;
-  await standby.answer(aRead());
+  await standby.respond(aRead());
   assert.equal(asked, 2);
 });
 
 test("clients that ask for the leader, or want their answer wrapped, get it from there", async () => {
   const standby = aStandby();
-  assert.equal(await standby.answer(aRead()), ANSWER);
-  assert.equal(await standby.answer(aRead({ wrapTtlSeconds: 60 })), undefined);
-  assert.equal(await standby.answer(withHeader("x-vault-forward", "active-node")), undefined);
-  assert.equal(await standby.answer(withHeader("x-vault-no-request-forwarding", "true")), undefined);
-  assert.equal(await aStandby({ isReady: () => false }).answer(aRead()), undefined);
+  assert.equal(await standby.respond(aRead()), RESPONSE);
+  assert.equal(await standby.respond(aRead({ wrapTtlSeconds: 60 })), undefined);
+  assert.equal(await standby.respond(withHeader("x-vault-forward", "active-node")), undefined);
+  assert.equal(await standby.respond(withHeader("x-vault-no-request-forwarding", "true")), undefined);
+  assert.equal(await aStandby({ isReady: () => false }).respond(aRead()), undefined);
 });
 
 test("at a site that is cut off, answers say how old they are; what needs the leader waits for it", async () => {
   const cut = aStandby({ isReady: () => false, gate: () => false, staleMs: () => 61_001 });
-  assert.deepEqual((await cut.answer(aRead()))?.headers, { Age: "62" });
-  assert.equal(await cut.answer(aRead({ wrapTtlSeconds: 60 })), undefined);
+  assert.deepEqual((await cut.respond(aRead()))?.headers, { Age: "62" });
+  assert.equal(await cut.respond(aRead({ wrapTtlSeconds: 60 })), undefined);
   const isWrite = aStandby({ isReady: () => false, isRead: () => false, staleMs: () => 61_001 });
-  assert.equal(await isWrite.answer(aRead()), undefined);
+  assert.equal(await isWrite.respond(aRead()), undefined);
 });

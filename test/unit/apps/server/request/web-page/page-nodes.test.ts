@@ -12,11 +12,11 @@ test("the page may ask other nodes, and gives tokens to members alone; a sealed 
     members: () => members,
     apiAddress: "https://a:8200",
   });
-  const answer = () => JSON.parse(new TextDecoder().decode(nodes.answer));
+  const respond = () => JSON.parse(new TextDecoder().decode(nodes.response));
   const both = ["https://b:8200", "http://10.0.0.9:8200"];
-  assert.deepEqual(answer(), { nodes: both, members: ["https://b:8200"] });
+  assert.deepEqual(respond(), { nodes: both, members: ["https://b:8200"] });
   members = undefined;
-  assert.deepEqual(answer(), { nodes: both });
+  assert.deepEqual(respond(), { nodes: both });
 });
 
 test("a listener that tells strangers no addresses names no nodes to the page", async () => {
@@ -28,9 +28,9 @@ test("a listener that tells strangers no addresses names no nodes to the page", 
   });
   const asked = { incoming: { method: "GET", url: "/ui/nodes.json", headers: {} } } as unknown as Exchange;
   const told = async (hidesNodes: boolean) => {
-    const answer = await page.routes(hidesNodes).at(-1)?.[1](asked);
-    const policy = String(answer?.headers?.["Content-Security-Policy"]);
-    return [new TextDecoder().decode(answer?.body as Uint8Array), policy.includes("10.0.0.9")];
+    const response = await page.routes(hidesNodes).at(-1)?.[1](asked);
+    const policy = String(response?.headers?.["Content-Security-Policy"]);
+    return [new TextDecoder().decode(response?.body as Uint8Array), policy.includes("10.0.0.9")];
   };
   assert.deepEqual(await told(false), ['{"nodes":["http://10.0.0.9:8200"],"members":[]}', true]);
   assert.deepEqual(await told(true), ["{}", false]);

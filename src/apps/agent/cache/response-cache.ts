@@ -1,0 +1,227 @@
+// Caches responses with leases and tokens, so that repeated requests of other programs do not create new
+// credentials. The cache renews its leases and tokens, and removes them when they expire.
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { ApiError } from "#lib/client/response.ts";
+import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
+import type { AgentState } from "../persist/agent-state.ts";
+import { Limiter } from "../process/backoff.ts";
+import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
+import { wholeOrStream } from "./bodies.ts";
+import { type CachedRequest, cachedRequest, isCacheable } from "./cached-request.ts";
+import { type CachedResponse, type Grant, grantOf } from "./cached-response.ts";
+import { CachedResponses, type CacheLimits } from "./cached-responses.ts";
+import { handleClearRequest } from "./clear-request.ts";
+import { revocationOf } from "./revocation.ts";
+
+export interface ResponseCacheOptions {
+  /** Without a token. A new login may replace it. */
+  readonly client: () => VaultClient;
+  /** The agent's own token. */
+  readonly token: () => string | undefined;
+  readonly logger: Logger;
+  /** Called after a response was added or renewed. */
+  readonly onCached?: () => void;
+  readonly limits?: CacheLimits;
+}
+
+type Send = (request: RelayedRequest) => Promise<HttpResponse>;
+
+/** The agent's container may have 128 MiB. An answer with a lease takes 1 to 10 kB. */
+const LIMITS: CacheLimits = { maxResponses: 10_000, maxBytes: 16 * 1024 * 1024 };
+const MAX_RESPONSE_BYTES = 1024 * 1024;
+/** A response is not returned after this fraction of its lifetime, since the client needs time to use it. */
+const LAST_PART = 0.9;
+const MAX_RENEWALS = 10;
+const LEAST_WAIT_MS = 1000;
+
+export class ResponseCache implements Disposable {
+  readonly #options: ResponseCacheOptions;
+  readonly #cached: CachedResponses;
+  readonly #schedule: RefreshSchedule<CachedResponse>;
+  readonly #limiter = new Limiter(MAX_RENEWALS);
+  /** Requests in progress: equal requests wait for the same response. */
+  readonly #underWay = new Map<string, Promise<unknown>>();
+  #client: VaultClient | undefined;
+  #ownToken: string | undefined;
+  #isClosed = false;
+
+  constructor(options: ResponseCacheOptions) {
+    this.#options = options;
+    this.#cached = new CachedResponses(options.limits ?? LIMITS);
+    this.#schedule = new RefreshSchedule(
+      () => this.#cached.values(),
+      (due) => this.#refresh(due),
+    );
+  }
+
+  /** The cached answer, or that of `send`. @throws what `send` throws */
+  async respond(relayed: RelayedRequest, send: Send): Promise<HttpResponse> {
+    this.#followLogin();
+    const request = cachedRequest(relayed);
+    if (!isCacheable(relayed)) return this.#revoking(request, relayed, await send(relayed));
+    const found = this.#find(request);
+    if (found !== undefined) return found;
+    const first = this.#underWay.get(request.key);
+    if (first !== undefined) {
+      await first.catch(() => undefined);
+      const response = this.#find(request);
+      if (response !== undefined) return response;
+    }
+    const sending = this.#ask(request, relayed, send);
+    if (!this.#underWay.has(request.key)) {
+      this.#underWay.set(request.key, sending);
+      const forget = (): boolean => this.#underWay.delete(request.key);
+      sending.then(forget, forget);
+    }
+    return await sending;
+  }
+
+  /** Adds the responses of the previous agent, which are renewed from now on. */
+  takeOver({ responses, token }: AgentState): void {
+    this.#client = this.#options.client();
+    this.#ownToken = token;
+    for (const cached of responses.toReversed()) {
+      this.#cached.add(cached);
+      this.#schedule.wakeFor(cached);
+    }
+  }
+
+  /** Most recently used first. */
+  responses(): CachedResponse[] {
+    return [...this.#cached.values()].reverse();
+  }
+
+  clear(body: Uint8Array | undefined): void {
+    handleClearRequest(this.#cached, body);
+  }
+
+  [Symbol.dispose](): void {
+    this.#isClosed = true;
+    this.#schedule[Symbol.dispose]();
+    this.#cached.forgetWhere(() => true);
+  }
+
+  /** Removes responses that depend on a replaced token of the agent, or all if the server has changed. */
+  #followLogin(): void {
+    const client = this.#options.client();
+    const token = this.#options.token();
+    if (client !== this.#client) this.#cached.forgetWhere(() => true);
+    // There is none before the first login.
+    else if (token !== undefined && this.#ownToken !== undefined && token !== this.#ownToken)
+      this.#cached.forgetToken(this.#ownToken);
+    this.#client = client;
+    this.#ownToken = token ?? this.#ownToken;
+  }
+
+  #find({ key }: CachedRequest): HttpResponse | undefined {
+    const cached = this.#cached.use(key);
+    if (cached === undefined) return undefined;
+    const age = String(Math.floor((performance.now() - cached.freshAtMs) / 1000));
+    return withHeaders(cached.response, { "x-cache": "HIT", age });
+  }
+
+  async #ask(request: CachedRequest, relayed: RelayedRequest, send: Send): Promise<HttpResponse> {
+    // The cache cannot read compressed responses.
+    const headers = relayed.headers.filter(([name]) => name !== "accept-encoding");
+    const response = await send({ ...relayed, headers });
+    const isShort = response.status < 300 && response.contentType === "application/json";
+    const { body } = response;
+    const whole =
+      isShort && body instanceof ReadableStream ? await wholeOrStream(body, MAX_RESPONSE_BYTES) : body;
+    const read = { ...response, body: whole };
+    const grant = grantOf(read);
+    if (grant !== undefined && whole instanceof Uint8Array)
+      this.#keep(request, { ...read, body: whole }, grant);
+    return this.#revoking(request, relayed, read);
+  }
+
+  #revoking(request: CachedRequest, { body }: RelayedRequest, response: HttpResponse): HttpResponse {
+    const revocation = response.status < 300 ? revocationOf({ ...request, body }) : undefined;
+    if (revocation !== undefined) this.#cached.revoke(revocation);
+    return withHeaders(response, { "x-cache": "MISS" });
+  }
+
+  /** Caches logins, and responses to its own token or a cached one. It renews no leases of other tokens. */
+  #keep(request: CachedRequest, response: CachedResponse["response"], grant: Grant): void {
+    const { token } = request;
+    const isOwn = token !== "" && (token === this.#options.token() || this.#cached.hasToken(token));
+    const isLogin = grant.kind === "token" && (grant.isOrphan || token === "");
+    if (this.#isClosed || (!isOwn && !isLogin)) return;
+    const cached: CachedResponse = {
+      request,
+      // Cookies are for one client.
+      response: { ...response, cookies: undefined },
+      grant,
+      parent: isLogin ? undefined : token,
+      lifeMs: grant.lifeMs,
+      freshAtMs: performance.now(),
+      isRenewable: true,
+      dueAtMs: 0,
+    };
+    this.#plan(cached, grant.lifeMs);
+    this.#cached.add(cached);
+    this.#schedule.wakeFor(cached);
+  }
+
+  #plan(cached: CachedResponse, lifeMs: number): void {
+    cached.lifeMs = lifeMs;
+    cached.freshAtMs = performance.now();
+    cached.dueAtMs = cached.freshAtMs + lifeMs * (cached.isRenewable ? RENEWAL_FRACTION : LAST_PART);
+    this.#options.onCached?.();
+  }
+
+  #refresh(due: readonly CachedResponse[]): void {
+    // Tokens must not be sent to another server.
+    this.#followLogin();
+    for (const cached of due) {
+      const isOver = performance.now() >= cached.freshAtMs + cached.lifeMs * LAST_PART;
+      if (!cached.isRenewable || isOver) this.#cached.forget(cached);
+      else {
+        cached.dueAtMs = cached.freshAtMs + cached.lifeMs * LAST_PART;
+        void this.#limiter.run(() => this.#renew(cached));
+      }
+    }
+  }
+
+  async #renew(cached: CachedResponse): Promise<void> {
+    if (!this.#cached.has(cached)) return;
+    try {
+      const lifeMs = await this.#renewedLifeMs(cached);
+      cached.isRenewable = !isCapped(lifeMs, cached.lifeMs);
+      this.#plan(cached, lifeMs);
+    } catch (error) {
+      const isRejected = error instanceof ApiError && error.status < 500;
+      const { path } = cached.request;
+      this.#options.logger.debug(`could not renew a cached ${cached.grant.kind}`, {
+        path,
+        isRefused: isRejected,
+      });
+      if (isRejected) this.#cached.forget(cached);
+      // The server may be available again before the lease or token expires.
+      const retryAtMs = performance.now() + Math.max(cached.lifeMs / 20, LEAST_WAIT_MS);
+      cached.dueAtMs = Math.min(cached.dueAtMs, retryAtMs);
+    }
+    if (this.#cached.has(cached)) this.#schedule.wakeFor(cached);
+  }
+
+  /** @returns 0 if the answer contains no duration */
+  async #renewedLifeMs({ grant, request, lifeMs }: CachedResponse): Promise<number> {
+    const isToken = grant.kind === "token";
+    const token = Secret.ofText(isToken ? grant.id : request.token);
+    const client = this.#options.client().with({ token, namespace: request.namespace, retries: 0 });
+    const increment = Math.round(lifeMs / 1000);
+    if (isToken) {
+      const renewed = await client.write("auth/token/renew-self", { increment });
+      return (renewed?.auth?.leaseDurationSeconds ?? 0) * 1000;
+    }
+    const renewed = await client.write("sys/leases/renew", { lease_id: grant.id, increment });
+    return (renewed?.leaseDurationSeconds ?? 0) * 1000;
+  }
+}
+
+function withHeaders(response: HttpResponse, headers: Readonly<Record<string, string>>): HttpResponse {
+  return { ...response, headers: { ...response.headers, ...headers } };
+}

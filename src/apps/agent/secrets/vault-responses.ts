@@ -1,0 +1,330 @@
+// The secrets of all templates, which are shared and refreshed. If the server is not available, the last
+// values are kept.
+import { formatDurationShort } from "#lib/base/duration.ts";
+import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { ApiError } from "#lib/client/response.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import {
+  nameOfDependency,
+  type VaultDependency,
+  type VaultResponse,
+} from "#lib/templates/vault/dependency.ts";
+import type { ExistingCertificate } from "#lib/templates/vault/existing-certificate.ts";
+import { type SendToVault, VaultFetchError, VaultFetcher } from "#lib/templates/vault/fetcher.ts";
+import type { LeasedResponse } from "../persist/agent-state.ts";
+import { Backoff, Limiter } from "../process/backoff.ts";
+import type { TemplateConfig } from "../settings/template-config.ts";
+import { endsWithToken, leasedSecretOf, leaseLifeMs, renewedLease } from "./leases.ts";
+import { Outage } from "./outage.ts";
+import { type RefreshPlan, refreshPlan, untilDueMs } from "./refresh-plan.ts";
+import { RefreshSchedule } from "./refresh-schedule.ts";
+
+export interface VaultResponsesOptions {
+  /** Without a token. */
+  readonly client: VaultClient;
+  readonly rules: TemplateConfig;
+  /** Number of retries before `onGivenUp`. */
+  readonly retries: number;
+  readonly logger: Logger;
+  /** Called after a response with a lease, and after a renewal. */
+  readonly onLeased: () => void;
+  /** Called when the server refuses the token. */
+  readonly onDenied: () => void;
+  /**
+   * Called when all retries have failed, unless the server is only unavailable and there is an earlier value.
+   * Retries continue afterwards.
+   */
+  readonly onGivenUp: (error: Error) => void;
+}
+
+interface Entry {
+  readonly name: string;
+  readonly dependency: VaultDependency;
+  response: VaultResponse | undefined;
+  /** When the response arrived or was renewed, by the monotonic clock. */
+  freshAtMs: number;
+  dueAtMs: number;
+  action: RefreshPlan["action"];
+  /** Whether a request is in progress. */
+  isBusy: boolean;
+  /** Whether the secret may have changed since the current response, or the request in progress. */
+  isChanged: boolean;
+  /** Counts the refreshes. */
+  turn: number;
+  failures: number;
+  backoff: Backoff | undefined;
+}
+
+/** The client of the request in progress. Its result is ignored if another client has replaced this one. */
+interface Access {
+  readonly client: VaultClient;
+  readonly fetcher: VaultFetcher;
+}
+
+const FIRST_WAIT_MS = 250;
+const MAX_WAIT_MS = 60_000;
+/** Sent by a proxy whose server is not available, and by a server that is sealed or has no leader. */
+const UNAVAILABLE = new Set([502, 503, 504]);
+const NEVER = Number.POSITIVE_INFINITY;
+
+export class VaultResponses implements Disposable {
+  readonly #options: VaultResponsesOptions;
+  #rules: TemplateConfig;
+  #limiter: Limiter;
+  readonly #entries = new Map<string, Entry>();
+  readonly #schedule: RefreshSchedule<Entry>;
+  readonly #outage = new Outage();
+  /** Undefined without a token, when no requests are possible. */
+  #access: Access | undefined;
+  /** Leases of the previous agent by name, which no template has requested yet. The token is the same. */
+  #earlier = new Map<string, LeasedResponse>();
+  /** Called with the name of each dependency that got an answer. */
+  onResponse: (name: string) => void = () => undefined;
+
+  constructor(options: VaultResponsesOptions) {
+    this.#options = options;
+    this.#rules = options.rules;
+    this.#limiter = new Limiter(options.rules.maxRequests);
+    this.#schedule = new RefreshSchedule(
+      () => this.#entries.values(),
+      (due) => this.#begin(due),
+    );
+  }
+
+  /** Applies to the next request. */
+  useRules(rules: TemplateConfig): void {
+    this.#rules = rules;
+    this.#limiter = new Limiter(rules.maxRequests);
+  }
+
+  get(dependency: VaultDependency): VaultResponse | undefined {
+    return this.#entries.get(nameOfDependency(dependency))?.response;
+  }
+
+  /** Starts reading new dependencies. */
+  want(dependencies: readonly VaultDependency[]): void {
+    for (const dependency of dependencies) {
+      if (this.#entries.has(nameOfDependency(dependency))) continue;
+      const entry = newEntry(dependency);
+      this.#entries.set(entry.name, entry);
+      if (!this.#resume(entry)) this.#readNow(entry);
+    }
+  }
+
+  /** Uses an existing certificate until it must be replaced. @returns false if that is now */
+  adopt(dependency: VaultDependency, kept: ExistingCertificate): boolean {
+    const afterMs = untilDueMs(kept, this.#rules, { nowMs: Date.now(), random: Math.random() });
+    if (afterMs <= 0) return false;
+    const entry = newEntry(dependency);
+    entry.response = kept.response;
+    entry.dueAtMs = performance.now() + afterMs;
+    this.#entries.set(entry.name, entry);
+    this.#schedule.wakeFor(entry);
+    const next = { next_in: formatDurationShort(Math.round(afterMs)) };
+    this.#options.logger.info(
+      `${entry.name}: reusing the certificate in the file until it is due for renewal`,
+      next,
+    );
+    return true;
+  }
+
+  /** Reads changed secrets again, except those with a lease, since that would create new credentials. */
+  refresh(hasChanged: (dependency: VaultDependency) => boolean): void {
+    // The event came from the server, so it is available.
+    this.#outage.end();
+    for (const entry of this.#entries.values()) {
+      if (hasChanged(entry.dependency) && leasedSecretOf(entry.response) === undefined) this.#readNow(entry);
+    }
+  }
+
+  /** Leases for the next agent of the pod. */
+  leases(): LeasedResponse[] {
+    const own = [...this.#entries.values()].flatMap(({ dependency, response, freshAtMs }) => {
+      const secret = leasedSecretOf(response);
+      return secret === undefined ? [] : [{ need: dependency, secret, freshAtMs }];
+    });
+    return [...own, ...this.#earlier.values()];
+  }
+
+  /** Removes all secrets except those with these names. */
+  keepOnly(names: ReadonlySet<string>): void {
+    for (const name of this.#entries.keys()) if (!names.has(name)) this.#entries.delete(name);
+  }
+
+  /**
+   * Leases belong to the token that created them and are requested again. All other secrets are kept until
+   * they change or must be refreshed.
+   * @param earlier leases that were made with this token
+   */
+  useToken(token: string, earlier: readonly LeasedResponse[] = []): void {
+    const client = this.#options.client.with({ token: Secret.ofText(token), retries: 0 });
+    this.#access = { client, fetcher: new VaultFetcher(sendWith(client), () => Date.now()) };
+    this.#outage.end();
+    this.#earlier = new Map(earlier.map((lease) => [nameOfDependency(lease.need), lease]));
+    for (const entry of this.#entries.values()) {
+      const isNeeded = entry.response === undefined || endsWithToken(entry.response);
+      if (isNeeded && !this.#resume(entry)) this.#readNow(entry);
+      // The request in progress has the old token, so its result will be ignored.
+      else if (entry.isBusy) entry.isChanged = true;
+      // It became due while there was no token.
+      else if (entry.dueAtMs === NEVER) this.#makeDue(entry);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#entries.clear();
+    this.#access = undefined;
+    this.#schedule[Symbol.dispose]();
+  }
+
+  /** @returns whether the previous agent had a valid lease for it */
+  #resume(entry: Entry): boolean {
+    const lease = this.#earlier.get(entry.name);
+    this.#earlier.delete(entry.name);
+    if (lease === undefined || performance.now() >= lease.freshAtMs + leaseLifeMs(lease.secret)) return false;
+    entry.response = { kind: "secret", secret: lease.secret, isKv2: false };
+    this.#plan(entry, lease.freshAtMs);
+    this.onResponse(entry.name);
+    return true;
+  }
+
+  #readNow(entry: Entry): void {
+    entry.isChanged = true;
+    if (entry.isBusy) return;
+    entry.action = "read again";
+    this.#makeDue(entry);
+  }
+
+  #makeDue(entry: Entry): void {
+    entry.dueAtMs = 0;
+    this.#schedule.wakeFor(entry);
+  }
+
+  #begin(due: readonly Entry[]): void {
+    const access = this.#access;
+    // Missing and changed secrets have priority over regular refreshes.
+    for (const entry of due.toSorted((a, b) => urgencyOf(b) - urgencyOf(a))) {
+      entry.dueAtMs = NEVER;
+      // `useToken` schedules it again.
+      if (access === undefined) continue;
+      const turn = ++entry.turn;
+      void this.#limiter.run(async () => {
+        // It may have become urgent in the meantime.
+        if (turn === entry.turn) await this.#work(entry, access);
+      }, urgencyOf(entry) > 0);
+    }
+  }
+
+  async #work(entry: Entry, access: Access): Promise<void> {
+    const isCurrent = (): boolean => this.#access === access && this.#entries.get(entry.name) === entry;
+    if (isCurrent()) {
+      // While the server is not available, only the first requests fail, and the others wait.
+      const awayMs = this.#outage.remainingMs();
+      if (awayMs > 0) {
+        this.#retryIn(entry, awayMs);
+        return;
+      }
+      entry.isBusy = true;
+      entry.isChanged = false;
+      await this.#attempt(entry, access, isCurrent);
+      entry.isBusy = false;
+    }
+    if (entry.isChanged && this.#entries.get(entry.name) === entry) this.#readNow(entry);
+  }
+
+  async #attempt(entry: Entry, access: Access, isCurrent: () => boolean): Promise<void> {
+    try {
+      const response = await this.#nextResponse(entry, access);
+      if (!isCurrent()) return;
+      this.#outage.end();
+      const isRead = entry.action === "read again";
+      entry.response = response;
+      entry.failures = 0;
+      entry.backoff = undefined;
+      this.#plan(entry, performance.now());
+      if (leasedSecretOf(response) !== undefined) this.#options.onLeased();
+      if (isRead) this.onResponse(entry.name);
+    } catch (error) {
+      if (isCurrent()) this.#failed(entry, error as Error);
+    }
+  }
+
+  async #nextResponse(entry: Entry, { client, fetcher }: Access): Promise<VaultResponse> {
+    if (entry.action === "renew the lease" && entry.response !== undefined) {
+      const renewed = await renewedLease(client, entry.response, this.#options.logger);
+      if (renewed !== undefined) return renewed;
+      entry.action = "read again";
+    }
+    return await fetcher.fetch(entry.dependency);
+  }
+
+  #plan(entry: Entry, freshAtMs: number): void {
+    if (entry.response === undefined) return;
+    const plan = refreshPlan(entry.response, this.#rules, { nowMs: Date.now(), random: Math.random() });
+    entry.action = plan.action;
+    entry.freshAtMs = freshAtMs;
+    entry.dueAtMs = freshAtMs + plan.afterMs;
+    this.#schedule.wakeFor(entry);
+  }
+
+  #failed(entry: Entry, error: Error): void {
+    const { logger, onDenied, onGivenUp, retries } = this.#options;
+    entry.failures++;
+    const isAway = !hasResponse(error);
+    const isNews = !isAway || this.#outage.requestFailed();
+    entry.backoff ??= new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS);
+    const waitMs = isAway ? this.#outage.remainingMs() : entry.backoff.next();
+    const keeps = entry.response === undefined ? "" : "; still using the last good response";
+    const next = { next_try_in: formatDurationShort(Math.round(waitMs)) };
+    logger[isNews ? "warn" : "debug"](`${error.message}${keeps}`, next);
+    this.#retryIn(entry, waitMs);
+    if (error instanceof VaultFetchError && error.status === 403) onDenied();
+    if (entry.failures > retries && (!isAway || entry.response === undefined)) onGivenUp(error);
+  }
+
+  #retryIn(entry: Entry, ms: number): void {
+    entry.dueAtMs = performance.now() + ms;
+    this.#schedule.wakeFor(entry);
+  }
+}
+
+function newEntry(dependency: VaultDependency): Entry {
+  return {
+    name: nameOfDependency(dependency),
+    dependency,
+    response: undefined,
+    freshAtMs: 0,
+    dueAtMs: NEVER,
+    action: "read again",
+    isBusy: false,
+    isChanged: false,
+    turn: 0,
+    failures: 0,
+    backoff: undefined,
+  };
+}
+
+function urgencyOf({ response, isChanged }: Entry): number {
+  if (response === undefined) return 2;
+  return isChanged ? 1 : 0;
+}
+
+function hasResponse(error: Error): boolean {
+  const isResponse = error instanceof VaultFetchError || error instanceof ApiError;
+  return isResponse && !UNAVAILABLE.has(error.status);
+}
+
+function sendWith(client: VaultClient): SendToVault {
+  return async ({ method, path, body }) => {
+    const [escaped = "", query = ""] = path.split("?");
+    const { status, bytes } = await client.call({
+      method,
+      path: decodeURIComponent(escaped),
+      query: [...new URLSearchParams(query)],
+      body,
+      expected: () => true,
+    });
+    return { status, body: bytes };
+  };
+}

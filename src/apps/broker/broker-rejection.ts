@@ -1,0 +1,67 @@
+// A request that never reached the API. Programs and their people must be able to tell it from the API's own
+// refusals, and to read what to do about it.
+import type { IncomingHttpHeaders } from "node:http";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
+
+export class BrokerRejection extends Error {
+  readonly status: number;
+
+  /** @param message says what to do. It holds no credential */
+  constructor(status: number, message: string) {
+    super(message);
+    this.name = "BrokerRejection";
+    this.status = status;
+  }
+}
+
+/** @returns `undefined` for a fault of the proxy itself */
+export function rejectionOf(error: unknown): BrokerRejection | undefined {
+  if (error instanceof BrokerRejection) return error;
+  if (error instanceof VaultError)
+    return new BrokerRejection(error.code === "too_large" ? 413 : 400, error.message);
+  if (!(error instanceof TransportError)) return undefined;
+  // The lookup of a name may have refused it.
+  return error.cause instanceof BrokerRejection
+    ? error.cause
+    : new BrokerRejection(502, `the host did not respond: ${error.reason}`);
+}
+
+/** Only this proxy sends it; of an API's answer it is removed. */
+export const REJECTION_HEADER = "coffer-broker";
+
+const INTERNAL = { status: 500, message: "internal error" };
+/** PERMISSION_DENIED of gRPC, whose clients read nothing but the headers. */
+const GRPC_DENIED = "7";
+/** UNAVAILABLE, the only status that gRPC clients treat as transient. */
+const GRPC_UNAVAILABLE = "14";
+
+/** @param headers of the request: the answer has the form that its sender reads */
+export function rejectionResponse(
+  { status, message: reason }: Pick<BrokerRejection, "status" | "message"> = INTERNAL,
+  headers: IncomingHttpHeaders = {},
+): HttpResponse {
+  const message = `Coffer broker: ${reason}`;
+  const shared = { [REJECTION_HEADER]: "refused", "cache-control": "no-store" };
+  if (headers["content-type"]?.startsWith("application/grpc")) {
+    const code = status === 502 || status === 503 ? GRPC_UNAVAILABLE : GRPC_DENIED;
+    const told = { "grpc-status": code, "grpc-message": encodeURIComponent(message) };
+    return { status: 200, contentType: "application/grpc", headers: { ...shared, ...told }, body: undefined };
+  }
+  // Without it git does not send the credentials that it has.
+  const asks = status === 401 && { "www-authenticate": 'Basic realm="Coffer broker"' };
+  const isJson = headers.accept?.includes("json") ?? false;
+  // GitHub's clients show `message`, those of language models `error.message`, Vault's `errors`. Git shows
+  // plain text.
+  const body = isJson
+    ? JSON.stringify({ message, error: { type: "coffer_broker", message }, errors: [message] })
+    : message;
+  return {
+    status,
+    contentType: isJson ? "application/json" : "text/plain; charset=utf-8",
+    headers: { ...shared, ...asks },
+    body: utf8(`${body}\n`),
+  };
+}

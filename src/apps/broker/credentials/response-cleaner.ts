@@ -1,0 +1,175 @@
+// Overwrites credentials in a response with their placeholders. This is best effort: it cannot find a
+// credential that the API has transformed in an unknown way.
+import { Transform } from "node:stream";
+import type { CredentialForm } from "./credential-forms.ts";
+import { readSpellings, spellingsOf } from "./escapes.ts";
+import { separatorsFor, startOfLastWord } from "./withheld-end.ts";
+
+const [LF, CR, BACKSLASH, LETTER_N, LETTER_R, ASTERISK = 0] = Buffer.from("\n\r\\nr*");
+/** `\r\n`, escaped in a JSON string. */
+const MAX_BREAK_BYTES = 4;
+/** Relative to hex, the longest form. It allows for every character to be escaped twice. */
+const MAX_EXPANSION = 16;
+
+export class ResponseCleaner {
+  readonly #forms: readonly CredentialForm[];
+  /** Whether the host received a credential, and so could repeat it. */
+  readonly wasSent: boolean;
+
+  constructor(forms: readonly CredentialForm[], wasSent = forms.length > 0) {
+    this.wasSent = wasSent;
+    this.#forms = forms;
+  }
+
+  /** Whether there is nothing to look for. */
+  get isIdle(): boolean {
+    return this.#forms.length === 0;
+  }
+
+  /** No match is longer. It is rounded up to whole KiB to hide the credential's length. */
+  get maxMatchBytes(): number {
+    const longest = Math.max(0, ...this.#forms.map(({ secret }) => secret.length));
+    return Math.ceil((longest * MAX_EXPANSION) / 1024) * 1024;
+  }
+
+  /** For a complete message, in place. */
+  redact(bytes: Buffer): void {
+    for (const form of this.#forms) if (form.secret.length <= bytes.length) redact(bytes, form);
+  }
+
+  /** For header values. */
+  text(text: string): string {
+    const bytes = Buffer.from(text, "latin1");
+    this.redact(bytes);
+    return bytes.toString("latin1");
+  }
+
+  /** For header names, which arrive in lowercase. */
+  isInName(name: string): boolean {
+    const forms = this.#forms.filter(({ secret }) => secret.length <= name.length);
+    const lowercase = forms.map((form) => ({ ...form, secret: form.secret.toLowerCase() }));
+    return new ResponseCleaner(lowercase).text(name) !== name;
+  }
+
+  /**
+   * @returns a function that takes a body chunk by chunk, and tells whether a chunk completes a credential
+   */
+  finder(): (chunk: Buffer) => boolean {
+    let rest: Buffer = Buffer.alloc(0);
+    return (chunk) => {
+      const bytes = Buffer.concat([rest, chunk]);
+      const redacted = Buffer.from(bytes);
+      rest = bytes.subarray(Math.min(bytes.length, ...this.#forms.flatMap((form) => redact(redacted, form))));
+      return !redacted.equals(bytes);
+    };
+  }
+
+  /**
+   * For an unframed body. What it withholds does not depend on partial matches.
+   * @param isLive whether the client may be waiting for an event, so that only an unfinished word can wait
+   */
+  stream(isLive: boolean): Transform {
+    const { maxMatchBytes } = this;
+    const separators = isLive ? separatorsFor(this.#forms.map(({ secret }) => secret)) : undefined;
+    let rest: Buffer = Buffer.alloc(0);
+    let sentOfRest = 0;
+    return new Transform({
+      transform: (chunk: Buffer, _encoding, done) => {
+        const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+        const starts = this.#forms.flatMap((form) => redact(bytes, form));
+        const tail = Math.max(sentOfRest, bytes.length - maxMatchBytes);
+        const end = tail + (separators ? startOfLastWord(bytes.subarray(tail), separators) : 0);
+        const ready = bytes.subarray(sentOfRest, end);
+        // A match that began on a line that was sent is still redacted from here on.
+        const kept = Math.min(end, ...starts);
+        [rest, sentOfRest] = [bytes.subarray(kept), end - kept];
+        done(null, ready.length === 0 ? undefined : ready);
+      },
+      flush: (done) => done(null, rest.subarray(sentOfRest)),
+    });
+  }
+}
+
+/** Overwrites every match. @returns where matches start that the end of `bytes` cuts off */
+function redact(bytes: Buffer, form: CredentialForm): number[] {
+  const first = form.secret.charCodeAt(0);
+  const [letter = ""] = form.secret;
+  const starts = isAlphanumeric(first) ? undefined : spellingsOf(letter).next;
+  const nextStart = (from: number): number => {
+    if (!starts) return bytes.indexOf(first, from);
+    for (let at = from; at < bytes.length; at++) if (starts.has(bytes[at] ?? 0)) return at;
+    return -1;
+  };
+  const cutOff: number[] = [];
+  for (let at = nextStart(0); at >= 0; at = nextStart(at + 1)) {
+    const end = matchAt(bytes, at, form);
+    if (end === "cut off") cutOff.push(at);
+    if (typeof end !== "number") continue;
+    overwrite(bytes.subarray(at, end), form);
+    at = end - 1;
+  }
+  return cutOff;
+}
+
+/** A number is the end of the match. */
+type Match = number | "cut off" | "no";
+
+function isAlphanumeric(code: number): boolean {
+  return (code >= 0x30 && code <= 0x39) || (code >= 0x41 && code <= 0x5a) || (code >= 0x61 && code <= 0x7a);
+}
+
+/** Most candidates fail within the leading letters and digits, which need no allocation. */
+function matchAt(bytes: Buffer, start: number, { secret, mayWrap }: CredentialForm): Match {
+  let at = start;
+  for (let letter = 0; letter < secret.length; letter++, at++) {
+    const code = secret.charCodeAt(letter);
+    if (!isAlphanumeric(code)) return matchEscaped(bytes, at, secret.slice(letter), mayWrap);
+    if (mayWrap) at = afterBreak(bytes, at);
+    if (at >= bytes.length) return "cut off";
+    if (bytes[at] !== code) return "no";
+  }
+  return at;
+}
+
+/** Follows every reading at once: `%25` is either one escaped character or three plain ones. */
+function matchEscaped(bytes: Buffer, start: number, text: string, mayWrap: boolean): Match {
+  let ends = new Set([start]);
+  let isCutOff = false;
+  for (const letter of text) {
+    const starts = ends;
+    ends = new Set();
+    for (const from of starts)
+      isCutOff = readLetter(bytes, mayWrap ? afterBreak(bytes, from) : from, letter, ends) || isCutOff;
+    if (ends.size === 0) return isCutOff ? "cut off" : "no";
+  }
+  return Math.max(...ends);
+}
+
+/** Adds to `ends` where the letter may end. @returns whether `bytes` cuts it off */
+function readLetter(bytes: Buffer, at: number, letter: string, ends: Set<number>): boolean {
+  const code = letter.charCodeAt(0);
+  if (!isAlphanumeric(code)) return readSpellings(bytes, at, spellingsOf(letter), ends);
+  if (bytes[at] === code) ends.add(at + 1);
+  return at >= bytes.length;
+}
+
+function overwrite(match: Buffer, { cover, mayWrap }: CredentialForm): void {
+  for (let at = 0, letter = 0; at < match.length; at++, letter++) {
+    if (mayWrap) at = afterBreak(match, at);
+    match[at] = cover[letter] ?? ASTERISK;
+  }
+}
+
+/** Skips one line break, raw or escaped. */
+function afterBreak(bytes: Buffer, start: number): number {
+  let at = start;
+  while (at < start + MAX_BREAK_BYTES) {
+    const isEscape = bytes[at] === BACKSLASH;
+    const letter = isEscape ? bytes[at + 1] : bytes[at];
+    const next = at + (isEscape ? 2 : 1);
+    if (letter === (isEscape ? LETTER_N : LF) || letter === undefined) return next;
+    if (letter !== (isEscape ? LETTER_R : CR)) break;
+    at = next;
+  }
+  return at;
+}

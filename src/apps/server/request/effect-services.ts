@@ -1,0 +1,97 @@
+// Leases and effects on other servers. They need each other, so they are connected in one place.
+
+import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
+import { ConnectionSlots } from "#core/effects/connection-slots.ts";
+import { CredentialWork } from "#core/effects/credential-work.ts";
+import { Effects } from "#core/effects/effects.ts";
+import { EffectsOwner } from "#core/effects/effects-owner.ts";
+import { ExternalCalls } from "#core/effects/external-calls.ts";
+import { ExternalWorkQueues } from "#core/effects/external-work-queues.ts";
+import { applyRestoredPasswords } from "#core/effects/restored-passwords.ts";
+import { AccountComparison } from "#core/leases/account-comparison.ts";
+import { Leases } from "#core/leases/leases.ts";
+import type { ExternalCallRunner, FindMountOf } from "#core/model/external-work.ts";
+import type { OpenMount } from "#core/model/route.ts";
+import type { JobService } from "#core/model/services.ts";
+import type { Mounts } from "#core/mounts/mounts.ts";
+import type { Router } from "#core/router/router.ts";
+import { oldestVersion } from "#core/sealing/seal-records.ts";
+import type { CoreThread } from "#core/state/core-thread.ts";
+import { storedAt } from "#core/state/mount-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+
+export interface EffectDependencies extends CoreThread {
+  /** `connectionSlots` is shared by all threads of the node (`ConnectionSlots.memory`). */
+  memory: { connectionSlots: SharedArrayBuffer };
+}
+
+export interface EffectCollaborators {
+  mounts: Mounts;
+  router: Router;
+  jobs: JobService;
+  /** The id of this node's cluster, which a restore does not change. `undefined`: not known yet. */
+  clusterId(): string | undefined;
+  /** The same, measured. */
+  measuring?(externalCalls: ExternalCallRunner): ExternalCallRunner;
+}
+
+export type EffectServices = Readonly<ReturnType<typeof createEffectServices>>;
+
+export function createEffectServices(
+  dependencies: EffectDependencies,
+  { mounts, router, jobs, clusterId, measuring = (externalCalls) => externalCalls }: EffectCollaborators,
+) {
+  const { status, logger, cache } = dependencies;
+  const effectsOwner = new EffectsOwner({
+    cache,
+    clusterId,
+    oldestVersion: () => oldestVersion(dependencies.store),
+    wasRestored: () => status.get("restoredAt") > 0,
+    isRestorePending: () => isRestorePendingIn(cache),
+  });
+  const holdReason = (): string | undefined => effectsOwner.holdReason();
+  const findMount: FindMountOf = (transaction, within, accessor) => {
+    const path = mounts.pathOfAccessor(transaction, within, accessor);
+    return path === undefined ? undefined : router.findEnding(within, path);
+  };
+  const credentialsOf = (transaction: Transaction, mount: OpenMount): Credentials =>
+    effects.credentials(transaction, storedAt(mount.entry).namespace, mount);
+  const plainCalls: ExternalCalls = new ExternalCalls({
+    ...dependencies,
+    holdReason,
+    slots: new ConnectionSlots(dependencies.memory.connectionSlots),
+    credentialsOf,
+  });
+  const externalCalls = measuring(plainCalls);
+  const wallMs = (): number => dependencies.clock.wallMs();
+  const shared = {
+    ...dependencies,
+    findMount,
+    credentialsOf,
+    externalCalls,
+    wallMs,
+    logger: logger.named("lease"),
+  };
+  const leases = new Leases({
+    ...shared,
+    jobs,
+    limitsOf: (entry) => mounts.limitsOf(entry),
+    restoredAtMs: (nowMs) => effectsOwner.restoredAtMs(nowMs),
+  });
+  const effects: Effects = new Effects({ ...shared, effectsOwner, leases });
+  /** For the leader. */
+  const queues = new ExternalWorkQueues({
+    ...shared,
+    cache,
+    holdReason,
+    workers: [...leases.work, new CredentialWork(shared)],
+    prepare: () => applyRestoredPasswords({ ...shared, effectsOwner }),
+  });
+  const comparison = new AccountComparison({
+    ...shared,
+    mountsWithAccounts: (transaction) =>
+      mounts.whoseEngine(transaction, ({ secrets = [] }) => secrets.some(({ isExternal }) => isExternal)),
+  });
+  return { leases, effects, effectsOwner, queues, comparison };
+}

@@ -1,0 +1,169 @@
+// The life of a request to Vault's API on this thread, in order. Before it, HTTP becomes a Request
+// (http-api/read-request.ts); after it, the outcome becomes HTTP again (http-api/write-response.ts).
+
+import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
+import {
+  LEADER_WAIT_MS,
+  LEASED_LEADER_WAIT_MS,
+  ServeOrForward,
+} from "#cluster/forwarding/serve-or-forward.ts";
+import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
+import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import { isEventSubscription } from "#core/events/subscribe-path.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { type Leadership, serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import type { Outcome } from "#http-api/write-response.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { faultText } from "#lib/http/app.ts";
+import type { MessageSocket } from "#lib/http/websocket.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { rejectionFor } from "#storage/shared-log/store-health.ts";
+import type { RequestThreadData } from "../main/thread-data.ts";
+import type { ConfigClients } from "./config-clients/config-clients.ts";
+import type { EventDelivery } from "./events/event-delivery.ts";
+import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
+import { isSnapshotRequest, saveLocalSnapshot } from "./forwarding/local-snapshot.ts";
+import { requireCurrentState } from "./forwarding/node-local-requests.ts";
+import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
+import { StandbyReads } from "./forwarding/standby-reads.ts";
+import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
+import type { ListenerAccess } from "./listener-access.ts";
+import type { ServerServices } from "./server-services.ts";
+
+export interface RequestHandlerOptions {
+  readonly thread: CoreResources;
+  readonly data: Pick<RequestThreadData, "readsOnStandbys" | "storageType">;
+  readonly parts: Pick<ServerServices, "pipeline" | "paths" | "tokens">;
+  readonly forwarding: RequestForwarding;
+  readonly snapshots: Pick<SnapshotPort, "save">;
+  readonly events: EventDelivery;
+  readonly configClients: ConfigClients;
+  readonly confirmed: Pick<ConfirmedState, "staleMs">;
+}
+
+export class RequestHandler {
+  readonly #options: RequestHandlerOptions;
+  readonly #cluster: ServeOrForward<CoreResponse>;
+  readonly #warmUp: StandbyWarmUp;
+  readonly #leadership: Leadership;
+  /** The core. */
+  readonly #handle: (request: Request) => MaybePromise<CoreResponse>;
+
+  constructor(options: RequestHandlerOptions) {
+    const { data, thread, parts, forwarding } = options;
+    const { pipeline, paths } = parts;
+    const { status, consensus, clock, pause, barrier } = thread;
+    this.#options = options;
+    this.#handle = (request) => pipeline.handle(request);
+    this.#leadership = { openTerm: () => status.openLeaderTerm, readGate: () => consensus.readGate() };
+    this.#warmUp = new StandbyWarmUp({ clock, warmUp: (request) => pipeline.warmUp(request) });
+    const standbyReads = this.#makeStandbyReads();
+    this.#cluster = new ServeOrForward({
+      isLeading: () => forwarding.isLeading,
+      isSealed: () => barrier.isSealed,
+      leader: () => forwarding.leader,
+      serve: (request) => this.serveAsLeader(request),
+      forward: (leader, request) => this.#forward(leader, request),
+      readHere: (request) => standbyReads.respond(request),
+      readHasEffects: (request) => paths.readHasEffects(request) || this.#countsUses(request),
+      isRepeatable: (request) => paths.isRepeatable(request),
+      leaderWaitMs: () => (status.get("leaseEndMs") === 0 ? LEADER_WAIT_MS : LEASED_LEADER_WAIT_MS),
+      whyNobodyLeads: () =>
+        status.get("halted") === 1
+          ? FAILOVER_PENDING
+          : rejectionFor(data.storageType, status.get("storeFault")),
+      clock,
+      pause,
+    });
+  }
+
+  /** Steps 1 to 3. @throws VaultError for every refusal */
+  serve(request: Request, access: ListenerAccess, isMetricsPath = false): MaybePromise<Outcome> {
+    // 1. The listener may refuse the request, answer it, or open its path to callers without a token.
+    const result = access.respond(request, isMetricsPath);
+    if (result) return result;
+    // 2. A sealed node answers everything itself, and as such even if it is unsealed at this moment: its
+    // state may be old.
+    const { thread, parts } = this.#options;
+    if (thread.barrier.isSealed) return parts.pipeline.respondSealed(request);
+    // An unsealed one does so for what concerns this node alone.
+    const path = parts.paths.ofSystem(request.path);
+    if (path?.runsOn === "asked")
+      return andThen(requireCurrentState(thread, request, path), () => this.#handle(request));
+    // 3. The leader serves all the rest: this node (step 4), or another one that gets the request forwarded.
+    // A standby may answer reads itself.
+    const { configClients } = this.#options;
+    if (configClients.concerns(request)) {
+      return configClients.respond(request, () => this.#cluster.handle(request));
+    }
+    const outcome = this.#cluster.handle(request);
+    if (!this.#isSubscription(request)) return outcome;
+    return andThen(outcome, (admitted) => this.#options.events.poll(request, admitted));
+  }
+
+  /** A request for a WebSocket. @throws VaultError for every refusal */
+  async upgrade(
+    request: Request,
+    access: ListenerAccess,
+  ): Promise<Outcome | ((socket: MessageSocket) => void)> {
+    const result = access.respond(request);
+    if (result) return result;
+    const outcome = await this.#cluster.handle(request);
+    return this.#isSubscription(request) ? this.#options.events.accept(request, outcome) : outcome;
+  }
+
+  /** A read with such a token consumes a use, so it must not be reported as "not executed". */
+  #countsUses({ token }: Request): boolean {
+    return this.#options.parts.tokens.countsUses(token);
+  }
+
+  #isSubscription(request: Request): boolean {
+    return isEventSubscription(request, (asked) => this.#options.parts.paths.of(asked));
+  }
+
+  /** A request of this node itself, without a token (requests-of-node.ts). @throws VaultError */
+  serveOwn(request: Request): MaybePromise<Outcome> {
+    return this.#cluster.handle(request);
+  }
+
+  /**
+   * 4. On the leader, also for requests that other nodes forward: the node proves that it still leads, and
+   * core/pipeline/pipeline.ts finds the mount, identifies the caller, decides, audits, runs the handler and commits.
+   */
+  serveAsLeader(request: Request): MaybePromise<CoreResponse> {
+    return serveWithProofOfLeadership(this.#leadership, request, this.#handle);
+  }
+
+  #makeStandbyReads(): StandbyReads {
+    const { data, thread, forwarding, parts, confirmed } = this.#options;
+    const { paths, pipeline } = parts;
+    const { status, consensus, clock, logger } = thread;
+    return new StandbyReads({
+      isReady: () =>
+        data.readsOnStandbys && forwarding.leader !== undefined && status.get("auditBlocked") === 0,
+      isRead: (request) => paths.isReadOfAnyNode(request),
+      gate: () => consensus.followerGate(),
+      staleMs: () => (status.get("auditBlocked") === 0 ? confirmed.staleMs : undefined),
+      nowMs: () => clock.monotonicMs(),
+      generation: () => status.get("generation"),
+      serve: (request) => pipeline.readAsFollower(request),
+      failed: (error) =>
+        logger.error("a read failed on this standby; forwarding it to the leader", {
+          error: faultText(error),
+        }),
+    });
+  }
+
+  #forward(leader: Leader, request: Request) {
+    const { forwarding, snapshots } = this.#options;
+    if (isSnapshotRequest(request)) {
+      return saveLocalSnapshot(request, {
+        forward: (asked) => forwarding.forward(leader, asked),
+        save: (ticket) => snapshots.save(ticket),
+      });
+    }
+    this.#warmUp.consider(request);
+    return forwarding.forward(leader, request);
+  }
+}

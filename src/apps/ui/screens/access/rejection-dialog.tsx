@@ -1,0 +1,109 @@
+// What leads on from a refusal: the rule that decides, and a request for access. It opens above the screen,
+// so that unsaved input is not lost.
+import { useState } from "preact/hooks";
+import { ask } from "../../api/client.ts";
+import type { RepeatableRequest } from "../../api/repeatable-request.ts";
+import { session } from "../../api/session.ts";
+import { Button } from "../../parts/button.tsx";
+import { useDialog } from "../../parts/confirm.tsx";
+import { Choice, Field, focusOnce } from "../../parts/field.tsx";
+import { CAPABILITIES, Notice } from "../../parts/notice.tsx";
+import { SubmitForm } from "../../parts/submit-form.tsx";
+import { type Mount, mounts } from "../../state/mounts.ts";
+import { rejected } from "../../state/rejected.ts";
+import { useStore } from "../../state/store.ts";
+import { t } from "../../texts/texts.ts";
+import { AccessCheck } from "../policies/access-check.tsx";
+import { KINDS } from "../policies/kv-paths.ts";
+import { LENGTHS, OWN_REQUESTS, rightsText } from "./access-request.ts";
+
+/** Rendered once on the page. */
+export function RejectionDialog() {
+  const about = useStore(rejected);
+  const close = (): void => rejected.set(undefined);
+  const { method, path } = about?.request ?? { method: "GET", path: "" };
+  return (
+    <dialog ref={useDialog(about !== undefined)} aria-label={t.accessWhy} onClose={close}>
+      {about?.wants === "reason" && (
+        <>
+          <AccessCheck rejected={{ path, capability: CAPABILITIES[method] }} />
+          <div class="row">
+            {session.value?.entityId && (
+              <Button
+                class="primary"
+                text={t.accessAsk}
+                onClick={() => rejected.set({ ...about, wants: "access" })}
+              />
+            )}
+            <Button text={t.close} onClick={close} />
+          </div>
+        </>
+      )}
+      {about?.wants === "access" && <AskForAccess request={about.request} onClose={close} />}
+    </dialog>
+  );
+}
+
+function AskForAccess({ request, onClose }: { request: RepeatableRequest; onClose(): void }) {
+  const [reason, setReason] = useState("");
+  const [ttl, setTtl] = useState("8h");
+  const [isAsked, setAsked] = useState(false);
+  const wish = wishOf(request, mounts.value ?? []);
+  if (isAsked)
+    return (
+      <>
+        <Notice kind="good">{t.accessAsked}</Notice>
+        <div class="row">
+          <button type="button" ref={focusOnce} onClick={onClose}>
+            {t.close}
+          </button>
+        </div>
+      </>
+    );
+  const submit = async (): Promise<void> => {
+    await ask({ method: "POST", path: OWN_REQUESTS, body: { ...wish, reason, ttl } });
+    setAsked(true);
+  };
+  return (
+    <SubmitForm submit={t.accessAsk} onSubmit={submit} onCancel={onClose} isOpened>
+      <h2>{t.accessAsk}</h2>
+      <p>{rightsText(wish.capabilities)}</p>
+      <ul class="rows">
+        {wish.paths.map((path) => (
+          <li key={path} class="code">
+            {path}
+          </li>
+        ))}
+      </ul>
+      <Field label={t.accessReason} value={reason} onValue={setReason} required />
+      <Choice label={t.accessLength} value={ttl} options={LENGTHS} onValue={setTtl} />
+    </SubmitForm>
+  );
+}
+
+interface Wish {
+  readonly paths: readonly string[];
+  readonly capabilities: readonly string[];
+}
+
+const NEEDED = {
+  GET: ["read"],
+  LIST: ["list", "read"],
+  SCAN: ["list", "scan", "read"],
+  POST: ["create", "update"],
+  PATCH: ["patch"],
+  DELETE: ["delete"],
+};
+
+/** What the user wanted to do: to see a folder means to open what is in it. */
+function wishOf({ method, path }: RepeatableRequest, known: readonly Mount[]): Wish {
+  const capabilities = NEEDED[method];
+  const isRead = capabilities.includes("read");
+  const place = capabilities.includes("list") ? `${path.replace(/\/$/, "")}/*` : path;
+  const mount = known.find(({ version, path: at }) => version === 2 && place.startsWith(at))?.path ?? "";
+  const kind = KINDS.find((one) => place.startsWith(mount + one));
+  if (mount === "" || !isRead || !kind) return { paths: [place], capabilities };
+  // Values and names of kv version 2 have paths of their own.
+  const rest = place.slice(mount.length + kind.length);
+  return { paths: [`${mount}data/${rest}`, `${mount}metadata/${rest}`], capabilities };
+}

@@ -1,0 +1,41 @@
+// Tells operators which check refused a login and how to mend it. The client only learns what Vault tells it.
+import type { Logger } from "#lib/base/logger.ts";
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+
+/** Pods try again for as long as they are refused: the same is said once in this time. */
+const QUIET_MS = 10_000;
+const MAX_REMEMBERED = 1000;
+
+export interface Rejection {
+  readonly role: string;
+  /** The check that failed, as a sentence. */
+  readonly reason: string;
+  readonly remedy: string;
+  /** The message for the client. Absent: the usual one. */
+  readonly message?: string;
+}
+
+export class RejectionLog {
+  readonly #logger: Logger;
+  readonly #saidAtMs = new Map<string, number>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** The error for the client. The audit log gets the reason with it. */
+  errorFor({ role, reason, remedy, message = PERMISSION_DENIED }: Rejection): VaultError {
+    this.say(role, reason, remedy);
+    return new VaultError("permission_denied", message, { cause: reason });
+  }
+
+  say(role: string, reason: string, remedy: string): void {
+    const nowMs = performance.now();
+    const saidAtMs = this.#saidAtMs.get(`${role} ${reason}`);
+    if (saidAtMs !== undefined && nowMs - saidAtMs < QUIET_MS) return;
+    if (this.#saidAtMs.size >= MAX_REMEMBERED) this.#saidAtMs.clear();
+    this.#saidAtMs.set(`${role} ${reason}`, nowMs);
+    this.#logger.warn("a login was denied", { role, reason, remedy });
+  }
+}

@@ -1,0 +1,122 @@
+// The data of a loaded snapshot, with a second router on it. Requests are authorized by the live pipeline,
+// whose handlers read from here (core/model/snapshot-reads.ts).
+
+import type { DataSource, MountRecovery, OpenMount, Route } from "#core/model/route.ts";
+import type { NamespaceRef } from "#core/model/services.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import type { CoreServices } from "#core/pipeline/core-services.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
+import type { StateCache } from "#core/state/state-cache.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import type { KvReader } from "#storage/kv-store.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
+import { StagedCore } from "../staging/staged-core.ts";
+import { isOfToday } from "./build-copy.ts";
+import { restoreMount } from "./restore-mount.ts";
+
+export interface SnapshotReaderOptions {
+  readonly thread: CoreResources;
+  /** Wires a core on other resources than the thread's own. */
+  readonly assemble: (thread: CoreResources) => CoreServices;
+  readonly id: string;
+  readonly directory: string;
+  /** Rejects a mount of the snapshot whose listeners need a port that is in use. @throws VaultError */
+  readonly requireFreePorts: (snapshot: CoreResources, entry: MountEntry) => Promise<void>;
+  readonly live: () => Pick<CoreServices, "removal" | "mounts" | "identity">;
+}
+
+const CACHE_BYTES = 1 << 20;
+
+export class SnapshotReader implements DataSource, AsyncDisposable {
+  readonly id: string;
+  readonly cache: StateCache;
+  readonly #options: SnapshotReaderOptions;
+  readonly #store: LevelStore;
+  readonly #core: StagedCore;
+
+  private constructor(options: SnapshotReaderOptions, store: LevelStore, core: StagedCore) {
+    this.id = options.id;
+    this.cache = core.thread.cache;
+    this.#options = options;
+    this.#store = store;
+    this.#core = core;
+  }
+
+  static async open(options: SnapshotReaderOptions): Promise<SnapshotReader> {
+    const { thread, assemble, directory } = options;
+    await using opened = new AsyncDisposableStack();
+    const staged = opened.use(await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true }));
+    const core = StagedCore.of({ thread, staged, assemble, earlier: undefined, live: keysOf(thread.store) });
+    opened.move();
+    return new SnapshotReader(options, staged, core);
+  }
+
+  /** @throws VaultError */
+  requireNamespace({ namespace, namespacePath = "" }: NamespaceRef): void {
+    if (namespace === ROOT_NAMESPACE) return;
+    const stored = this.cache.read(namespaceRecord, namespaceKey(namespacePath)).value;
+    if (!stored) throwInvalidRequest(`the snapshot has no namespace ${namespacePath}`);
+    if (stored.id !== namespace)
+      throwInvalidRequest(
+        `the namespace ${namespacePath} was deleted and created again after the snapshot: its data cannot be recovered into the new one`,
+      );
+  }
+
+  findRoute(namespace: string, path: string): Route | undefined {
+    return this.#core.parts.router.find(namespace, path);
+  }
+
+  liveEntryOf(namespace: string, { accessor }: MountEntry): MountEntry | undefined {
+    const { thread, live } = this.#options;
+    return live().mounts.byAccessor(
+      new Transaction({ ...thread, nowMs: thread.logTimeMs() }),
+      namespace,
+      accessor,
+    );
+  }
+
+  formerEntryOf(namespace: string, { accessor }: MountEntry): MountEntry | undefined {
+    return this.#core.parts.mounts.byAccessor(this.transaction(), namespace, accessor);
+  }
+
+  transaction(): Transaction {
+    const { store, barrier, logTimeMs } = this.#core.thread;
+    return new Transaction({ store, barrier, nowMs: logTimeMs() });
+  }
+
+  credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials {
+    return this.#core.parts.effectServices.effects.credentials(transaction, namespace, mount);
+  }
+
+  async restoreMount(namespace: string, entry: MountEntry, by: MountRecovery): Promise<string[]> {
+    const { thread, live, requireFreePorts } = this.#options;
+    const { removal, identity } = live();
+    const { mount } =
+      this.findRoute(namespace, entry.path) ?? throwInvalidRequest(`the snapshot has no ${entry.path}`);
+    if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
+    return await restoreMount(
+      { thread, removal, identity, by, snapshot: this.#store, reader: this.transaction() },
+      namespace,
+      mount,
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#core.thread.cache.clear();
+    await this.#store[Symbol.asyncDispose]();
+  }
+}
+
+/** What stays today's in the copy. */
+function keysOf(live: KvReader): KvReader {
+  return {
+    get: (key) => (isOfToday(key) ? live.get(key) : undefined),
+    keys: async () => [],
+    entries: async () => [],
+    children: async () => [],
+  };
+}

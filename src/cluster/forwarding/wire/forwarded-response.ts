@@ -1,0 +1,47 @@
+import { coffer } from "#proto/forwarding.js";
+import { RelayedResponse } from "../outcome.ts";
+
+const { Answer: Message } = coffer.forwarding.v1;
+
+/** The leader's answer to a forwarded request. */
+export interface ForwardedResponse {
+  readonly response: RelayedResponse;
+  /** The request surely had no effect. */
+  readonly isNotExecuted: boolean;
+}
+
+export function encodeResponse({ response, isNotExecuted }: ForwardedResponse): Uint8Array {
+  const { status, contentType, headers, body } = response;
+  return Message.encode({
+    status,
+    contentType: contentType ?? "",
+    headers: Object.entries(headers).map(([name, value]) => ({ name, value })),
+    ...(body && { body, hasBody: true }),
+    isNotExecuted,
+  }).finish();
+}
+
+/** `undefined`: the bytes are no answer. */
+export function decodeResponse(bytes: Uint8Array): ForwardedResponse | undefined {
+  const message = decoded(bytes);
+  const status = message?.status ?? 0;
+  if (message === undefined || status < 200 || status > 599) return undefined;
+  const headers = (message.headers ?? []).map(({ name, value }) => [name ?? "", value ?? ""]);
+  return {
+    response: new RelayedResponse({
+      status,
+      contentType: message.contentType || undefined,
+      headers: Object.fromEntries(headers),
+      body: message.hasBody === true ? (message.body ?? new Uint8Array()) : undefined,
+    }),
+    isNotExecuted: message.isNotExecuted === true,
+  };
+}
+
+function decoded(bytes: Uint8Array): coffer.forwarding.v1.IAnswer | undefined {
+  try {
+    return Message.decode(bytes);
+  } catch {
+    return undefined;
+  }
+}

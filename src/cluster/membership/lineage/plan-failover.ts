@@ -1,0 +1,149 @@
+// Decides which node of a site becomes the first of a new lineage, and whether the site may take over. Pure.
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
+import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
+import { endOf, relationOf } from "./lineage.ts";
+
+/** What a node of the site says of itself. */
+export interface NodeState {
+  readonly lineage: Lineage;
+  /** The last entry of its log. It does not change any more once the node has pledged itself. */
+  readonly end: LogEnd;
+  readonly isLeading: boolean;
+  /** It has stopped replicating for a failover that has not completed. */
+  readonly isPledged?: boolean;
+  /** How long ago it heard the leader; `undefined`: it knows none. */
+  readonly leaderHeardMsAgo: number | undefined;
+  /** How long ago it heard any node of another site; `undefined`: not since its start. */
+  readonly othersHeardMsAgo: number | undefined;
+  /** The site that took over at the same time, if this is to be decided now. */
+  readonly rival?: Lineage | undefined;
+}
+
+export interface SiteNode {
+  readonly incarnation: number;
+  readonly nodeId: string;
+  /** `undefined`: it does not answer. */
+  readonly state: NodeState | undefined;
+}
+
+export type RespondingNode = SiteNode & { readonly state: NodeState };
+
+export const FAILOVER_PENDING =
+  "this node has stopped replicating for a DR failover that has not completed: run `coffer operator site failover` again, or with -cancel";
+
+export interface FailoverRequest {
+  /** Names of the nodes of this site that are lost. */
+  readonly lost: readonly string[];
+  /** Although a node still hears the leader. */
+  readonly force: boolean;
+}
+
+export interface Outcome {
+  readonly leader: string;
+  /** The other nodes of the site that had all data a moment later. */
+  readonly copies: readonly string[];
+  /** An earlier command completed the failover. */
+  readonly isRepeated?: true;
+}
+
+/** For this long after a failover, the same command counts as a retry whose response was lost. */
+const RETRY_MS = 10 * 60_000;
+
+/** When the site of these nodes, one of which leads, failed over, if that was moments ago. */
+export function recentFailoverAtMs(nodes: readonly SiteNode[], wallMs: number): number | undefined {
+  const last = nodes.find(({ state }) => state?.isLeading)?.state?.lineage.replaced?.at(-1);
+  const isHere = nodes.some(({ nodeId }) => nodeId === last?.by);
+  return last && isHere && wallMs - last.atMs < RETRY_MS ? last.atMs : undefined;
+}
+
+/**
+ * The outcome for a retried command. `undefined`: none of these nodes leads.
+ * @throws VaultError when the site is the primary for another reason: the operator has the wrong address
+ */
+export function outcomeIn(nodes: readonly SiteNode[], wallMs: number): Outcome | undefined {
+  const leader = nodes.find(({ state }) => state?.isLeading);
+  if (!leader) return undefined;
+  if (recentFailoverAtMs(nodes, wallMs) === undefined)
+    reject(`this site is already the primary, led by ${leader.nodeId}. Send the request to the DR secondary`);
+  const copies = nodes.filter((node) => node !== leader && node.state?.end.term === leader.state?.end.term);
+  return { leader: leader.nodeId, copies: copies.map(({ nodeId }) => nodeId), isRepeated: true };
+}
+
+/** A leader is heard several times a second. */
+const SILENCE_MS = 3000;
+
+/** The nodes that take part. @throws VaultError when the site must not take over */
+export function participants(nodes: readonly SiteNode[], { lost, force }: FailoverRequest): RespondingNode[] {
+  const responding = nodes.filter((node): node is RespondingNode => node.state !== undefined);
+  const found = lost.filter((name) => responding.some(({ nodeId }) => nodeId === name));
+  if (found.length > 0) reject(`${found.join(", ")} is reachable, so it is not lost`);
+  const missing = nodes.filter(({ state, nodeId }) => state === undefined && !lost.includes(nodeId));
+  if (missing.length > 0) {
+    const names = missing.map(({ nodeId }) => nodeId).join(", ");
+    reject(`no response from ${names}: it may have newer data. Start it, or name it as lost`);
+  }
+  const hearing = responding.filter(({ state }) => hearsLeader(state));
+  if (hearing.length > 0 && !force) {
+    const names = hearing.map(({ nodeId }) => nodeId).join(", ");
+    reject(
+      `the primary is still reachable from ${names}: use operator site move, which loses no writes, or force the failover`,
+    );
+  }
+  return responding;
+}
+
+export function hearsLeader({ isLeading, leaderHeardMsAgo = Number.POSITIVE_INFINITY }: NodeState): boolean {
+  return isLeading || leaderHeardMsAgo < SILENCE_MS;
+}
+
+/**
+ * The node of lineage `own` with the latest term, then the highest index, has all that any of them knows to
+ * be committed. In another lineage the same numbers name other entries: half of the site may have taken over
+ * by itself.
+ */
+export function latest(own: Lineage, nodes: readonly RespondingNode[]): RespondingNode {
+  const ofLineage = nodes.filter(({ state }) => state.lineage.lineageId === own.lineageId);
+  const [first] = ofLineage.toSorted(({ state: { end: a } }, { state: { end: b } }) => {
+    return b.term - a.term || b.index - a.index;
+  });
+  return first ?? reject("no node of this site is reachable");
+}
+
+export interface Successor {
+  readonly lineageId: string;
+  readonly leader: RespondingNode;
+  readonly atMs: number;
+}
+
+/** The lineage that `leader` begins with all its log. It replaces those that took over beside `own` too. */
+export function successorOf(own: Lineage, nodes: readonly RespondingNode[], successor: Successor): Lineage {
+  const { lineageId, leader, atMs } = successor;
+  const { index: forkIndex, terms } = leader.state.end;
+  // Of an earlier lineage, too, there is no more than the leader has.
+  const within = (end: ReplacedLineage) => ({ ...end, forkIndex: Math.min(end.forkIndex, forkIndex) });
+  const by = leader.nodeId;
+  const known = nodes.flatMap(({ state: { lineage, rival = lineage } }) => [lineage, rival]);
+  const rivals = known.filter((lineage) => relationOf(own, lineage) === "rival");
+  const distinct = new Map(rivals.map((rival) => [rival.lineageId, rival]));
+  const replaced = [
+    ...(own.replaced ?? []),
+    { id: own.lineageId, forkIndex, terms, atMs, by },
+    ...[...distinct.values()].map((rival) => ({ ...commonEnd(own, rival), id: rival.lineageId, atMs, by })),
+  ];
+  return { clusterId: own.clusterId, lineageId, replaced: replaced.map(within) };
+}
+
+/** How far two lineages have the same entries that began beside each other. */
+function commonEnd(own: Lineage, rival: Lineage): Pick<ReplacedLineage, "forkIndex" | "terms"> {
+  for (const end of (own.replaced ?? []).toReversed()) {
+    const theirs = endOf(rival, end.id);
+    if (!theirs) continue;
+    return { forkIndex: Math.min(end.forkIndex, theirs.forkIndex), terms: end.terms };
+  }
+  return { forkIndex: 0, terms: [] };
+}
+
+function reject(reason: string): never {
+  throw new VaultError("invalid_request", `cannot fail over: ${reason}`);
+}

@@ -1,0 +1,163 @@
+// Runs acts on other servers: a few at a time, by a deadline, while the client waits and this node leads.
+import { PAUSE_ENDED } from "#lib/base/clock.ts";
+import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import type { Connection } from "#sdk/logical/effects/intent.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
+import {
+  EXTERNAL_CALL_MS,
+  type ExternalCallConditions,
+  type ExternalCallRunner,
+} from "../model/external-work.ts";
+import type { OpenMount } from "../model/route.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { storedAt } from "../state/mount-entry.ts";
+import { viewsOfMount } from "../state/mount-view.ts";
+import { Transaction } from "../state/transaction.ts";
+import { type ConnectionSlots, DEFAULT_WIDTH } from "./connection-slots.ts";
+
+const CLIENT_CHECK_MS = 250;
+
+export interface ExternalCallsOptions
+  extends Pick<CoreThread, "store" | "barrier" | "cache" | "status" | "logTimeMs" | "monotonicMs" | "pause"> {
+  slots: ConnectionSlots;
+  credentialsOf(transaction: Transaction, mount: OpenMount): ReadCredentials;
+  holdReason(): string | undefined;
+}
+
+export class ExternalCalls implements ExternalCallRunner {
+  readonly #options: ExternalCallsOptions;
+
+  constructor(options: ExternalCallsOptions) {
+    this.#options = options;
+  }
+
+  holdReason(): string | undefined {
+    return this.#options.holdReason();
+  }
+
+  async run<T>(
+    mount: OpenMount,
+    where: Connection,
+    work: (externalCall: ExternalCall) => Promise<T>,
+    conditions: ExternalCallConditions = {},
+  ): Promise<T> {
+    const held = this.holdReason();
+    if (held !== undefined) throw new EgressError("busy", held);
+    const limits = new ExternalCallLimits(this.#options, conditions);
+    const server = `${mount.entry.accessor}/${where.connection}`;
+    try {
+      const give = await this.#options.slots.take(server, where.width ?? DEFAULT_WIDTH, limits.signal);
+      try {
+        limits.begin();
+        if (limits.signal.aborted) throw new EgressError("busy", String(limits.signal.reason.message));
+        // The engine may ignore the signal, and its server may never answer.
+        return await Promise.race([work(this.#createCall(mount, limits)), limits.aborted]);
+      } finally {
+        give?.();
+      }
+    } finally {
+      limits.end();
+    }
+  }
+
+  #createCall(mount: OpenMount, limits: ExternalCallLimits): ExternalCall {
+    const { store, barrier, cache, logTimeMs, credentialsOf } = this.#options;
+    const now = (): Transaction => new Transaction({ store, barrier, nowMs: logTimeMs() });
+    const views = (): MountViews => viewsOfMount(now(), storedAt(mount.entry), cache);
+    return {
+      signal: limits.signal,
+      remainingMs: () => limits.remainingMs,
+      get storage() {
+        return views().storage;
+      },
+      get cachedStorage() {
+        cache.refresh();
+        return views().cachedStorage;
+      },
+      get credentials() {
+        return credentialsOf(now(), mount);
+      },
+    };
+  }
+}
+
+/** Aborts at the deadline, and when the client has left, or the node lost the lead or was sealed. */
+class ExternalCallLimits {
+  readonly #options: ExternalCallsOptions;
+  #untilMs = Number.POSITIVE_INFINITY;
+  readonly #externalCall = new AbortController();
+  readonly #watch = new AbortController();
+
+  constructor(options: ExternalCallsOptions, { clientWaitsMs, isCleanup }: ExternalCallConditions) {
+    this.#options = options;
+    void this.#watchNode(isCleanup === true);
+    if (!clientWaitsMs) return;
+    void this.#watchClient(clientWaitsMs);
+    // The wait for a slot counts towards the limit, since the client is waiting.
+    this.#endAfter(Math.min(EXTERNAL_CALL_MS, clientWaitsMs()));
+  }
+
+  /** Called when the act has its slot. */
+  begin(): void {
+    if (this.#untilMs === Number.POSITIVE_INFINITY) this.#endAfter(EXTERNAL_CALL_MS);
+  }
+
+  get signal(): AbortSignal {
+    return this.#externalCall.signal;
+  }
+
+  get remainingMs(): number {
+    return Math.max(0, this.#untilMs - this.#options.monotonicMs());
+  }
+
+  /** Rejects when the act is aborted. */
+  get aborted(): Promise<never> {
+    return new Promise((_, reject) => {
+      const { signal } = this;
+      const abort = (): void => reject(signal.reason);
+      if (signal.aborted) abort();
+      else signal.addEventListener("abort", abort, { once: true });
+    });
+  }
+
+  /** Stops watching the client and the node. */
+  end(): void {
+    this.#watch.abort(PAUSE_ENDED);
+  }
+
+  #abort(reason: string): void {
+    if (!this.#watch.signal.aborted) this.#externalCall.abort(new EgressError("timed out", reason));
+  }
+
+  #endAfter(ms: number): void {
+    const { monotonicMs, pause } = this.#options;
+    this.#untilMs = monotonicMs() + ms;
+    const reason = `the server did not respond within ${Math.round(ms / 1000)} s`;
+    void pause(ms, this.#watch.signal).then(() => this.#abort(reason));
+  }
+
+  async #watchNode(isCleanup: boolean): Promise<void> {
+    const { status } = this.#options;
+    const { signal } = this.#watch;
+    const term = status.openLeaderTerm;
+    while (!signal.aborted) {
+      const seen = status.announcements;
+      if (status.get("unsealed") !== 1)
+        return this.#abort("this node was sealed before the server responded");
+      if (!isCleanup && (term === undefined || status.openLeaderTerm !== term)) {
+        return this.#abort("this node lost leadership before the server responded");
+      }
+      await status.changed(seen, signal);
+    }
+  }
+
+  async #watchClient(waitsMs: () => number): Promise<void> {
+    const { signal } = this.#watch;
+    while (!signal.aborted) {
+      if (waitsMs() <= 0) return this.#abort("the client disconnected before the server responded");
+      await this.#options.pause(CLIENT_CHECK_MS, signal);
+    }
+  }
+}

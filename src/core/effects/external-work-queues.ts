@@ -1,0 +1,247 @@
+// The leader's work on other servers, one queue each in the store. When a server does not answer, its queue
+// pauses, and then tries one task after the other. Waiting tasks cost neither writes nor memory.
+import { VaultError } from "#lib/base/vault-error.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
+import {
+  EXTERNAL_WORK_PREFIX,
+  type ExternalWorker,
+  parseWorkKey,
+  WORK_GENERATION_KEY,
+  workPrefix,
+} from "../model/external-work.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+
+const CHECK_INTERVAL_MS = 1000;
+/** Changes that follow each other quickly are handled together. */
+const GATHER_MS = 5;
+const MAX_SERVERS = 10_000;
+/** Number of parallel tasks for one server. */
+const AT_ONCE = 8;
+const FIRST_PAUSE_MS = 1000;
+const MAX_PAUSE_MS = 60_000;
+/** Before a task is retried that failed unexpectedly, or alone gets no answer. Others continue. */
+const TASK_RETRY_MS = 60_000;
+const MAX_FAILED_TASKS = 10_000;
+
+export interface ExternalWorkQueuesOptions
+  extends Pick<CoreThread, "store" | "cache" | "logger" | "logTimeMs" | "monotonicMs" | "pause"> {
+  status: Pick<NodeStatus, "get">;
+  workers: readonly ExternalWorker[];
+  holdReason(): string | undefined;
+  /** Called each time before due tasks are looked for. */
+  prepare(): Promise<void>;
+}
+
+/** A server that does not answer. */
+interface Outage {
+  failures: number;
+  untilMs: number;
+  /** Key of the task that was tried last. */
+  tried?: string;
+}
+
+export class ExternalWorkQueues {
+  readonly #options: ExternalWorkQueuesOptions;
+  readonly #workers: ReadonlyMap<string, ExternalWorker>;
+  /** By the prefix of the server's keys. */
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #outages = new Map<string, Outage>();
+  readonly #failedTasks = new Map<string, number>();
+  /** When a server has last answered, and when it has not about a task. */
+  readonly #respondedAtMs = new Map<string, number>();
+  readonly #silentAtMs = new Map<string, number>();
+  #hasNewWork = false;
+  /** Applied index at which there was no work at all. */
+  #emptyAtIndex: number | undefined;
+
+  constructor(options: ExternalWorkQueuesOptions) {
+    this.#options = options;
+    this.#workers = new Map(options.workers.map((worker) => [worker.kind, worker]));
+    options.cache.onChange("guard", (key) => {
+      if (key === undefined || key === WORK_GENERATION_KEY) this.#hasNewWork = true;
+    });
+  }
+
+  /** Works until the signal; never rejects. For a leader only. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { logger, prepare } = this.#options;
+    this.#outages.clear();
+    for (const times of [this.#failedTasks, this.#respondedAtMs, this.#silentAtMs]) times.clear();
+    let logged: string | undefined;
+    while (!signal.aborted) {
+      this.#hasNewWork = false;
+      try {
+        const held = this.#options.holdReason();
+        if (held !== undefined && held !== logged)
+          logger.warn("changes in external systems are on hold", { reason: held });
+        logged = held;
+        if (held === undefined) {
+          await prepare();
+          await this.#check(signal);
+        }
+      } catch (error) {
+        if (!signal.aborted)
+          logger.warn("cannot list the tasks for external systems", { error: String(error) });
+      }
+      await this.#rest(signal);
+    }
+    await Promise.all(this.#running.values());
+  }
+
+  async #check(signal: AbortSignal): Promise<void> {
+    const { store, monotonicMs, status } = this.#options;
+    const appliedIndex = status.get("appliedIndex");
+    if (appliedIndex === this.#emptyAtIndex) return;
+    const mounts = await this.#mountsWithWork();
+    this.#emptyAtIndex = mounts.length === 0 ? appliedIndex : undefined;
+    for (const mount of mounts) {
+      for (const server of await store.children({ prefix: mount, limit: MAX_SERVERS })) {
+        const queue = mount + server;
+        if (signal.aborted || this.#running.has(queue)) continue;
+        const [first] = await store.keys({ prefix: queue, limit: 1 });
+        const isPaused = monotonicMs() < (this.#outages.get(queue)?.untilMs ?? 0);
+        // Work that an operator forced or retried has the time 0, and does not wait for the end of the pause.
+        if (first === undefined || !this.#isDue(first) || (isPaused && parseWorkKey(first).atMs > 0))
+          continue;
+        this.#running.set(
+          queue,
+          this.#work(queue, signal).finally(() => this.#running.delete(queue)),
+        );
+      }
+    }
+  }
+
+  /** Prefixes of their work, in all namespaces. */
+  async #mountsWithWork(): Promise<string[]> {
+    const { store } = this.#options;
+    const prefixes: string[] = [];
+    for (const namespace of await store.children({ prefix: EXTERNAL_WORK_PREFIX, limit: MAX_SERVERS })) {
+      const all = workPrefix(namespace.slice(0, -1));
+      const mounts = await store.children({ prefix: all, limit: MAX_SERVERS });
+      for (const mount of mounts) prefixes.push(all + mount);
+    }
+    return prefixes;
+  }
+
+  async #rest(signal: AbortSignal): Promise<void> {
+    const { cache, monotonicMs, pause } = this.#options;
+    const untilMs = monotonicMs() + CHECK_INTERVAL_MS;
+    cache.refresh();
+    while (!this.#hasNewWork && !signal.aborted && monotonicMs() < untilMs) {
+      await cache.changedWithin(untilMs - monotonicMs(), pause, signal);
+      cache.refresh();
+    }
+    if (this.#hasNewWork) await pause(GATHER_MS, signal);
+  }
+
+  /** Works until nothing is due at the server, or it does not answer. */
+  async #work(queue: string, signal: AbortSignal): Promise<void> {
+    try {
+      if (!(await this.#responses(queue))) return;
+      for (let after: string | undefined; !signal.aborted; ) {
+        const due = await this.#dueIn(queue, after);
+        const ended = await Promise.allSettled(due.map((key) => this.#perform(queue, key)));
+        const failed = ended.find((one) => one.status === "rejected");
+        if (failed) throw failed.reason;
+        if (due.length < AT_ONCE) return;
+        after = due.at(-1);
+      }
+    } catch (error) {
+      if (error instanceof EgressError) await this.#pauseQueue(queue, error.message);
+      // Otherwise this node is sealed or no longer leads.
+      else if (!signal.aborted)
+        this.#options.logger.debug("a queue of tasks was interrupted", { error: String(error) });
+    }
+  }
+
+  async #dueIn(queue: string, after?: string): Promise<string[]> {
+    const keys = await this.#options.store.keys({ prefix: queue, limit: AT_ONCE, after });
+    return keys.filter((key) => this.#isDue(key));
+  }
+
+  /** Tries the task after the last one, if there was no answer before. @throws EgressError if still none */
+  async #responses(queue: string): Promise<boolean> {
+    const outage = this.#outages.get(queue);
+    if (!outage) return true;
+    const first = await this.#dueIn(queue);
+    // Forced work comes first.
+    const isForced = first[0] !== undefined && parseWorkKey(first[0]).atMs === 0;
+    const next = isForced || outage.tried === undefined ? [] : await this.#dueIn(queue, outage.tried);
+    for (const key of [...next, ...first]) {
+      outage.tried = key;
+      if (!(await this.#perform(queue, key))) continue;
+      this.#outages.delete(queue);
+      return true;
+    }
+    return false;
+  }
+
+  /** @returns whether it was done. @throws EgressError, VaultError when the queue has to pause */
+  async #perform(queue: string, key: string): Promise<boolean> {
+    const { monotonicMs, logger } = this.#options;
+    if (monotonicMs() < (this.#failedTasks.get(key) ?? 0)) return false;
+    const work = parseWorkKey(key);
+    const task = `${queue}${work.kind}/${work.id}`;
+    try {
+      await this.#workers.get(work.kind)?.perform(work);
+      note(this.#respondedAtMs, queue, monotonicMs());
+      this.#silentAtMs.delete(task);
+      return true;
+    } catch (error) {
+      const isAlone = error instanceof EgressError && this.#isAlone(queue, task);
+      if (!isAlone && (error instanceof EgressError || error instanceof VaultError)) throw error;
+      note(this.#failedTasks, key, monotonicMs() + TASK_RETRY_MS);
+      const reason = isAlone ? error.message : String(error);
+      logger.error("a task in an external system failed; will retry", { id: work.id, error: reason });
+      return false;
+    }
+  }
+
+  /** Whether the server has answered others since it was silent about this task. */
+  #isAlone(queue: string, task: string): boolean {
+    const silentAtMs = this.#silentAtMs.get(task);
+    note(this.#silentAtMs, task, this.#options.monotonicMs());
+    return silentAtMs !== undefined && (this.#respondedAtMs.get(queue) ?? 0) > silentAtMs;
+  }
+
+  async #pauseQueue(queue: string, reason: string): Promise<void> {
+    const { monotonicMs, logger } = this.#options;
+    const before = this.#outages.get(queue);
+    const failures = (before?.failures ?? 0) + 1;
+    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (failures - 1), MAX_PAUSE_MS);
+    this.#outages.set(queue, { ...before, failures, untilMs: monotonicMs() + pauseMs });
+    const { connection } = parseWorkKey(`${queue}0/lease/`);
+    logger.warn("an external system is not responding: its tasks are queued", {
+      connection,
+      failures,
+      pauseMs,
+      reason,
+    });
+    try {
+      await this.#abandonForced(queue, reason);
+    } catch (error) {
+      logger.debug("cannot complete forced tasks: the next leader will retry", { error: String(error) });
+    }
+  }
+
+  /** Forced tasks come first in the queue. */
+  async #abandonForced(queue: string, reason: string): Promise<void> {
+    for (;;) {
+      const keys = await this.#options.store.keys({ prefix: queue, limit: AT_ONCE });
+      const forced = keys.map(parseWorkKey).filter(({ atMs }) => atMs === 0);
+      await Promise.all(forced.map((work) => this.#workers.get(work.kind)?.abandon(work, reason)));
+      if (forced.length < AT_ONCE) return;
+    }
+  }
+
+  #isDue(key: string): boolean {
+    return parseWorkKey(key).atMs <= this.#options.logTimeMs();
+  }
+}
+
+/** Maps of tasks have a limit: beyond it they begin anew. */
+function note(times: Map<string, number>, task: string, atMs: number): void {
+  if (times.size >= MAX_FAILED_TASKS) times.clear();
+  times.set(task, atMs);
+}

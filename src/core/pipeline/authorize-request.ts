@@ -1,0 +1,110 @@
+// All decisions about a request before its handler runs: path, operation, fields, and whether the caller is
+// permitted. A retry after a conflict decides everything again.
+import { oneError, VaultError } from "#lib/base/vault-error.ts";
+import { isReadOperation, type Operation } from "#sdk/logical/operation.ts";
+import { type AnyPath, type OperationDeclaration, reads } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
+import { hasHelp, helpOf } from "../help/path-help.ts";
+import { authorize } from "../model/authorize.ts";
+import type { Principal } from "../model/principal.ts";
+import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
+import type { Route } from "../model/route.ts";
+import { requireReadableInSnapshot } from "../model/snapshot-reads.ts";
+import { accessOf, findDeclared } from "../model/tokenless-access.ts";
+
+/** A permitted operation, ready to run. */
+export interface AuthorizedRequest {
+  route: Route;
+  path: AnyPath<unknown>;
+  declaration: OperationDeclaration<unknown, Record<string, never>>;
+  operation: Operation;
+  fields: Record<string, unknown>;
+  /** The request has parameters that the path does not declare. */
+  hasUnknownParameters: boolean;
+  warnings: string[];
+}
+
+/** Vault's text: clients look for "no handler for route". */
+export function noHandler(path: string): string {
+  return `no handler for route "${path}". route entry not found.`;
+}
+
+function undeclared(route: Route | undefined, request: Request): VaultError {
+  if (!route) return new VaultError("unsupported_path", noHandler(request.path));
+  if (!route.match) return new VaultError("unsupported_path", oneError("unsupported path"));
+  // Like Vault, sends no message for paths that a sealed node serves.
+  if (route.match.path.whenSealed === "serve") return new VaultError("unsupported_operation", "");
+  const reason = "unsupported operation";
+  return new VaultError(
+    "unsupported_operation",
+    accessOf(route, request) === "none" ? reason : oneError(reason),
+  );
+}
+
+interface AuthorizationInput {
+  route: Route | undefined;
+  request: Request;
+  principal: Principal | undefined;
+  /** While sealed, tokens cannot be checked, and only paths that need none are served. */
+  isSealed: boolean;
+  /** False: the request updates something that does not exist, which is a create. */
+  exists: boolean;
+}
+
+/** @throws VaultError for what is not declared, not permitted, or malformed: in that order */
+export function authorizeRequest({
+  request,
+  route,
+  principal,
+  isSealed,
+  exists,
+}: AuthorizationInput): AuthorizedRequest {
+  const operation: Operation = exists ? request.operation : "create";
+  // Authorization comes first, so that callers who are denied cannot learn which paths exist
+  // (CVE-2020-25594).
+  if (!isSealed) authorize({ request, route, principal, operation });
+  if (operation === "help" && hasHelp(route)) return authorizedHelp(route);
+  if (route?.snapshot) requireReadableInSnapshot(route, request);
+  const found = findDeclared(route, request);
+  if (!found || !route?.match) throw undeclared(route, request);
+  const { captured, path } = route.match;
+  const { values, hasUnknown, warnings } = readFields({
+    fields: path.fields,
+    parameters: path.takesAnyParameter ? NO_PARAMETERS : parametersFor(route, request),
+    captured,
+    isPatch: operation === "patch",
+    anyCase: path.anyCase,
+    printable: path.printable,
+    keepsOthers: path.keepsOthers,
+    takesBounds: path.takesBounds === true && !isReadOperation(operation) && operation !== "delete",
+  });
+  return {
+    route,
+    path,
+    declaration: found,
+    operation,
+    fields: values,
+    hasUnknownParameters: hasUnknown,
+    warnings,
+  };
+}
+
+/** Help runs like a read without the path's own rules: no lockout, no parameters. */
+function authorizedHelp(route: Route): AuthorizedRequest {
+  return {
+    route,
+    path: { pattern: "", fields: {}, operations: {}, summary: "Help." },
+    declaration: reads(async () => ({ data: await helpOf(route), bare: true })),
+    operation: "help",
+    fields: {},
+    hasUnknownParameters: false,
+    warnings: [],
+  };
+}
+
+/** The snapshot's ID is not a parameter of the path. */
+function parametersFor({ snapshot }: Route, { parameters }: Request): Request["parameters"] {
+  if (!snapshot) return parameters;
+  return new Map([...parameters].filter(([name]) => name !== SNAPSHOT_PARAMETERS.read));
+}

@@ -1,0 +1,56 @@
+// In which namespace a request is served.
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import { accessOf } from "../model/tokenless-access.ts";
+import type { AttemptDependencies } from "./attempt.ts";
+import { noHandler } from "./authorize-request.ts";
+
+export interface PlacingDependencies
+  extends Pick<AttemptDependencies, "tokens" | "logTimeMs" | "findNodeRoute"> {
+  /** The request as its namespace sees it. `undefined`: there is no such namespace. */
+  locate(request: Request): Request | undefined;
+  /** For sub-requests, which may enter another namespace. @throws VaultError */
+  requireUnlocked?(namespacePath: string): void;
+}
+
+const ABOUT_ITSELF: ReadonlySet<string> = new Set([
+  "auth/token/lookup-self",
+  "auth/token/renew-self",
+  "auth/token/revoke-self",
+]);
+
+/**
+ * Tokenless paths of each node are served for any namespace, for clients with a fixed one. @throws VaultError
+ */
+export function resolveNamespace(dependencies: PlacingDependencies, request: Request): Request {
+  const located = dependencies.locate(request);
+  if (located) return withOwnToken(dependencies, located);
+  const route = dependencies.findNodeRoute(request.path);
+  if (route && accessOf(route, request) === "none") return request;
+  const place = `${request.askedNamespace}/`;
+  throw new VaultError(
+    "unsupported_path",
+    `${noHandler(place + request.path)} namespace not found: ${place}`,
+  );
+}
+
+/** Clients may ask about their own token in any namespace: they often do not know its own. */
+export function withOwnToken({ tokens, locate, logTimeMs }: PlacingDependencies, request: Request): Request {
+  if (!ABOUT_ITSELF.has(request.path)) return request;
+  const place = tokens.placeOf(request.token, logTimeMs());
+  if (!place || place.namespace === request.namespace) return request;
+  const { askedNamespace, namespacePath, ...unplaced } = request;
+  const path = (place.namespacePath ?? "") + request.path;
+  return locate({ ...unplaced, namespace: ROOT_NAMESPACE, path }) ?? request;
+}
+
+export function isLocked({ requireUnlocked }: PlacingDependencies, { namespacePath }: Request): boolean {
+  try {
+    if (namespacePath) requireUnlocked?.(namespacePath);
+    return false;
+  } catch (error) {
+    if (error instanceof VaultError) return true;
+    throw error;
+  }
+}

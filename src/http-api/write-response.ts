@@ -1,0 +1,198 @@
+// Turns the outcome of a request into status, headers and body. All status codes of the API are decided here.
+
+import { Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import type { CoreResponse, MintedToken, WrapInfo } from "#core/model/core-response.ts";
+import { JsonText } from "#lib/base/json/json-text.ts";
+import { quoted } from "#lib/base/json/quoted.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import type { HttpResponse } from "#lib/http/exchange.ts";
+import { EmptySegmentError, originFormOf, withoutEmptySegments } from "#lib/http/request-target.ts";
+import { isListOperation, isReadOperation } from "#sdk/logical/operation.ts";
+
+const STATUS = {
+  invalid_request: 400,
+  invalid_credentials: 400,
+  unauthenticated: 401,
+  permission_denied: 403,
+  not_found: 404,
+  unsupported_path: 404,
+  unsupported_operation: 405,
+  timed_out: 408,
+  outcome_unknown: 409,
+  gone: 410,
+  missing_state: 412,
+  too_large: 413,
+  unsupported_media_type: 415,
+  too_many_requests: 429,
+  // Clients of Vault repeat a request after 5xx, 412 and 429, but not after this one.
+  disk_full: 423,
+  header_too_large: 431,
+  internal: 500,
+  audit_failed: 500,
+  upstream_failed: 502,
+  sealed: 503,
+  no_leader: 503,
+  standby: 503,
+  not_executed: 503,
+  namespace_locked: 503,
+  removed: 503,
+} satisfies Record<ErrorCode, number>;
+
+export function statusOf(code: ErrorCode): number {
+  return STATUS[code];
+}
+
+const JSON_TYPE = "application/json";
+const NO_ERRORS = new TextEncoder().encode('{"errors":[]}\n');
+/** Statuses without a body (RFC 9110 §15). With one, node would break the HTTP/2 stream. */
+const BODILESS: ReadonlySet<number> = new Set([204, 205, 304]);
+const RETRY_SOON = { "Retry-After": "1" };
+/** Nothing was done, and another try may succeed. Clients repeat the request when they see the header. */
+const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "namespace_locked", "too_many_requests"]);
+
+/** An answer of this node, one that the leader has written, or a redirect to the leader. */
+export type Outcome = CoreResponse | RelayedResponse | Redirection;
+
+/** @param target of the request line */
+export function writeOutcome(outcome: Outcome, target = "/"): HttpResponse {
+  if (outcome instanceof RelayedResponse) return outcome;
+  return outcome instanceof Redirection ? redirect(outcome, target) : writeResponse(outcome);
+}
+
+/** Without a body, as in Vault. */
+function redirect({ apiAddress }: Redirection, target: string): HttpResponse {
+  return {
+    status: 307,
+    contentType: undefined,
+    body: undefined,
+    headers: { Location: `${apiAddress}${originFormOf(target)}` },
+  };
+}
+
+export function writeResponse(result: CoreResponse): HttpResponse {
+  const written = writeBody(result);
+  return result.headers ? { ...written, headers: { ...written.headers, ...result.headers } } : written;
+}
+
+function writeBody(result: CoreResponse): HttpResponse {
+  const { response } = result;
+  const { status = 200, headers, raw } = response ?? {};
+  if (BODILESS.has(status)) return { status, contentType: typeWithoutBody(status), body: undefined, headers };
+  if (raw) return { status, ...raw, headers };
+  if (isNothing(result)) return nothing(result);
+  const body = response?.bare ? bare(response.data ?? {}) : envelope(result);
+  return { status, contentType: JSON_TYPE, body, headers };
+}
+
+function nothing({ operation, response }: CoreResponse): HttpResponse {
+  const headers = response?.headers;
+  if (isReadOperation(operation)) {
+    return { status: 404, contentType: JSON_TYPE, body: NO_ERRORS, headers };
+  }
+  const status = response?.status ?? 204;
+  return { status, contentType: typeWithoutBody(status), body: undefined, headers };
+}
+
+/** The cache of Vault Agent and Vault Proxy notices revocations only by answers 204 that name a type. */
+function typeWithoutBody(status: number): string | undefined {
+  return status === 204 ? JSON_TYPE : undefined;
+}
+
+/** There is no reply, or it is a list without names. */
+function isNothing({ response, auth, wrap, operation }: CoreResponse): boolean {
+  if (auth || wrap) return false;
+  if (!response) return true;
+  if (!isListOperation(operation) || response.data === undefined || !("keys" in response.data)) return false;
+  const { keys } = response.data;
+  return !Array.isArray(keys) || keys.length === 0;
+}
+
+function bare(data: JsonObject): Uint8Array {
+  return jsonBody(new JsonText().value(data).literal("\n"));
+}
+
+/** The refusal's message without its cause, which is for the log only. @param target of the request line */
+export function writeError(error: unknown, target = "/"): HttpResponse {
+  const rejection = error instanceof VaultError ? error : new VaultError("internal", "internal error");
+  const body = bare({
+    errors: rejection.message === "" ? [] : [rejection.message],
+    ...(rejection.data !== undefined && { data: rejection.data as JsonObject }),
+    ...(rejection.warnings.length > 0 && { warnings: rejection.warnings }),
+  });
+  if (rejection instanceof EmptySegmentError) {
+    // After 301, as in Vault, clients would turn a POST into a GET.
+    return { status: 307, contentType: JSON_TYPE, body, headers: { Location: withoutEmptySegments(target) } };
+  }
+  const headers = UNEXECUTED.has(rejection.code)
+    ? { ...RETRY_SOON, ...rejection.headers }
+    : rejection.headers;
+  return { status: statusOf(rejection.code), contentType: JSON_TYPE, body, headers };
+}
+
+/** The bytes come from node's pool: an allocation for each answer would take as long as all the rest. */
+function jsonBody(text: JsonText): Uint8Array {
+  const pieces = text.pieces();
+  let length = 0;
+  for (const piece of pieces) length += typeof piece === "string" ? Buffer.byteLength(piece) : piece.length;
+  const whole = Buffer.allocUnsafe(length);
+  let at = 0;
+  for (const piece of pieces) {
+    if (typeof piece === "string") at += whole.write(piece, at);
+    else {
+      whole.set(piece, at);
+      at += piece.length;
+    }
+  }
+  return whole;
+}
+
+function envelope(result: CoreResponse): Uint8Array {
+  const { response, lease, auth, wrap, warnings } = result;
+  const data = response?.data;
+  const seconds = lease?.seconds ?? response?.leaseDurationSeconds ?? 0;
+  const text = new JsonText()
+    // The request's id stays with the wrapped answer.
+    .literal(`{"request_id":"${wrap ? "" : result.requestId}","lease_id":${quoted(lease?.id ?? "")},`)
+    .literal(`"renewable":${lease?.renewable === true},"lease_duration":${seconds},"data":`)
+    .value(response?.rawData ?? data)
+    .literal(',"wrap_info":')
+    .value(wrap && wrapInfoOf(wrap))
+    .literal(',"warnings":')
+    .value(warnings.length === 0 ? null : warnings)
+    .literal(',"auth":')
+    .value(auth && authOf(auth))
+    .literal(`,"mount_type":${quoted(result.mountType)}`);
+  if (data && result.dataAtTop) text.furtherMembers(data);
+  return jsonBody(text.literal("}\n"));
+}
+
+function wrapInfoOf(wrap: WrapInfo): JsonValue {
+  return {
+    token: wrap.token,
+    accessor: wrap.accessor,
+    ttl: wrap.ttlSeconds,
+    creation_time: formatRfc3339(wrap.createdAtMs),
+    creation_path: wrap.creationPath,
+    ...(wrap.wrappedAccessor !== undefined && { wrapped_accessor: wrap.wrappedAccessor }),
+  };
+}
+
+function authOf(auth: MintedToken): JsonValue {
+  return {
+    client_token: auth.clientToken,
+    accessor: auth.accessor,
+    policies: auth.policies,
+    token_policies: auth.tokenPolicies,
+    ...(auth.identityPolicies.length > 0 && { identity_policies: auth.identityPolicies }),
+    metadata: auth.metadata,
+    lease_duration: auth.leaseSeconds,
+    renewable: auth.renewable,
+    entity_id: auth.entityId,
+    token_type: auth.type,
+    orphan: auth.orphan,
+    mfa_requirement: auth.mfaRequirement ?? null,
+    num_uses: auth.numUses,
+  };
+}

@@ -1,0 +1,266 @@
+// The way out of one mount: HTTP with pooled connections, a time limit, and limits of waiting and reading.
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { COFFER_VERSION } from "#lib/base/version.ts";
+import { NodeTransport } from "#lib/client/node-transport.ts";
+import { proxyFor } from "#lib/client/proxy.ts";
+import type { ProxySettings } from "#lib/client/proxy-settings.ts";
+import { readBody } from "#lib/client/response.ts";
+import { parseServerAddress } from "#lib/client/server-address.ts";
+import { TransportError, type WireResponse } from "#lib/client/transport.ts";
+import {
+  type ClientIdentity,
+  type DatagramExchange,
+  type Directory,
+  type DirectoryServer,
+  type DriverSocket,
+  type Egress,
+  EgressError,
+  type EgressExchangeRequest,
+  type EgressExchangeResponse,
+  type EgressFailure,
+  type EgressRequest,
+  type EgressResponse,
+  type HostProof,
+  type PodFile,
+  type ProofRules,
+  type SocketPlace,
+} from "#sdk/logical/egress.ts";
+import { exchangeDatagrams } from "./datagrams.ts";
+import { openDriverSocket } from "./driver-socket.ts";
+import { type ProofPorts, readProof } from "./host-proof.ts";
+import { publicLookup, requirePublicName } from "./named-by-responses.ts";
+
+/** The directory at which Kubernetes mounts a pod's service account. */
+const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
+const TIMEOUT_MS = 10_000;
+/** Services of the machine itself answer at once, or are not there. */
+const NEARBY_TIMEOUT_MS = 1000;
+const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
+/** To one server. Further requests wait for their turn. */
+const MAX_CONNECTIONS = 64;
+const MAX_WAITING = 2048;
+const IDLE_MS = 30_000;
+const MAX_REDIRECTS = 3;
+/** Some providers have a guard in front that takes a request without this for an attack. */
+const USER_AGENT = `Coffer/${COFFER_VERSION}`;
+/** Certificates of a mount change rarely: older pools are given up. */
+const MAX_POOLS = 4;
+const NO_PROXY: ProxySettings = {};
+
+export interface MountEgressOptions {
+  readonly proxy?: ProxySettings;
+  readonly timeoutMs?: number;
+  /** Where hosts show what proves their names; default 80 and 443. */
+  readonly proofPorts?: ProofPorts;
+  /** The directory of `token` and `ca.crt`. */
+  readonly serviceAccountDirectory?: string;
+}
+
+interface PoolOptions {
+  readonly caPem: string;
+  readonly identity: ClientIdentity | undefined;
+  readonly certifiedName: string;
+  readonly isUnverified: boolean;
+  readonly proxy: ProxySettings;
+  /** Connections to internal addresses are refused. */
+  readonly isForPublicHosts: boolean;
+}
+
+export class MountEgress implements Egress {
+  readonly #options: MountEgressOptions;
+  readonly #proxy: ProxySettings;
+  /** By the hosts that they reach and the authorities that they trust. */
+  readonly #pools = new Map<string, NodeTransport>();
+  readonly #sockets = new Set<{ destroy(): void }>();
+  #running = 0;
+  #isClosed = false;
+
+  constructor(options: MountEgressOptions = {}) {
+    this.#options = options;
+    this.#proxy = options.proxy ?? NO_PROXY;
+  }
+
+  async request({ body, ...request }: EgressRequest): Promise<EgressResponse> {
+    const response = await this.exchange({ ...request, ...(body !== undefined && { body: utf8(body) }) });
+    return { status: response.status, text: utf8Text(response.bytes), contentType: contentTypeOf(response) };
+  }
+
+  exchange(request: EgressExchangeRequest): Promise<EgressExchangeResponse> {
+    return this.#counted(async () => {
+      const usualMs = request.timeoutMs ?? this.#options.timeoutMs ?? TIMEOUT_MS;
+      const timeoutMs = request.isNearby ? NEARBY_TIMEOUT_MS : usualMs;
+      const timeout = AbortSignal.timeout(timeoutMs);
+      const { signal: caller } = request;
+      try {
+        return await this.#follow(request, caller ? AbortSignal.any([timeout, caller]) : timeout);
+      } catch (error) {
+        const place = URL.canParse(request.url) ? new URL(request.url).origin : "the address";
+        if (caller?.aborted) throw new EgressError("given up", `the request to ${place} was aborted`);
+        if (!timeout.aborted) throw egressErrorOf(error, place);
+        throw new EgressError("timed out", `${place} did not respond within ${timeoutMs / 1000} s`);
+      }
+    });
+  }
+
+  withDirectory<T>(server: DirectoryServer, work: (directory: Directory) => Promise<T>): Promise<T> {
+    return this.#counted(async () => {
+      // Few servers have a directory: the package for it is loaded by the first login that needs it.
+      const { withDirectory } = await import("./directory.ts");
+      return await withDirectory(server, work);
+    });
+  }
+
+  exchangeDatagrams(exchange: DatagramExchange): Promise<Uint8Array> {
+    return this.#counted(() => exchangeDatagrams(exchange));
+  }
+
+  openSocket(place: SocketPlace): DriverSocket {
+    const socket = openDriverSocket(place);
+    this.#sockets.add(socket);
+    socket.once("close", () => this.#sockets.delete(socket));
+    return socket;
+  }
+
+  readProof(proof: HostProof, rules: ProofRules): Promise<readonly Uint8Array[]> {
+    return this.#counted(() => readProof(proof, rules, this.#options.proofPorts));
+  }
+
+  async readPodFile(name: PodFile): Promise<string | undefined> {
+    const { serviceAccountDirectory = SERVICE_ACCOUNT } = this.#options;
+    try {
+      return (await readFile(join(serviceAccountDirectory, name), "utf8")).trim() || undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const pool of this.#pools.values()) pool.closeIdle();
+    this.#pools.clear();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  /** @throws EgressError when too many others are under way */
+  async #counted<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#running >= MAX_WAITING) {
+      throw new EgressError(
+        "busy",
+        `${MAX_WAITING} requests from this mount are already waiting for external systems`,
+      );
+    }
+    this.#running++;
+    try {
+      return await work();
+    } finally {
+      this.#running--;
+    }
+  }
+
+  async #follow(request: EgressExchangeRequest, signal: AbortSignal): Promise<EgressExchangeResponse> {
+    let url = request.url;
+    for (let redirects = 0; ; redirects++) {
+      const response = await this.#send({ ...request, url }, signal);
+      const { location } = response.headers;
+      if (response.status < 300 || response.status >= 400 || typeof location !== "string") {
+        const { method, maxResponseBytes = MAX_RESPONSE_BYTES } = request;
+        const bytes = await readBody(response, maxResponseBytes, { method, url });
+        return { status: response.status, headers: response.headers, bytes };
+      }
+      response.body.destroy();
+      url = redirectTarget(request, url, location);
+      if (redirects === MAX_REDIRECTS) {
+        throw new EgressError("redirected", `${new URL(url).origin} redirects too many times`);
+      }
+    }
+  }
+
+  #send(request: EgressExchangeRequest, signal: AbortSignal): Promise<WireResponse> {
+    const { origin, pathname, search, hostname } = new URL(request.url);
+    const address = parseServerAddress(origin);
+    const isElsewhere = isOnAnotherHost(hostname, request.namedBy);
+    if (isElsewhere) requirePublicName(request.url, request.namedBy);
+    const proxy = request.isNearby ? NO_PROXY : this.#proxy;
+    // Through a proxy only the proxy's own name is resolved here.
+    const isForPublicHosts = isElsewhere && proxyFor(address, proxy) === undefined;
+    const { caPem = "", identity, certifiedName = "", isUnverified = false } = request;
+    const trust = { caPem, identity, certifiedName, isUnverified };
+    return this.#poolFor({ ...trust, proxy, isForPublicHosts }).send({
+      method: request.method,
+      address,
+      target: pathname + search,
+      headers: Object.entries({ "user-agent": USER_AGENT, ...request.headers }),
+      body: request.body,
+      signal,
+    });
+  }
+
+  #poolFor(options: PoolOptions): NodeTransport {
+    const { caPem, identity, certifiedName, isUnverified, proxy, isForPublicHosts } = options;
+    const { certificatePem = "", keyPem = "" } = identity ?? {};
+    const place = `${isForPublicHosts ? "public" : "any"} ${proxy === NO_PROXY ? "direct" : ""}`;
+    const key = [place, certifiedName, isUnverified, caPem, certificatePem, keyPem].join(" ");
+    const known = this.#pools.get(key);
+    if (known) return known;
+    const pool = new NodeTransport({
+      tls: {
+        ...(caPem !== "" && { caBytes: utf8(caPem) }),
+        ...(certifiedName !== "" && { serverName: certifiedName }),
+        skipVerify: isUnverified,
+        ...(identity && { certificateBytes: utf8(certificatePem), keyBytes: utf8(keyPem) }),
+      },
+      proxy,
+      connections: { limit: MAX_CONNECTIONS, idleMs: IDLE_MS },
+      ...(isForPublicHosts && { lookup: publicLookup }),
+    });
+    // A request that began before its mount was closed still ends; its connection is not kept for long.
+    if (this.#isClosed) return pool;
+    this.#pools.set(key, pool);
+    const [oldest] = this.#pools;
+    if (this.#pools.size > MAX_POOLS && oldest) {
+      this.#pools.delete(oldest[0]);
+      oldest[1].closeIdle();
+    }
+    return pool;
+  }
+}
+
+function isOnAnotherHost(hostname: string, namedBy: string | undefined): boolean {
+  return namedBy !== undefined && (namedBy === "" || new URL(namedBy).hostname !== hostname);
+}
+
+/** An answer may not choose a server: it could name one that only this node reaches. @throws EgressError */
+function redirectTarget({ method }: EgressExchangeRequest, from: string, location: string): string {
+  const { origin } = new URL(from);
+  const target = URL.canParse(location, from) ? new URL(location, from) : undefined;
+  if (method === "GET" && target?.origin === origin) return target.href;
+  const place = target?.origin ?? "nowhere";
+  throw new EgressError(
+    "redirected",
+    `${origin} redirects to ${place}: set the correct address in the configuration`,
+  );
+}
+
+function contentTypeOf({ headers }: EgressExchangeResponse): string {
+  const [type = ""] = [headers["content-type"] ?? ""].flat();
+  return (type.split(";")[0] ?? "").trim().toLowerCase();
+}
+
+function egressErrorOf(error: unknown, place: string): EgressError {
+  if (error instanceof EgressError) return error;
+  if (!(error instanceof TransportError)) {
+    return new EgressError("unreachable", `${place} cannot be used: ${(error as Error).message}`, {
+      cause: error,
+    });
+  }
+  return new EgressError(failureOf(error), `${place}: ${error.reason}`, { cause: error });
+}
+
+function failureOf({ code, reason, delivery, cause }: TransportError): EgressFailure {
+  if (cause instanceof EgressError) return cause.failure;
+  if (code === "TOO_LARGE" || code.startsWith("HPE_")) return "unusable answer";
+  if (reason.startsWith("x509: ") || reason.startsWith("failed to set up TLS")) return "untrusted";
+  return delivery === "not-sent" ? "unreachable" : "unusable answer";
+}

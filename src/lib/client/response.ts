@@ -1,0 +1,110 @@
+import { concatBytes } from "#lib/base/bytes.ts";
+import { type Json, objectOf, parseJson, textsOf } from "./json-text.ts";
+import { type RequestLine, TransportError, type WireResponse } from "./transport.ts";
+
+export interface ApiErrorOptions extends RequestLine {
+  readonly status: number;
+  /** The server's reasons, one sentence each. May be empty. */
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+  /** The body if it is no error envelope, for instance a proxy's page. */
+  readonly rawBody: string | undefined;
+  /** Some errors carry data, for instance those of kv v2 and help. */
+  readonly data: Json | undefined;
+}
+
+/** The server answered with an error status. */
+export class ApiError extends Error {
+  readonly method: string;
+  readonly url: string;
+  readonly status: number;
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+  readonly rawBody: string | undefined;
+  readonly data: Json | undefined;
+
+  constructor(options: ApiErrorOptions) {
+    super(
+      `${options.method} ${options.url}: ${options.status}: ${options.errors.join("; ") || "no reason given"}`,
+    );
+    this.name = "ApiError";
+    this.method = options.method;
+    this.url = options.url;
+    this.status = options.status;
+    this.errors = options.errors;
+    this.warnings = options.warnings;
+    this.rawBody = options.rawBody;
+    this.data = options.data;
+  }
+}
+
+/** For single-line output: without the list format that Vault uses even for one reason. */
+export function reasonInOneLine(error: unknown): string {
+  const text = error instanceof Error ? error.message : String(error);
+  return text
+    .replace(/\b\d+ errors? occurred:\s*\* /, "")
+    .replace(/\s+/g, " ")
+    .trim();
+}
+
+/** Reads the whole body. @throws TransportError (TOO_LARGE) when it has more than `limit` bytes */
+export async function readBody(
+  response: WireResponse,
+  limit: number,
+  asked: RequestLine,
+): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
+    length += chunk.length;
+    if (length > limit) {
+      response.body.destroy();
+      throw badResponse(
+        asked,
+        "TOO_LARGE",
+        `the response is larger than the client's limit of ${limit} bytes`,
+      );
+    }
+    parts.push(chunk);
+  }
+  const whole = concatBytes(...parts);
+  // Answers hold secrets: only the caller's copy remains.
+  for (const part of parts) part.fill(0);
+  return whole;
+}
+
+/** @throws TransportError (BAD_ANSWER) when `bytes` are not JSON */
+export function readJson(bytes: Uint8Array, asked: RequestLine): Json {
+  try {
+    return parseJson(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+  } catch {
+    throw badResponse(asked, "BAD_ANSWER", "the response is not the expected JSON");
+  }
+}
+
+export function apiErrorOf(asked: RequestLine, status: number, bytes: Uint8Array): ApiError {
+  const text = new TextDecoder().decode(bytes);
+  const body = jsonOrUndefined(text);
+  const { errors, warnings, data } = objectOf(body);
+  return new ApiError({
+    method: asked.method,
+    url: asked.url,
+    status,
+    errors: textsOf(errors),
+    warnings: textsOf(warnings),
+    rawBody: Array.isArray(errors) || Array.isArray(warnings) ? undefined : text,
+    data,
+  });
+}
+
+function jsonOrUndefined(text: string): Json | undefined {
+  try {
+    return parseJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function badResponse(asked: RequestLine, code: string, reason: string): TransportError {
+  return new TransportError({ ...asked, reason, code, delivery: "unknown" });
+}

@@ -1,0 +1,138 @@
+// Refusals of requests that never reach the app. After a parse error nothing on the connection can be
+// trusted, so it gets one answer and is closed.
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import { RequestError } from "@hono/node-server";
+import type { HttpSocket } from "./node-internals.ts";
+import { PLAIN_BACKSLASH } from "./request-target.ts";
+import { hasOwnLimits } from "./streamed-body.ts";
+
+/** Node's code for a request that did not arrive in time. */
+const TOO_LATE = "ERR_HTTP_REQUEST_TIMEOUT";
+
+const HEADERS = { "Cache-Control": "no-store", "Content-Type": "application/json" };
+
+type Rejection = readonly [status: number, phrase: string, message: string];
+
+const REJECTIONS: Readonly<Record<string, Rejection>> = {
+  HPE_HEADER_OVERFLOW: [431, "Request Header Fields Too Large", "request headers are too large"],
+  HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, "Payload Too Large", "chunk extensions are too large"],
+  [TOO_LATE]: [408, "Request Timeout", "the request took too long to arrive"],
+  HPE_INVALID_METHOD: [400, "Bad Request", "unsupported operation"],
+};
+const MALFORMED: Rejection = [400, "Bad Request", "malformed request"];
+/** The text of Go's server, which clients look for. */
+const PLAIN_ON_TLS: Rejection = [400, "Bad Request", "Client sent an HTTP request to an HTTPS server."];
+const CONNECT: Rejection = [405, "Method Not Allowed", "unsupported operation"];
+/** How long a client that may still be sending has for reading the answer. */
+const LINGER_MS = 2000;
+
+/** The error of node's HTTP parser. */
+export interface ParserError extends Error {
+  code?: string;
+  /** The packet at which it stopped; `bytesParsed` is the position in it. */
+  rawPacket?: Buffer;
+  bytesParsed?: number;
+}
+
+/** A broken parser reports an error with every further packet; only the first is answered. */
+const rejected = new WeakSet<Socket>();
+
+/** Answers a request that node could not parse, if the client understands it, and closes the connection. */
+export function rejectConnection(error: ParserError, socket: HttpSocket): void {
+  const { code } = error;
+  if (rejected.has(socket) || (code === TOO_LATE && isUploading(socket))) return;
+  rejected.add(socket);
+  // Clients open connections in advance. An answer to nothing could be taken for that to their next request.
+  if (code === TOO_LATE && socket.bytesRead === 0) {
+    socket.destroy();
+    return;
+  }
+  if (code === "ERR_SSL_HTTP_REQUEST" && socket._parent) {
+    say(PLAIN_ON_TLS, socket._parent);
+    return;
+  }
+  const isHttp = code !== undefined && (code.startsWith("HPE_") || code === TOO_LATE);
+  if (!isHttp || !socket.writable) {
+    socket.destroy();
+    return;
+  }
+  inTurn(rejectionOf(error), socket);
+}
+
+/** An upload is only limited by the silence between its chunks (streamed-body.ts). */
+function isUploading({ parser }: HttpSocket): boolean {
+  return parser?.incoming ? hasOwnLimits(parser.incoming) : false;
+}
+
+/** Text that does not begin with a letter is no method but another protocol, such as TLS on a plain port. */
+function rejectionOf({ code = "", rawPacket, bytesParsed = 0 }: ParserError): Rejection {
+  const stoppedAt = rawPacket?.[bytesParsed] ?? 0;
+  const isWord = stoppedAt >= 0x41 && stoppedAt <= 0x5a;
+  return code === "HPE_INVALID_METHOD" && !isWord ? MALFORMED : (REJECTIONS[code] ?? MALFORMED);
+}
+
+/** Node gives away the connection of a CONNECT request, so its answer is written by hand. */
+export function rejectConnect({ httpVersionMajor }: IncomingMessage, place: Socket | ServerResponse): void {
+  if (httpVersionMajor === 1) say(CONNECT, place as Socket);
+  else rejectStream(CONNECT, place as ServerResponse);
+}
+
+/** Only the stream of HTTP/2 ends; its connection stays open. */
+function rejectStream([status, , message]: Rejection, outgoing: ServerResponse): void {
+  outgoing.writeHead(status, HEADERS);
+  outgoing.end(bodyOf(message));
+}
+
+/** Writes the refusal after the answers to earlier requests of the connection, never in the middle of one. */
+function inTurn(rejection: Rejection, socket: HttpSocket): void {
+  const responding = socket._httpMessage;
+  const receiving = socket.parser?.incoming;
+  const isBodyAtFault = receiving && !receiving.complete;
+  if (isBodyAtFault ? responding?.req !== receiving || responding.headersSent : !socket.writable) {
+    socket.destroy();
+    return;
+  }
+  if (!responding || isBodyAtFault) {
+    say(rejection, socket);
+    return;
+  }
+  // Node's own listener runs first: `_httpMessage` is the next response by then, if there is one.
+  responding.once("finish", () => inTurn(rejection, socket));
+}
+
+function say([status, phrase, message]: Rejection, socket: Socket): void {
+  const body = bodyOf(message);
+  const deadline = setTimeout(() => socket.destroy(), LINGER_MS);
+  socket.once("close", () => clearTimeout(deadline));
+  // Node removes its own listener from a connection that it gives away. Then a reset would end the process.
+  socket.on("error", () => socket.destroy());
+  socket.end(
+    `HTTP/1.1 ${status} ${phrase}\r\nCache-Control: no-store\r\nContent-Type: application/json\r\n` +
+      `Date: ${new Date().toUTCString()}\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n${body}`,
+  );
+}
+
+function bodyOf(message: string): string {
+  return `{"errors":[${JSON.stringify(message)}]}\n`;
+}
+
+/** `Expect` with anything but 100-continue (RFC 9110 §10.1.1). */
+export function rejectExpectation(_incoming: IncomingMessage, outgoing: ServerResponse): void {
+  const body = bodyOf("unsupported expectation");
+  outgoing.writeHead(417, { ...HEADERS, "Content-Length": body.length, Connection: "close" });
+  outgoing.end(body);
+}
+
+/** Refusals of the Hono adapter before the app is called: Host headers and targets that make no URL. */
+const MALFORMED_URLS: Readonly<Record<string, string>> = {
+  "Backslash in request path": PLAIN_BACKSLASH,
+  "Invalid host header": "invalid Host header",
+};
+
+/** The response to a request that the Hono adapter refused: the same as the app would give. */
+export function respondToMalformed(error: unknown): Response {
+  const isRejection = error instanceof RequestError;
+  const message = isRejection ? (MALFORMED_URLS[error.message] ?? "malformed request") : "internal error";
+  return new Response(bodyOf(message), { status: isRejection ? 400 : 500, headers: HEADERS });
+}

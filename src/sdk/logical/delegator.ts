@@ -1,0 +1,64 @@
+// The caller who delegated access, as stored with an access grant or a broker service. It names the sources
+// of the giver's permissions, which the core checks again at every use (core/tokens/delegations.ts).
+import type { Capability } from "./operation.ts";
+
+export type Scope = GivenPaths | GivenPolicies;
+
+export interface GivenPaths {
+  /** Relative to the recipient's namespace. A trailing `*` matches everything below. */
+  readonly paths: readonly string[];
+  readonly capabilities: readonly Capability[];
+}
+
+interface GivenPolicies {
+  /** Of the recipient's namespace. */
+  readonly policies: readonly string[];
+}
+
+export interface Delegator {
+  /** The display name of the token. */
+  readonly name: string;
+  readonly entityId: string;
+  readonly namespace: string;
+  readonly namespacePath: string;
+  /** Of the token. Each counts only while the token or the user still has it. */
+  readonly policies: readonly string[];
+  /** As in the token. */
+  readonly identityLimit?: readonly string[];
+  /** Absent in records of version 0.1.0. */
+  readonly token?: DelegatorToken;
+  /** When that token was created. Absent in records of version 0.1.0. */
+  readonly createdAtMs?: number;
+  /** Absent: the token does not descend from a login. */
+  readonly login?: DelegatorLogin;
+  /** The token role that issued the token or an ancestor, and when it did. */
+  readonly tokenRole?: { readonly name: string; readonly atMs: number };
+}
+
+export type DelegatorToken = { readonly name: string; readonly accessor: string } | DelegatorBatchToken;
+
+/** A batch token is not stored, so this is what decides whether it is valid. */
+export interface DelegatorBatchToken {
+  readonly path: string;
+  readonly createdAtMs: number;
+  readonly expiresAtMs: number;
+  readonly revocationStamp?: number;
+  readonly parent?: string;
+  readonly parentAccessor?: string;
+}
+
+export interface DelegatorLogin {
+  readonly mountAccessor: string;
+  /** As in the login's token, so that revoking its path also revokes what it delegated. */
+  readonly path: string;
+  readonly createdAtMs: number;
+  readonly revocationStamp?: number;
+  /** The user or role of the login. Absent: the auth method names none. */
+  readonly record?: { readonly folder: string; readonly name: string };
+  /** The entity alias of the login. */
+  readonly aliasId?: string;
+  /** The token's policies that count only while the auth method still gives them. */
+  readonly policies: readonly string[];
+  /** The token has all of its user's policies, so the user's current ones count after the token is gone. */
+  readonly isWhole: boolean;
+}

@@ -1,0 +1,107 @@
+// The answers that templates share: what is asked for again, in which order, and how often while the server is away.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { VaultResponses } from "#apps/agent/secrets/vault-responses.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
+import { until } from "#test/until.ts";
+
+const RULES = {
+  exitsOnRetryFailure: false,
+  staticSecretIntervalMs: 3_600_000,
+  maxRequests: 1,
+  leaseThreshold: 0.9,
+};
+/** Attempts come less and less often. */
+const TIMEOUT_MS = 60_000;
+const dependency = (path: string) => ({ kind: "read", path, query: "" }) as const;
+
+class Reader implements AsyncDisposable {
+  readonly secrets: FakeSecrets;
+  readonly vault: FakeVault;
+  readonly responses: VaultResponses;
+  readonly #client: VaultClient;
+  received = 0;
+  givenUp = 0;
+
+  private constructor(vault: FakeVault, secrets: FakeSecrets, staticSecretIntervalMs: number) {
+    this.vault = vault;
+    this.secrets = secrets;
+    secrets.token = "first";
+    this.#client = new VaultClient({ address: vault.address, retries: 0 });
+    this.responses = new VaultResponses({
+      client: this.#client,
+      rules: { ...RULES, staticSecretIntervalMs },
+      retries: 1,
+      logger: recordingLogger(),
+      onLeased: () => undefined,
+      onDenied: () => undefined,
+      onGivenUp: () => {
+        this.givenUp++;
+      },
+    });
+    this.responses.onResponse = () => {
+      this.received++;
+    };
+  }
+
+  /** Has read `count` secrets of kv. */
+  static async open(count: number, staticSecretIntervalMs = RULES.staticSecretIntervalMs): Promise<Reader> {
+    const secrets = new FakeSecrets();
+    const reader = new Reader(await FakeVault.start(secrets.handle), secrets, staticSecretIntervalMs);
+    for (let at = 0; at < count; at++) secrets.secrets.set(`s${at}`, { url: "one" });
+    reader.responses.useToken("first");
+    reader.responses.want([...secrets.secrets.keys()].map((name) => dependency(`kv/${name}`)));
+    await until("all answers", () => reader.received >= count || undefined);
+    return reader;
+  }
+
+  readings(path = "/v1/kv/data/"): string[] {
+    return this.vault.requests.map(({ url }) => url).filter((url) => url.startsWith(path));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.responses[Symbol.dispose]();
+    this.#client.close();
+    await this.vault[Symbol.asyncDispose]();
+  }
+}
+
+test("after a new login leases are asked for anew, and other secrets stay as they are", async () => {
+  await using reader = await Reader.open(5);
+  reader.responses.want([dependency("db/creds/app")]);
+  await until("the account", () => reader.received === 6 || undefined);
+  reader.secrets.token = "second";
+  reader.responses.useToken("second");
+  await until("another account", () => reader.received === 7 || undefined);
+  assert.deepEqual([reader.secrets.accounts, reader.readings().length], [2, 5]);
+});
+
+test("a changed secret is read before all those that are only looked at again", async () => {
+  await using reader = await Reader.open(100, 1000);
+  const { length: before } = reader.readings();
+  await until("the second round", () => reader.readings().length > before || undefined);
+  reader.responses.refresh(
+    ({ kind, ...rest }) => kind === "read" && "path" in rest && rest.path === "kv/s99",
+  );
+  const { length: changedAt } = reader.readings();
+  await until("it is read", () => reader.readings().lastIndexOf("/v1/kv/data/s99") >= changedAt || undefined);
+  assert.ok(reader.readings().lastIndexOf("/v1/kv/data/s99") < changedAt + 5);
+});
+
+test("while the server is away few requests look for it, and then all secrets are read", async () => {
+  await using reader = await Reader.open(100);
+  reader.secrets.isAway = true;
+  const { length: before } = reader.vault.requests;
+  reader.responses.refresh(() => true);
+  await until("three attempts", () => reader.vault.requests.length >= before + 3 || undefined);
+  assert.ok(reader.vault.requests.length < before + 10);
+  assert.equal(reader.givenUp, 0, "the answers from before are good enough");
+  reader.responses.want([dependency("kv/new")]);
+  await until("no answer at all", () => reader.givenUp > 0 || undefined, TIMEOUT_MS);
+  reader.secrets.secrets.set("new", { url: "one" });
+  reader.secrets.isAway = false;
+  await until("all answers again", () => reader.received === 201 || undefined, TIMEOUT_MS);
+});

@@ -1,0 +1,72 @@
+// What does not become a loaded snapshot, and which copies a node finds and deletes when it starts.
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { buildCopy } from "#backup/loaded/build-copy.ts";
+import { copyDirectory } from "#backup/loaded/loaded-record.ts";
+import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { removeOtherStates } from "#storage/disk/state-directory.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { archiveOf, contentOf, filesAround, inChunks, storedRecord } from "#test/snapshot-archive.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "coffer-copies-"));
+after(() => rmSync(folder, { recursive: true }));
+const KEY = "logical/root/a";
+
+test("a snapshot of another cluster, a cut one and one without room are not loaded, and leave nothing", async () => {
+  const { barrier } = (await aCore()).thread;
+  const { barrier: ofOthers } = (await aCore()).thread;
+  const archiveBy = ({ encrypt }: { encrypt(key: string, value: Uint8Array): Uint8Array }) =>
+    archiveOf(filesAround(contentOf([storedRecord(KEY, encrypt(KEY, utf8("value")))])));
+  const [own, foreign] = [barrier, ofOthers].map((one) => archiveBy({ encrypt: one.encrypt.bind(one) }));
+  const directory = join(folder, "copy");
+  const build = (archive: Uint8Array = new Uint8Array(), freeBytes = 1e9) =>
+    buildCopy(inChunks(archive), { directory, freeBytes, barrier });
+  await assert.rejects(build(foreign), /keys that this cluster does not have/);
+  await assert.rejects(build(own?.subarray(0, -100)), /gzip|truncated|no end/);
+  await assert.rejects(build(own, 1e8), /95 MiB left, of which 128 stay free/);
+  assert.equal(existsSync(directory), false);
+  await build(own);
+  assert.equal(existsSync(directory), true);
+});
+
+test("a snapshot that the cluster cannot record any more leaves no copy on the disk", async () => {
+  const { thread, clock } = await aCore();
+  const data = join(folder, "deposed");
+  mkdirSync(data);
+  const run = () => Promise.reject(new VaultError("standby", "another node leads"));
+  const loaded = new LoadedSnapshots({
+    thread: { ...thread, clock, transactor: { run } } as unknown as CoreResources,
+    assemble: () => assert.fail("nothing is read"),
+    requireFreePorts: () => assert.fail("nothing is recovered"),
+    live: () => assert.fail("nothing is recovered"),
+    outdatedMembers: () => [],
+    dataDirectory: data,
+    record: { nodeId: "one" },
+    index: 0,
+  });
+  after(() => loaded.close());
+  const archive = archiveOf(
+    filesAround(contentOf([storedRecord(KEY, thread.barrier.encrypt(KEY, utf8("v")))])),
+  );
+  await assert.rejects(loaded.load(inChunks(archive)), /another node leads/);
+  assert.deepEqual(readdirSync(data), []);
+});
+
+test("a restart keeps a loaded snapshot whose life goes on, and deletes others and unfinished ones", () => {
+  const data = join(folder, "data");
+  const copies = [0, Date.now() - 1000, Date.now() + 60_000].map((expiresMs, at) =>
+    copyDirectory(data, { id: `0000000${at}-0000-0000-0000-000000000000`, expiresMs }),
+  );
+  for (const copy of copies) mkdirSync(copy, { recursive: true });
+  removeOtherStates(data);
+  assert.deepEqual(
+    readdirSync(data).map((name) => join(data, name)),
+    copies.slice(2),
+  );
+});

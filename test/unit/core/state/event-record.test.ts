@@ -1,0 +1,20 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { decodeEvents, type EventRecord, encodeEvents } from "#core/state/event-record.ts";
+
+function written(dataPath: string): EventRecord {
+  return {
+    type: "kv-v2/data-write",
+    namespace: "root",
+    mount: { kind: "secret", type: "kv", path: "secret/", accessor: "kv_1" },
+    dataPath,
+    metadata: { path: dataPath, operation: "data-write" },
+  };
+}
+
+test("events are read as they were written, whatever their texts hold and however long they are", () => {
+  // Longer ones have lengths that look like the beginning of a character.
+  const names = ["app", "ключ/é/😀", "\ufeffapp", "a".repeat(0xc3), "b".repeat(0xc3a9)];
+  for (const name of names) assert.deepEqual(decodeEvents(encodeEvents([written(name)])), [written(name)]);
+  assert.deepEqual(decodeEvents(encodeEvents(names.map(written))), names.map(written));
+});

@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { writeError, writeOutcome } from "#http-api/write-response.ts";
+import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+
+test("what the leader wrote goes out as it is", () => {
+  const relayed = new RelayedResponse({
+    status: 418,
+    contentType: "text/plain",
+    headers: { "Retry-After": "1" },
+    body: new Uint8Array([1]),
+  });
+  assert.equal(writeOutcome(relayed), relayed);
+});
+
+test("a redirect keeps path and query, letter for letter, and goes to the leader's API address alone", () => {
+  const cases = [
+    ["/v1/secret/a%2fb?list=true&x=%20", "https://b:8200/v1/secret/a%2fb?list=true&x=%20"],
+    ["http://evil.example/v1/a?b", "https://b:8200/v1/a?b"],
+    ["//evil.example/v1", "https://b:8200//evil.example/v1"],
+  ];
+  for (const [target, location] of cases) {
+    const result = writeOutcome(new Redirection("https://b:8200"), target);
+    assert.deepEqual([result.status, result.headers, result.body], [307, { Location: location }, undefined]);
+  }
+});
+
+test("clients are told to ask again where nothing came of it, and only there", () => {
+  const asked = (code: ErrorCode) => writeError(new VaultError(code, "no")).headers?.["Retry-After"];
+  assert.deepEqual([asked("not_executed"), asked("too_many_requests")], ["1", "1"]);
+  assert.deepEqual([asked("outcome_unknown"), asked("invalid_request")], [undefined, undefined]);
+});
+
+test("an answer whose status allows no body has none, whoever asked for that status", () => {
+  const bodyOf = (status: number) =>
+    writeOutcome({ operation: "read", response: { data: { a: 1 }, bare: true, status } } as never).body;
+  for (const status of [204, 205, 304]) assert.equal(bodyOf(status), undefined);
+  for (const status of [200, 299, 503]) assert.notEqual(bodyOf(status), undefined);
+});
+
+test("an answer 204 names a type: the cache of Vault Agent and Vault Proxy passes over the others", () => {
+  const typeOf = (outcome: object) => writeOutcome(outcome as never).contentType;
+  assert.equal(typeOf({ operation: "update", warnings: [] }), "application/json");
+  assert.equal(typeOf({ operation: "read", warnings: [], response: { status: 204 } }), "application/json");
+  assert.equal(typeOf({ operation: "read", warnings: [], response: { status: 304 } }), undefined);
+});
