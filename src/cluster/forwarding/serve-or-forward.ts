@@ -44,17 +44,17 @@ export const LEADER_WAIT_MS = 2000;
 export const LEASED_LEADER_WAIT_MS = 3000;
 const RECHECK_MS = 5;
 
-export class ServeOrForward<Answer> {
-  readonly #options: ServeOrForwardOptions<Answer>;
+export class ServeOrForward<Served> {
+  readonly #options: ServeOrForwardOptions<Served>;
 
-  constructor(options: ServeOrForwardOptions<Answer>) {
+  constructor(options: ServeOrForwardOptions<Served>) {
     this.#options = options;
   }
 
-  handle(request: Request): MaybePromise<Answer | RelayedResponse | Redirection> {
+  handle(request: Request): MaybePromise<Served | RelayedResponse | Redirection> {
     const { isLeading, serve } = this.#options;
     if (!isLeading()) return this.#elsewhere(request);
-    return orElse<Answer | RelayedResponse | Redirection>(
+    return orElse<Served | RelayedResponse | Redirection>(
       () => serve(request),
       (error) => {
         if (this.#isFinal(request, error)) throw error;
@@ -63,7 +63,7 @@ export class ServeOrForward<Answer> {
     );
   }
 
-  async #elsewhere(request: Request): Promise<Answer | RelayedResponse | Redirection> {
+  async #elsewhere(request: Request): Promise<Served | RelayedResponse | Redirection> {
     const { clock, pause, leader, isSealed, readHere } = this.#options;
     const read = readHere?.(request);
     const own = read && (await read);
@@ -89,7 +89,7 @@ export class ServeOrForward<Answer> {
   }
 
   /** `undefined`: not executed, try again. */
-  async #attempt(request: Request): Promise<Answer | RelayedResponse | Redirection | undefined> {
+  async #attempt(request: Request): Promise<Served | RelayedResponse | Redirection | undefined> {
     const { isLeading, leader, serve, forward } = this.#options;
     const isHere = isLeading();
     const there = leader();
