@@ -20,7 +20,7 @@ const OTHERS: Readonly<Record<string, string>> = {
   "auth/token create policies": "core/tokens/token-policies.ts asks whether the parent has them",
   "auth/token create-orphan policies": "the same",
   "auth/token create/+ policies": "the role decides",
-  "identity access/request/+ policy": "core/identity/access/give.ts asks whether the giver has it",
+  "identity access/request/+ policy": "core/identity/access/grant-access.ts asks whether the giver has it",
   "identity entity/batch-delete entity_ids": "are deleted",
   "identity mfa/login-enforcement/+ identity_entity_ids": "need a second factor",
   "identity mfa/login-enforcement/+ identity_group_ids": "need a second factor",

@@ -19,7 +19,7 @@ import {
   type ActivityQuery,
 } from "./activity-query.ts";
 import { type GapReason, type LogFindings, mergeFindings, type RepeatedEvent } from "./found-events.ts";
-import type { RightsPaths } from "./rights-paths.ts";
+import type { RightsPaths } from "./permission-paths.ts";
 
 /** What one node has found. */
 export interface NodeFindings extends LogFindings {

@@ -1,7 +1,7 @@
 // Which entries of the audit log are asked for.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
-import { changesRights, type RightsPaths } from "./rights-paths.ts";
+import { changesRights, type RightsPaths } from "./permission-paths.ts";
 
 /** `secrets`: changes of kv secrets. `rights`: changes of policies, groups, entities, roles and users. */
 export const ACTIVITY_KINDS = {

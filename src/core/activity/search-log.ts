@@ -1,12 +1,38 @@
 // Searches the audit log of this node, from the newest entry back, until it has found enough or has worked
 // long enough. It runs on a thread beside those of requests.
-import { closeSync, constants, openSync, statSync } from "node:fs";
+import { closeSync, constants, openSync, readdirSync, statSync } from "node:fs";
 import { hostname } from "node:os";
+import { basename, dirname, join } from "node:path";
 import { readEvent } from "./activity-event.ts";
 import { type ActivityQuery, isAsked, needlesOf } from "./activity-query.ts";
 import { FoundEvents, type LogFindings, type LogGap } from "./found-events.ts";
-import { type LogFile, logFiles } from "./log-files.ts";
 import { endAtTime, type LongLine, linesOf, piecesBack, piecesOfArchive, timeOfFirst } from "./read-lines.ts";
+
+interface LogFile {
+  readonly path: string;
+  readonly size: number;
+  /** No entry is newer, since compression and renaming keep this time. */
+  readonly modifiedMs: number;
+  readonly format: "plain" | "gzip" | "unknown";
+}
+
+/** Suffixes of rotated files: `audit.log.1`, `audit.log.2.gz`, `audit.log-20261201.gz`. */
+const ROTATED = /^[.-](?:old|\d[\dTZ:._-]*)(?:\.(gz|[a-z]\w{1,3}))?$/;
+
+/** Newest first. @throws Error when the folder cannot be read */
+function logFiles(path: string): LogFile[] {
+  const [folder, name] = [dirname(path), basename(path)];
+  const found = readdirSync(folder).flatMap((entry): LogFile[] => {
+    if (!entry.startsWith(name)) return [];
+    const rotated = ROTATED.exec(entry.slice(name.length));
+    const stats = statSync(join(folder, entry), { throwIfNoEntry: false });
+    if ((entry !== name && !rotated) || !stats?.isFile()) return [];
+    const ending = rotated?.[1];
+    const format = ending === undefined ? "plain" : ending === "gz" ? "gzip" : "unknown";
+    return [{ path: join(folder, entry), size: stats.size, modifiedMs: stats.mtimeMs, format }];
+  });
+  return found.sort((a, b) => b.modifiedMs - a.modifiedMs);
+}
 
 export interface LogQuery {
   readonly query: ActivityQuery;

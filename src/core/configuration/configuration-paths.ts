@@ -2,7 +2,7 @@
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../model/system-path.ts";
 import { corsPaths } from "./cors-paths.ts";
-import { pageHeaderPaths } from "./page-header-paths.ts";
+import { pageHeaderPaths } from "./ui-header-paths.ts";
 
 /** SIGHUP reloads the configuration (docs/reference/configuration.md). */
 export function reloadPaths(): AnyPath<unknown>[] {

@@ -25,12 +25,31 @@ import type { PolicySubject } from "../model/policy-subject.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { foreignAncestors } from "./foreign-ancestors.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { PolicyService } from "./services.ts";
 import type { TokenLineage } from "./token-lineage.ts";
 import { isExpired, tokenProblem } from "./token-records.ts";
 import { tokenRoleKey } from "./token-roles.ts";
+
+const MAX_DEPTH = 1000;
+
+type Descendant = Pick<TokenEntry, "namespace" | "parent">;
+type FindToken = (name: string) => TokenEntry | undefined;
+
+/**
+ * The token's ancestors in other namespaces that have an entity. A token created in a namespace below its
+ * parent's has no entity, since entities belong to one namespace, but it still acts for the parent's user.
+ */
+function foreignAncestors(token: Descendant, find: FindToken): TokenEntry[] {
+  const found: TokenEntry[] = [];
+  for (let name = token.parent, depth = 0; name !== undefined && depth < MAX_DEPTH; depth++) {
+    const ancestor = find(name);
+    if (!ancestor || ancestor.revoking === "orphans") break;
+    if (ancestor.namespace !== token.namespace && ancestor.entityId !== "") found.push(ancestor);
+    name = ancestor.parent;
+  }
+  return found;
+}
 
 export interface DelegationsOptions {
   readonly policies: PolicyService;

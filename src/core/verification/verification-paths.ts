@@ -10,7 +10,7 @@ import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type ClusterFacts, judge } from "./judge.ts";
+import { type ClusterFacts, judge } from "./evaluate.ts";
 import { awaitedMembers, silentMembers } from "./missing-reports.ts";
 import {
   type NodeReport,

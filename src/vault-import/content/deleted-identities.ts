@@ -1,9 +1,9 @@
 // Decides which entities and groups of the last import stay deleted in this cluster. Their policies may
 // restrict a user, so one stays deleted only if that cannot give the user more access than the deletion did.
 import { type Entity, mergedKey } from "#core/identity/entity.ts";
-import type { Enforcement } from "#core/identity/factors/factor-settings.ts";
 import type { Group } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
+import type { Enforcement } from "#core/identity/mfa/factor-settings.ts";
 
 export interface StoredGroup {
   readonly group: Group;

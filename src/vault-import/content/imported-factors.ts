@@ -1,6 +1,6 @@
 // MFA methods and enforcements, with the TOTP secrets of users.
 import { isDeepStrictEqual } from "node:util";
-import { Authenticators } from "#core/identity/factors/authenticator.ts";
+import { Authenticators } from "#core/identity/mfa/authenticator.ts";
 import {
   allMethods,
   type Enforcement,
@@ -8,8 +8,8 @@ import {
   readFactorSettings,
   type TotpMethod,
   writeFactorSettings,
-} from "#core/identity/factors/factor-settings.ts";
-import type { ServiceMethod } from "#core/identity/factors/services/service-method.ts";
+} from "#core/identity/mfa/factor-settings.ts";
+import type { ServiceMethod } from "#core/identity/mfa/services/service-method.ts";
 import { decodeBase32 } from "#lib/base/base32.ts";
 import { encodeHex } from "#lib/base/bytes.ts";
 import { Message } from "#sdk/vault-format/message.ts";

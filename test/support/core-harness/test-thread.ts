@@ -4,10 +4,10 @@
 import { createEffectServices, type EffectServices } from "#apps/server/request/effect-services.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
-import { expiredWaitingLogins } from "#core/identity/factors/waiting-login.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";
 import { type IdentityEngineOptions, identityEngine } from "#core/identity/identity-engine.ts";
+import { expiredWaitingLogins } from "#core/identity/mfa/waiting-login.ts";
 import { EngineTasks } from "#core/jobs/engine-tasks.ts";
 import { ExpirySweeper } from "#core/jobs/expiry-sweeper.ts";
 import { JobRunner } from "#core/jobs/job-runner.ts";

@@ -1,7 +1,7 @@
 // What the search for activity needs of the core: where secrets lie in the API, and the names of people.
 import type { ActivityPathOptions } from "#core/activity/activity-path.ts";
 import type { ActivityPlace } from "#core/activity/activity-query.ts";
-import { type RightsPaths, rightsPatterns } from "#core/activity/rights-paths.ts";
+import { type RightsPaths, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { type Entity, shownName } from "#core/identity/entity.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import { placeBelow } from "#core/mounts/namespaces/locate.ts";

@@ -5,7 +5,7 @@ import type { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
 import { proveRestoredMembers } from "#cluster/membership/restore-ticket.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
-import { expiredWaitingLogins } from "#core/identity/factors/waiting-login.ts";
+import { expiredWaitingLogins } from "#core/identity/mfa/waiting-login.ts";
 import { EngineTasks } from "#core/jobs/engine-tasks.ts";
 import { ExpirySweeper } from "#core/jobs/expiry-sweeper.ts";
 import { JobRunner } from "#core/jobs/job-runner.ts";

@@ -22,8 +22,8 @@ import {
   requesterOf,
 } from "./access-request.ts";
 import { describeRequest, responseOf } from "./describe-request.ts";
-import { give, takeBack } from "./give.ts";
-import { requireText, requireTtl } from "./wish.ts";
+import { give, takeBack } from "./grant-access.ts";
+import { requireText, requireTtl } from "./requested-access.ts";
 
 const listFields = { open: boolean("List only requests that await a decision.") };
 const fields = {

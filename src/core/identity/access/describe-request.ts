@@ -5,7 +5,7 @@ import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { type Asked, isOpen } from "./access-request.ts";
-import { isStopped } from "./give.ts";
+import { isStopped } from "./grant-access.ts";
 
 type State = "open" | "granted" | "stopped" | "denied" | "ended";
 

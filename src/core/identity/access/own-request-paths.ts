@@ -24,8 +24,8 @@ import {
   requestsOf,
 } from "./access-request.ts";
 import { describeRequest, responseOf } from "./describe-request.ts";
-import { takeBack } from "./give.ts";
-import { wishFields, wishOf } from "./wish.ts";
+import { takeBack } from "./grant-access.ts";
+import { wishFields, wishOf } from "./requested-access.ts";
 
 const idFields = { id: text("ID of the request.") };
 

@@ -1,8 +1,12 @@
 // Compiles policies into one ACL: renders templates for the caller and merges rules of the same path.
+
+import type { GivenPaths } from "#sdk/logical/delegator.ts";
+import { type AccessGrant, nameOfGrant } from "../../model/access-grant.ts";
 import type { TemplateContext } from "../../model/caller-identity.ts";
-import { DENY } from "../capability-set.ts";
+import { bitsOfWords, DENY } from "../capability-set.ts";
 import { renderTemplate } from "../document/path-template.ts";
 import type { Rule } from "../document/rule.ts";
+import type { Reason } from "../reason.ts";
 import { type AclRules, CompiledAcl, type RulePath } from "./compiled-acl.ts";
 import { type Grant, mergeGrants } from "./grant.ts";
 import { UnresolvedDeny } from "./unresolved-deny.ts";
@@ -57,4 +61,17 @@ function split(
     else exact.set(text, merged(grants));
   }
   return { exact, wildcards };
+}
+
+export function compiledRules({ paths, capabilities: words }: GivenPaths): Rule[] {
+  const capabilities = bitsOfWords(words);
+  return paths.map((path) => {
+    const isPrefix = path.endsWith("*");
+    const parts = [isPrefix ? path.slice(0, -1) : path];
+    return { line: 0, pattern: { parts, isPrefix, isTemplate: false }, capabilities, constraints: undefined };
+  });
+}
+
+export function rulesOfGrant(grant: AccessGrant, { paths, capabilities }: GivenPaths): Reason[] {
+  return paths.map((path) => ({ policy: nameOfGrant(grant), path, line: 0, capabilities }));
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { headerPaths } from "#core/audit/header-paths.ts";
-import { pageHeaderPaths } from "#core/configuration/page-header-paths.ts";
+import { pageHeaderPaths } from "#core/configuration/ui-header-paths.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 const paths = [...pageHeaderPaths(), ...headerPaths()];

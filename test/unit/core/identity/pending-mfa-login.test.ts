@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
-import { validatePath } from "#core/identity/factors/validate-path.ts";
+import { validatePath } from "#core/identity/mfa/validate-path.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { decodeBase32 } from "#lib/base/base32.ts";
 import { codeOf, stepAt } from "#sdk/framework/totp/one-time-code.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { validatePath } from "#core/identity/factors/validate-path.ts";
+import { validatePath } from "#core/identity/mfa/validate-path.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { decodeBase32 } from "#lib/base/base32.ts";
 import { codeOf, stepAt } from "#sdk/framework/totp/one-time-code.ts";

@@ -1,8 +1,8 @@
 // Logins that people confirm on their phones: Duo, Okta and PingID check what they are sent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FactorServices } from "#core/identity/factors/services/factor-services.ts";
-import { validatePath } from "#core/identity/factors/validate-path.ts";
+import { FactorServices } from "#core/identity/mfa/services/factor-services.ts";
+import { validatePath } from "#core/identity/mfa/validate-path.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PoliciesLoading, withoutBlocking } from "#core/model/policies-loading.ts";
 import { parsePolicy, parsePolicyInSlices } from "#core/policies/document/parse-policy.ts";
-import { TextPatterns } from "#core/policies/matching/text-patterns.ts";
+import { TextPatterns } from "#core/policies/matching/listed-values.ts";
 import { policyKey } from "#core/policies/policy-record.ts";
 import { sweepExpiredPolicies, writePolicy } from "#core/policies/policy-store.ts";
 import { matchesAtEnds } from "#lib/base/glob.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Authenticators } from "#core/identity/factors/authenticator.ts";
-import { readFactorSettings, writeFactorSettings } from "#core/identity/factors/factor-settings.ts";
+import { Authenticators } from "#core/identity/mfa/authenticator.ts";
+import { readFactorSettings, writeFactorSettings } from "#core/identity/mfa/factor-settings.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aStagedCore, aTotpMethod, aVault } from "#test/in-process-import.ts";

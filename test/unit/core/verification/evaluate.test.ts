@@ -1,7 +1,7 @@
 // What an operator is told after the nodes have checked themselves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ClusterFacts, judge } from "#core/verification/judge.ts";
+import { type ClusterFacts, judge } from "#core/verification/evaluate.ts";
 import { awaitedMembers, type CheckedMember, silentMembers } from "#core/verification/missing-reports.ts";
 import type { NodeReport } from "#core/verification/verification-record.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { pageHeaderPaths } from "#core/configuration/page-header-paths.ts";
+import { pageHeaderPaths } from "#core/configuration/ui-header-paths.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 

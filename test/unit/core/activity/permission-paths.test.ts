@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import type { ActivityEvent } from "#core/activity/activity-event.ts";
-import { changesRights, rightsPatterns } from "#core/activity/rights-paths.ts";
+import { changesRights, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { shownName } from "#core/identity/entity.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";

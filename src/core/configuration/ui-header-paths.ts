@@ -14,7 +14,7 @@ import {
   systemWrites,
 } from "../model/system-path.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { PAGE_HEADERS_KEY, type PageHeaders, pageHeadersRecord } from "./page-headers.ts";
+import { PAGE_HEADERS_KEY, type PageHeaders, pageHeadersRecord } from "./ui-headers.ts";
 
 /** Every response for the web UI contains all of them, and clients accept about 16 KiB of headers. */
 const MAX_HEADERS = 50;
