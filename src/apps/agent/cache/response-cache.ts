@@ -2,6 +2,8 @@
 // credentials. The cache renews its leases and tokens, and removes them when they expire.
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
@@ -9,11 +11,10 @@ import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { AgentState } from "../persist/agent-state.ts";
 import { Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
-import { wholeOrStream } from "./bodies.ts";
+import { jsonObjectOf, wholeOrStream } from "./bodies.ts";
 import { type CachedRequest, cachedRequest, isCacheable } from "./cached-request.ts";
 import { type CachedResponse, type Grant, grantOf } from "./cached-response.ts";
 import { CachedResponses, type CacheLimits } from "./cached-responses.ts";
-import { handleClearRequest } from "./clear-request.ts";
 import { revocationOf } from "./revocation.ts";
 
 export interface ResponseCacheOptions {
@@ -225,3 +226,35 @@ export class ResponseCache implements Disposable {
 function withHeaders(response: HttpResponse, headers: Readonly<Record<string, string>>): HttpResponse {
   return { ...response, headers: { ...response.headers, ...headers } };
 }
+
+/** Names for `value` in error messages, by `type`. */
+const VALUES: Readonly<Record<string, string>> = {
+  request_path: "request path",
+  lease: "lease",
+  token: "token",
+  token_accessor: "token accessor",
+};
+
+function handleClearRequest(cached: CachedResponses, body: Uint8Array | undefined): void {
+  const asked = jsonObjectOf(body);
+  if (asked === undefined) throw rejected("the body must be a JSON object with type and value");
+  const { type, value = "", namespace = "" } = asked;
+  if (type === "all") {
+    cached.forgetWhere(() => true);
+    return;
+  }
+  const name = typeof type === "string" && Object.hasOwn(VALUES, type) ? VALUES[type] : undefined;
+  if (name === undefined)
+    throw rejected(`invalid type provided: it must be one of ${[...Object.keys(VALUES), "all"].join(", ")}`);
+  if (typeof value !== "string" || value === "") throw rejected(`${name} not provided: value is missing`);
+  if (type === "lease" || type === "token") cached.revoke({ kind: type, value });
+  else if (type === "token_accessor") cached.revoke({ kind: "accessor", value });
+  else {
+    const path = value.replace(/^\/?(v1\/)?/, "");
+    const wanted = withoutSlashes(String(namespace));
+    cached.forgetWhere(({ request }) => request.namespace === wanted && request.path.startsWith(path));
+  }
+}
+
+const rejected = (reason: string): VaultError =>
+  new VaultError("invalid_request", `failed to clear cache: ${reason}`);

@@ -1,12 +1,14 @@
 // Serves other programs of the pod: most requests are forwarded to the server, some are for the agent itself.
 import { rmSync } from "node:fs";
-import type { IncomingMessage } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { setTimeout as delay } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { WireResponse } from "#lib/client/transport.ts";
+import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
+import { TransportError, type WireResponse } from "#lib/client/transport.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import { buildApp } from "#lib/http/app.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
@@ -24,11 +26,10 @@ import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
 import { pathOf } from "../cache/cached-request.ts";
 import type { ResponseCache } from "../cache/response-cache.ts";
+import type { OwnToken } from "../settings/forwarding.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
 import type { AgentMetrics } from "./agent-metrics.ts";
-import { type ForwardingAccess, forwardedHeaders } from "./forwarded-headers.ts";
 import { usesToken, withoutToken, withReadableResponse } from "./own-token.ts";
-import { relayWithRetries } from "./relay-with-retries.ts";
 
 export interface ApiListenerOptions extends ForwardingAccess {
   readonly settings: AgentListenerSettings;
@@ -250,4 +251,75 @@ function rejection(error: unknown): HttpResponse {
     body: utf8(`${JSON.stringify({ errors: [message] })}\n`),
     ...(isRejection && error.headers && { headers: error.headers }),
   };
+}
+
+interface RelayOptions {
+  /** A new login may replace it. */
+  readonly client: () => VaultClient;
+  /** Number of retries. */
+  readonly retries: number;
+  /** Whether the client is still waiting for the response. */
+  readonly isAwaited: () => boolean;
+}
+
+/** The timeout of Vault's clients. */
+const MAX_MS = 60_000;
+const READS = new Set(["GET", "HEAD", "LIST"]);
+/** These paths report the state of one node. A failure is a valid response and is not retried. */
+const OF_NODE = /^\/v1\/sys\/(?:health|seal-status|leader|init|ha-status)(?:\?|$)/;
+
+/** @throws TransportError of the last attempt */
+async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): Promise<WireResponse> {
+  const limit = OF_NODE.test(request.target) ? 0 : rules.retries;
+  const repeatable = READS.has(request.method);
+  const endsAtMs = performance.now() + MAX_MS;
+  for (let number = 0; ; number++) {
+    const outcome = await rules.client().relay(request).catch(asFailure);
+    const isFailure = outcome instanceof TransportError || outcome.status >= 400;
+    const attempt = { number, limit, repeatable };
+    const waitMs = isFailure ? waitBeforeRetry(attempt, failureOf(outcome), Date.now()) : undefined;
+    const isOver = waitMs === undefined || performance.now() + waitMs > endsAtMs;
+    if (isOver || !rules.isAwaited()) {
+      if (outcome instanceof TransportError) throw outcome;
+      return outcome;
+    }
+    if (!(outcome instanceof TransportError)) outcome.body.resume();
+    await delay(waitMs);
+  }
+}
+
+function asFailure(error: unknown): TransportError {
+  if (error instanceof TransportError) return error;
+  throw error;
+}
+
+interface ForwardingAccess {
+  readonly ownToken: OwnToken;
+  readonly token: () => string | undefined;
+  /** Prefix for the namespaces of requests; `undefined` leaves them unchanged. */
+  readonly namespace: (() => string | undefined) | undefined;
+}
+
+const CREDENTIALS = new Set(["x-vault-token", "authorization"]);
+
+/** @returns the headers for the server, with namespace and token as configured */
+function forwardedHeaders(
+  headers: IncomingHttpHeaders,
+  { ownToken, token, namespace }: ForwardingAccess,
+): [string, string][] {
+  const given = within(namespace?.(), endToEndHeaders(headers));
+  // An empty header, usually from an unset shell variable, is no token.
+  const hasToken = given.some(([name, value]) => CREDENTIALS.has(name) && value !== "");
+  const own = ownToken === "always" || (ownToken === "without another" && !hasToken) ? token() : undefined;
+  if (own === undefined) return given;
+  const others = given.filter(([name]) => !CREDENTIALS.has(name));
+  return [...others, ["x-vault-token", own]];
+}
+
+function within(namespace: string | undefined, headers: [string, string][]): [string, string][] {
+  if (namespace === undefined) return headers;
+  const isNamespace = ([name]: readonly [string, string]): boolean => name === "x-vault-namespace";
+  const inner = headers.find(isNamespace)?.[1] ?? "";
+  const path = [namespace, inner].flatMap((text) => text.split("/")).filter((part) => part !== "");
+  return [...headers.filter((header) => !isNamespace(header)), ["x-vault-namespace", path.join("/")]];
 }

@@ -3,6 +3,9 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { BrokerProxy } from "#apps/broker/broker-proxy.ts";
+import { VaultCluster } from "#apps/broker/cluster/vault-cluster.ts";
+import { Origins } from "#apps/broker/origin/origins.ts";
 import { javaTrustStore } from "#apps/broker/program/java-trust-store.ts";
 import {
   type Environment,
@@ -11,10 +14,15 @@ import {
   secretsLeftIn,
   type UsableService,
 } from "#apps/broker/program/program-environment.ts";
-import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { Relay } from "#apps/broker/program/relay.ts";
+import { isOfSameUser } from "#apps/broker/program/same-user.ts";
+import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { systemAuthorities } from "#lib/client/tls-settings.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -22,9 +30,7 @@ import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { readTextFile } from "../../input/text.ts";
 import { runProgram } from "../../run-program.ts";
-import { OwnToken, type TokenWish } from "./own-token.ts";
 import { DEFAULT_MOUNT, PROXY_POLICY, policyNamer, usePolicyOf } from "./policies.ts";
-import { reachSharedProxy, startOwnProxy } from "./program-proxy.ts";
 
 const flags = {
   mount: textFlag("Mount path of the broker secrets engine. The default is broker."),
@@ -152,4 +158,118 @@ function loggerOf(call: RunCall): Logger {
     call.warn(`broker: ${message} ${JSON.stringify(fields)}`);
   const logger: Logger = { ...SILENT_LOGGER, info: say, warn: say, error: say, named: () => logger };
   return logger;
+}
+
+interface ProgramProxyOptions {
+  readonly environment: Environment;
+  /** Of the program. */
+  readonly token: string;
+  /** PEM, or "": authorities besides the system's. */
+  readonly furtherCa: string;
+  readonly logger: Logger;
+}
+
+/** @param address of the shared one. @returns the port. @throws CliError */
+async function reachSharedProxy(
+  stack: AsyncDisposableStack,
+  address: string,
+  { token, furtherCa, logger }: ProgramProxyOptions,
+): Promise<number> {
+  const url = URL.parse(address.includes("://") ? address : `http://${address}`);
+  if (url === null)
+    throw new CliError(`Invalid proxy address "${address}": expected a URL such as http://host:8300`);
+  url.username = token;
+  const relay = await Relay.start({
+    proxy: { url: url.href, ca: furtherCa || undefined },
+    admits: isOfSameUser,
+    onRejected: (reason) => logger.warn("cannot use the proxy", { reason }),
+  });
+  return stack.use(relay).port;
+}
+
+/** @param cluster where the engine is, and a client with the proxy's own token. @returns the port */
+async function startOwnProxy(
+  stack: AsyncDisposableStack,
+  { client, mount }: { readonly client: VaultClient; readonly mount: string },
+  { environment, token, furtherCa, logger }: ProgramProxyOptions,
+): Promise<number> {
+  const cluster = new VaultCluster({ client: () => client, mount });
+  const origins = new Origins({ furtherCa, proxy: proxyOfEnvironment(environment) });
+  stack.defer(() => origins.close());
+  const proxy = new BrokerProxy({
+    host: "127.0.0.1",
+    port: 0,
+    cluster,
+    origins,
+    // The program reaches them without the proxy too.
+    otherHosts: "all",
+    logger,
+    token,
+    admits: isOfSameUser,
+  });
+  const port = await proxy.listen();
+  stack.defer(() => proxy.close());
+  return port;
+}
+
+const TTL_SECONDS = 3600;
+const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
+
+interface TokenWish {
+  /** In the message when it cannot be made. */
+  readonly purpose: string;
+  /** In the audit log. */
+  readonly name: string;
+  readonly policies: readonly string[];
+}
+
+class OwnToken implements AsyncDisposable {
+  readonly text: string;
+  /** With this token. */
+  readonly client: VaultClient;
+  readonly #renewal: NodeJS.Timeout;
+
+  private constructor(text: string, client: VaultClient) {
+    this.text = text;
+    this.client = client;
+    // A failed renewal is followed by another before the token ends.
+    const renew = () => void client.post("auth/token/renew-self", {}).catch(() => undefined);
+    this.#renewal = setInterval(renew, RENEWAL_MS).unref();
+  }
+
+  /** @throws CliError */
+  static async create(
+    call: Pick<Call<FlagSet>, "client" | "requestResponse" | "warn">,
+    { purpose, name, policies }: TokenWish,
+  ): Promise<OwnToken> {
+    const request = {
+      policies,
+      ttl: `${TTL_SECONDS}s`,
+      no_default_policy: true,
+      limit_identity_policies: true,
+      display_name: name,
+    };
+    const failure = `Error creating a token for ${purpose}, with ${policies.join(", ")}`;
+    const made = await call.requestResponse(failure, (client) => client.post("auth/token/create", request));
+    const text = made.auth?.clientToken ?? "";
+    if (text === "") throw new CliError("The server's response contains no token", 2);
+    const client = (await call.client()).with({ token: Secret.ofText(text), retries: 5 });
+    const token = new OwnToken(text, client);
+    for (const name of policies)
+      if (made.warnings?.includes(`Policy ${JSON.stringify(name)} does not exist`))
+        call.warn(
+          `Warning: the policy ${name} does not exist, so ${purpose} cannot use it: "broker add" creates it.`,
+        );
+    // Version 0.1.0 ignores the parameter with a warning.
+    if (!made.auth?.entityId || !made.warnings?.some((one) => one.includes("limit_identity_policies")))
+      return token;
+    await token[Symbol.asyncDispose]();
+    throw new CliError(`${failure}: the server cannot limit identity policies; upgrade it to 0.2.0`, 2);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#renewal);
+    // Without it the token ends after its time.
+    await this.client.post("auth/token/revoke-self", {}).catch(() => undefined);
+  }
 }

@@ -4,8 +4,10 @@ import { readFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { encodeHex, setUint32At, utf8 } from "#lib/base/bytes.ts";
 import { type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { pastedKey } from "#lib/base/pasted-key.ts";
 import { decodeText } from "#lib/base/text-file.ts";
-import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -16,8 +18,6 @@ import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { findSource, findStorage, type ImportSource } from "./import-source.ts";
 import { type OldConfig, readOldConfig } from "./old-config.ts";
-import { keysInFile } from "./old-keys.ts";
-import { ServerProgress, timeLeft } from "./server-progress.ts";
 
 const flags = {
   config: textFlag(
@@ -269,4 +269,100 @@ interface ShownPlan {
 function printCounts(call: ImportCall, title: string, counts: Readonly<Record<string, number>>): void {
   const rows = Object.entries(counts).map(([kind, count]) => [kind, String(count)]);
   printTable(call, [[title, "Number"], ...rows]);
+}
+
+const ASK_AFTER_MS = 1000;
+/** Before that, an estimate would jump. */
+const MIN_SHARE = 0.01;
+
+const STEPS: Readonly<Record<string, string>> = {
+  receiving: "The server is reading the data",
+  converting: "The server is converting the data",
+  distributing: "The server is sending the data to all nodes",
+  replacing: "The nodes are replacing their data",
+};
+
+class ServerProgress implements Disposable {
+  readonly #client: VaultClient;
+  readonly #path: string;
+  readonly #timer: NodeJS.Timeout;
+  #isAsking = false;
+  #step = "";
+  #stepSinceMs = 0;
+  #share = 0;
+
+  constructor(client: VaultClient, id: string) {
+    this.#client = client;
+    this.#path = `sys/import/${id}`;
+    this.#timer = setInterval(() => void this.#ask(), ASK_AFTER_MS);
+    this.#timer.unref();
+  }
+
+  /** `undefined`: the server has not said anything yet. */
+  get text(): string | undefined {
+    const step = STEPS[this.#step];
+    if (!step || this.#share < MIN_SHARE) return step;
+    return `${step}: ${Math.floor(this.#share * 100)} %${timeLeft(this.#stepSinceMs, this.#share)}`;
+  }
+
+  async #ask(): Promise<void> {
+    if (this.#isAsking) return;
+    this.#isAsking = true;
+    try {
+      const response = await this.#client.json({ method: "GET", path: this.#path });
+      const data = objectOf(objectOf(response).data);
+      const step = String(data.step ?? "");
+      if (step !== this.#step) this.#stepSinceMs = Date.now();
+      this.#step = step;
+      this.#share = Number(data.done) / (Number(data.total) || Number.POSITIVE_INFINITY);
+    } catch {
+      // The request of the import itself reports failures.
+    } finally {
+      this.#isAsking = false;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+}
+
+/** `, about 3 min left`; nothing for work that has just begun. @param share of the work that is done */
+function timeLeft(sinceMs: number, share: number): string {
+  if (share < MIN_SHARE) return "";
+  const seconds = ((Date.now() - sinceMs) / 1000) * (1 / share - 1);
+  return `, about ${seconds < 90 ? `${Math.ceil(seconds)} s` : `${Math.ceil(seconds / 60)} min`} left`;
+}
+
+const FIELDS = ["unseal_keys_b64", "keys_base64", "unseal_keys_hex", "keys"];
+const ANY_FIELD = /^[\s{"]*(?:(?:unseal|recovery)_keys_(?:b64|hex)|keys_base64|keys)"?\s*:/m;
+
+/** @throws CliError when the file has recovery keys only */
+export async function keysInFile(text: string): Promise<string[]> {
+  const keys = ANY_FIELD.test(text) ? await keysInFields(text) : keysInLines(text);
+  if (keys.length === 0 && /recovery[ _]key/i.test(text))
+    throw new CliError(
+      "The file contains recovery keys, which cannot decrypt data: the old server uses auto-unseal. Pass its seal block with -seal=FILE.",
+    );
+  return keys;
+}
+
+function keysInLines(text: string): string[] {
+  const lines = text.split("\n").filter((line) => pastedKey(line) !== "");
+  // What `operator init` printed has more lines than those of the keys.
+  const labelled = lines.filter((line) => /(?:unseal|recovery) key \d+:/i.test(line));
+  return labelled.length > 0 ? labelled.filter((line) => /unseal/i.test(line)) : lines;
+}
+
+/** JSON is YAML too. */
+async function keysInFields(text: string): Promise<string[]> {
+  const { parse } = await import("yaml");
+  let fields: Readonly<Record<string, unknown>>;
+  try {
+    fields = parse(text);
+  } catch (error) {
+    throw new CliError("The file with the unseal keys is neither valid JSON nor YAML", 1, error as Error);
+  }
+  const lists = FIELDS.map((name) => fields[name]).filter((list) => Array.isArray(list) && list.length > 0);
+  return (lists[0] as unknown[] | undefined)?.map(String) ?? [];
 }

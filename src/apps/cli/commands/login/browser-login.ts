@@ -1,13 +1,15 @@
 // `login -method=oidc`: the user logs in at the provider with a browser. The provider sends the browser back
 // to a listener of this command or to the server, or the user enters a code on another device.
+
+import { parseBoolean } from "#lib/base/boolean-text.ts";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { type JsonObject, textOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { cleanPath } from "../../input/paths.ts";
 import type { Terminal } from "../../terminal.ts";
-import { type BrowserSettings, readBrowserSettings, redirectUriOf } from "./browser-settings.ts";
 import { CallbackListener, type ProviderResponse } from "./callback-listener.ts";
 
 const WHAT = "Error authenticating";
@@ -151,4 +153,78 @@ async function open(program: string, url: string): Promise<string | undefined> {
     child.once("spawn", () => resolve(undefined));
     child.unref();
   });
+}
+
+type CallbackMode = "client" | "direct" | "device";
+
+interface BrowserSettings {
+  readonly role: string;
+  readonly mount: string;
+  readonly callbackMode: CallbackMode;
+  readonly listenAddress: string;
+  readonly port: number;
+  /** `http://localhost:8250`: where the provider sends the browser. */
+  readonly callbackOrigin: string;
+  readonly skipsBrowser: boolean;
+  readonly showsQrCode: boolean;
+  /** A browser that does not start is an error. */
+  readonly abortsOnError: boolean;
+}
+
+const MOUNT = "oidc";
+const HOST = "localhost";
+const PORT = "8250";
+
+const KNOWN: readonly string[] = [
+  ...["role", "mount", "callbackmode", "listenaddress", "port", "callbackhost", "callbackport"],
+  ...["callbackmethod", "skip_browser", "show_qr", "abort_on_error"],
+];
+
+/** @param server scheme, host and port of the server in use. @throws CliError that names the setting */
+function readBrowserSettings(data: JsonObject, path: string | undefined, server: string): BrowserSettings {
+  const unknown = Object.keys(data).find((name) => !KNOWN.includes(name));
+  if (unknown !== undefined) {
+    throw new CliError(
+      `Error authenticating: -method=oidc does not accept ${JSON.stringify(unknown)}: ${KNOWN.join(", ")}`,
+    );
+  }
+  const text = (name: string, standard: string) => textOf(data[name]).trim() || standard;
+  const callbackMode = callbackModeOf(text("callbackmode", "client"));
+  const own = callbackMode === "direct" ? new URL(server) : undefined;
+  const method = text("callbackmethod", own?.protocol.slice(0, -1) ?? "http");
+  const host = text("callbackhost", own?.hostname ?? HOST);
+  const port = text("port", PORT);
+  const callbackPort = text("callbackport", own ? own.port : port);
+  return {
+    role: text("role", ""),
+    mount: text("mount", path ?? MOUNT),
+    callbackMode,
+    listenAddress: text("listenaddress", HOST),
+    port: portOf("port", port),
+    callbackOrigin: `${method}://${host}${callbackPort === "" ? "" : `:${callbackPort}`}`,
+    skipsBrowser: switchOf(data, "skip_browser"),
+    showsQrCode: switchOf(data, "show_qr"),
+    abortsOnError: switchOf(data, "abort_on_error"),
+  };
+}
+
+function redirectUriOf({ callbackMode, callbackOrigin, mount }: BrowserSettings): string {
+  const folder = callbackMode === "direct" ? `/v1/auth/${withoutSlashes(mount)}` : "";
+  return `${callbackOrigin}${folder}/oidc/callback`;
+}
+
+function callbackModeOf(given: string): CallbackMode {
+  if (given === "client" || given === "direct" || given === "device") return given;
+  throw new CliError("Error authenticating: callbackmode must be client, direct or device");
+}
+
+function portOf(name: string, given: string): number {
+  if (/^\d{1,5}$/.test(given) && Number(given) <= 65_535) return Number(given);
+  throw new CliError(`Error authenticating: ${name} must be a port`);
+}
+
+function switchOf(data: JsonObject, name: string): boolean {
+  const value = parseBoolean(textOf(data[name]).trim().toLowerCase() || "false");
+  if (value !== undefined) return value;
+  throw new CliError(`Error authenticating: ${name} must be true or false`);
 }

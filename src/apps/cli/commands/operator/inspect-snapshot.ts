@@ -3,13 +3,16 @@
 import { createReadStream } from "node:fs";
 import { integerFlag, maybeFlag, textFlag } from "#lib/base/flags/flag.ts";
 import type { Json, JsonObject } from "#lib/client/json-text.ts";
+import { ContentReader } from "#storage/snapshot/content-reader.ts";
+import type { ArchiveVisitor } from "#storage/snapshot/read-archive.ts";
+import { CONTENT_NAME, recordSize } from "#storage/snapshot/state-content.ts";
+import { EntryReader } from "#vault-import/reader/snapshot-entries.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printData, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { escapeControls, plainText } from "../../output/text.ts";
 import { checkArchive, findFile } from "./snapshot-file.ts";
-import { condensed, type RecordGroup, RecordGroups } from "./snapshot-records.ts";
 
 const DEFAULT_DEPTH = 2;
 
@@ -119,4 +122,87 @@ function sizeText(bytes: number): string {
   if (bytes === 0) return "0";
   const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(bytes) / 10));
   return `${(bytes / 1024 ** power).toFixed(1).replace(/\.0$/, "")}${UNITS[power]}`;
+}
+
+const ROWS_TO_READ = 100;
+
+interface RecordGroup {
+  readonly name: string;
+  count: number;
+  /** With names and values. */
+  bytes: number;
+}
+
+interface Wanted {
+  /** Segments of a name that make a group; 0: all. */
+  readonly depth: number;
+  /** Beginning of the names that count. */
+  readonly filter: string;
+}
+
+class RecordGroups {
+  readonly #wanted: Wanted;
+  readonly #groups = new Map<string, RecordGroup>();
+  #reader: EntryReader | ContentReader = new EntryReader();
+  #fault: Error | undefined;
+
+  constructor(wanted: Wanted) {
+    this.#wanted = wanted;
+  }
+
+  readonly visitor: ArchiveVisitor = {
+    meta: (text) => {
+      // Archives of earlier releases have a form of their own.
+      if (text.includes(`"${CONTENT_NAME}/`)) this.#reader = new ContentReader();
+    },
+    state: (part) => {
+      if (this.#fault) return;
+      try {
+        for (const { key, value } of this.#reader.take(part)) this.#add(key, value);
+      } catch (error) {
+        // The checksums, which come last, tell whether the file is damaged.
+        this.#fault = error as Error;
+      }
+    },
+  };
+
+  /** @throws ArchiveError when the state is not that of a cluster */
+  end(): void {
+    if (this.#fault) throw this.#fault;
+    this.#reader.end();
+  }
+
+  sorted(): RecordGroup[] {
+    return largestFirst(this.#groups);
+  }
+
+  #add(key: string, value: Uint8Array): void {
+    const { depth, filter } = this.#wanted;
+    if (!key.startsWith(filter)) return;
+    const name = depth === 0 ? key : key.split("/", depth).join("/");
+    const group = this.#groups.get(name) ?? { name, count: 0, bytes: 0 };
+    group.count++;
+    group.bytes += recordSize(key, value);
+    this.#groups.set(name, group);
+  }
+}
+
+/** By the first segment of their names where a table would be longer than anybody reads. */
+export function condensed(groups: RecordGroup[]): RecordGroup[] {
+  if (groups.length <= ROWS_TO_READ) return groups;
+  const fewer = new Map<string, RecordGroup>();
+  for (const { name, count, bytes } of groups) {
+    const [first = ""] = name.split("/", 1);
+    const group = fewer.get(first);
+    fewer.set(first, {
+      name: first,
+      count: count + (group?.count ?? 0),
+      bytes: bytes + (group?.bytes ?? 0),
+    });
+  }
+  return largestFirst(fewer);
+}
+
+function largestFirst(groups: ReadonlyMap<string, RecordGroup>): RecordGroup[] {
+  return [...groups.values()].sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1));
 }

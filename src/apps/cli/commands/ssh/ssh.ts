@@ -1,5 +1,6 @@
 // vault ssh: logs in to a host with a new certificate or one-time password.
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
@@ -11,8 +12,7 @@ import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { readTextFile } from "../../input/text.ts";
 import { printEnvelope } from "../../output/print.ts";
-import { type Destination, destinationOf } from "./destination.ts";
-import { runSsh } from "./run-ssh.ts";
+import { runProgram } from "../../run-program.ts";
 
 /** Each has a variable: -strict-host-key-checking has VAULT_SSH_STRICT_HOST_KEY_CHECKING. */
 const connectionFlags = {
@@ -187,4 +187,90 @@ function findKey(call: SshCall): KeyFiles {
   throw new CliError(
     "There is no key in ~/.ssh: create one with ssh-keygen, or specify one with -public-key-path",
   );
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+interface SshRun {
+  /** ssh, or the path of another client with its options. */
+  readonly program: string;
+  readonly environment: Environment;
+  /** Options of ssh, by their names. */
+  readonly options: Readonly<Record<string, string>>;
+  /** Contents of files, by the options that name them. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly password?: string;
+  /** Called if sshpass is not installed. */
+  showPassword?(password: string): void;
+}
+
+/** @returns ssh's exit code. @throws CliError when it cannot be started */
+async function runSsh(args: readonly string[], run: SshRun): Promise<number> {
+  const folder = mkdtempSync(join(tmpdir(), "vault-ssh-"));
+  try {
+    const paths = Object.entries(run.files).map(([option, content]) => {
+      const path = join(folder, option);
+      writeFileSync(path, content, { mode: 0o600 });
+      return [option, path];
+    });
+    // With a CA for host keys, all other hosts are refused.
+    const strict = run.files.UserKnownHostsFile ? { StrictHostKeyChecking: "yes" } : {};
+    const options = { ...run.options, ...Object.fromEntries(paths), ...strict };
+    const all = [...Object.entries(options).flatMap(([name, value]) => ["-o", `${name}=${value}`]), ...args];
+    const { program, password, environment } = run;
+    if (password === undefined) return await runProgram([program, ...all], { environment });
+    try {
+      return await runProgram(["sshpass", "-e", program, ...all], {
+        environment: { ...environment, SSHPASS: password },
+      });
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      run.showPassword?.(password);
+      return await runProgram([program, ...all], { environment });
+    }
+  } catch (error) {
+    // Vault exits with 2 if ssh cannot be started.
+    throw error instanceof CliError ? new CliError(error.message, 2) : error;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+interface Destination {
+  readonly user: string;
+  readonly host: string;
+  /** Whether the arguments contain a port. */
+  readonly hasPort: boolean;
+}
+
+/** Options of ssh that take a value, either directly after the letter or as the next argument. */
+const WITH_VALUE = "BbcDEeFIiJLlmOoPpQRSWw";
+
+/** @param args of ssh; everything after the destination is a command for the host. @throws CliError */
+export function destinationOf(args: readonly string[]): Destination {
+  const options = new Map<string, string>();
+  for (let at = 0; at < args.length; at++) {
+    const arg = args[at] ?? "";
+    if (!arg.startsWith("-")) return destination(arg, { options, later: args.slice(at + 1) });
+    const letter = [...arg.slice(1)].findIndex((one) => WITH_VALUE.includes(one));
+    if (letter < 0) continue;
+    const value = arg.slice(letter + 2);
+    options.set(arg.charAt(letter + 1), value === "" ? (args[++at] ?? "") : value);
+  }
+  throw new CliError("The host is missing: specify it as user@host");
+}
+
+interface Rest {
+  readonly options: ReadonlyMap<string, string>;
+  readonly later: readonly string[];
+}
+
+function destination(text: string, { options, later }: Rest): Destination {
+  const url = text.startsWith("ssh://") && URL.canParse(text) ? new URL(text) : undefined;
+  const at = text.lastIndexOf("@");
+  const [user, host] = url
+    ? [decodeURIComponent(url.username), url.hostname.replace(/^\[|\]$/g, "")]
+    : [text.slice(0, Math.max(0, at)), text.slice(at + 1)];
+  const hasPort = options.has("p") || (url?.port ?? "") !== "" || later[0]?.startsWith("-p") === true;
+  return { user: user || options.get("l") || userInfo().username, host, hasPort };
 }

@@ -1,15 +1,18 @@
 // ExternalSecret: combines fields of several kv secrets
 // (https://external-secrets.io/latest/api/externalsecret/).
-import { isJsonObject, type Json, type JsonObject, parseJson } from "#lib/client/json-text.ts";
+
+import { utf8 } from "#lib/base/bytes.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
+import { isJsonObject, type Json, type JsonObject, parseJson, stringifyJson } from "#lib/client/json-text.ts";
 import { externalStore, type StoreReference } from "../access/external-access.ts";
 import type { AccessSources } from "../access/hashicorp-access.ts";
+import { matchesPattern } from "../pattern.ts";
 import { Rejection } from "../rejection.ts";
 import { type Outcome, SYNCED } from "../target/resource-status.ts";
 import type { SecretData } from "../target/target.ts";
 import { decoded } from "./decoding.ts";
 import { targetParts, templated } from "./external-template.ts";
 import { fieldAt } from "./field-at.ts";
-import { findSecrets } from "./find-secrets.ts";
 import { Generators } from "./generators.ts";
 import { isMissing, KvReader } from "./kv-reader.ts";
 import { DEFAULT_INTERVAL_MS, isKept, refreshMsOf, writtenVersionOf } from "./refresh-policy.ts";
@@ -169,4 +172,58 @@ class StoreReaders {
     const { withClient } = await open(store.access);
     return new KvReader(store, { withClient, follow });
   }
+}
+
+interface Search {
+  readonly path?: string;
+  readonly name?: { readonly regexp?: string };
+  readonly tags?: Readonly<Record<string, string>>;
+}
+
+/** A Kubernetes Secret holds 1 MiB. */
+const MAX_FOUND = 1000;
+
+/** @returns each secret as JSON, by its path. @throws Rejection */
+async function findSecrets(reader: KvReader, search: Search = {}): Promise<SecretData> {
+  const { path = "", name, tags } = search;
+  if (!name?.regexp && !tags)
+    throw new Rejection("InvalidSpec", "dataFrom needs extract, or find with name or tags");
+  const found = new Map<string, Uint8Array>();
+  for (const key of await secretsBelow(reader, withoutSlashes(path))) {
+    const isWanted = matchesPattern(name?.regexp ?? "", key) && (!tags || (await hasTags(reader, key, tags)));
+    if (!isWanted) continue;
+    // The names of deleted secrets are listed, too.
+    const fields = await reader.read(key).catch((error: unknown) => {
+      if (!isMissing(error)) throw error;
+    });
+    if (fields) found.set(key, utf8(stringifyJson(fields)));
+  }
+  return found;
+}
+
+async function secretsBelow(reader: KvReader, top: string): Promise<readonly string[]> {
+  const folders = [top];
+  const secrets: string[] = [];
+  for (const folder of folders) {
+    for (const entry of await reader.list(folder)) {
+      const key = folder === "" ? entry : `${folder}/${entry}`;
+      if (entry.endsWith("/")) folders.push(key.slice(0, -1));
+      else secrets.push(key);
+    }
+    if (secrets.length + folders.length > MAX_FOUND)
+      throw new Rejection(
+        "InvalidSpec",
+        `dataFrom.find matches more than ${MAX_FOUND} secrets and prefixes: use a longer path`,
+      );
+  }
+  return secrets;
+}
+
+async function hasTags(
+  reader: KvReader,
+  key: string,
+  tags: Readonly<Record<string, string>>,
+): Promise<boolean> {
+  const attached = await reader.metadata(key);
+  return Object.entries(tags).every(([name, value]) => attached[name] === value);
 }

@@ -4,13 +4,18 @@ import { useState } from "preact/hooks";
 import { ask } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { Head } from "../../parts/crumbs.tsx";
+import { Check, Choice, Field, fieldsFor } from "../../parts/field.tsx";
 import { AddButton, May } from "../../parts/may.tsx";
-import { Group } from "../../parts/panel.tsx";
+import { NamesField } from "../../parts/names-field.tsx";
+import { Notice } from "../../parts/notice.tsx";
+import { Group, Panel } from "../../parts/panel.tsx";
 import { type PickItem, PickList } from "../../parts/pick-list.tsx";
+import { ShownOnceSecret } from "../../parts/shown-once.tsx";
+import { SubmitForm } from "../../parts/submit-form.tsx";
+import { POLICY_NAMES, useKnownNames } from "../../state/known-names.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import { FoundToken } from "./found-token.tsx";
-import { NewToken } from "./new-token.tsx";
 
 /** @param segments the accessor of the selected token, if there is one */
 export function Tokens({ segments }: { segments: readonly string[] }) {
@@ -129,5 +134,69 @@ function ListedTokens({ title, load, empty, children }: ListedTokensProps) {
       />
       {children}
     </Group>
+  );
+}
+
+interface Input {
+  readonly policies: readonly string[];
+  readonly ttl: string;
+  readonly name: string;
+  readonly uses: string;
+  readonly type: "service" | "batch";
+  readonly isOrphan: boolean;
+}
+
+const TYPES = [
+  { value: "service", text: t.serviceToken },
+  { value: "batch", text: t.batchToken },
+] as const;
+
+const FIRST: Input = {
+  policies: ["default"],
+  ttl: "1h",
+  name: "",
+  uses: "",
+  type: "service",
+  isOrphan: false,
+};
+
+function NewToken() {
+  const [input, setInput] = useState(FIRST);
+  const [made, setMade] = useState<string | undefined>(undefined);
+  const set = (part: Partial<Input>): void => setInput((before) => ({ ...before, ...part }));
+  const partOf = fieldsFor(input, set);
+  const submit = async (): Promise<void> => {
+    const { policies, ttl, name, uses, type, isOrphan } = input;
+    const body = {
+      policies,
+      type,
+      ...(ttl !== "" && { ttl }),
+      ...(name !== "" && { display_name: name }),
+      ...(uses !== "" && type === "service" && { num_uses: Number(uses) }),
+    };
+    const path = `auth/token/create${isOrphan ? "-orphan" : ""}`;
+    const response = await ask({ method: "POST", path, body });
+    setMade(textOf(objectOf(response.body.auth).client_token));
+  };
+  return (
+    <Panel title={t.newToken} text={t.newTokenHint}>
+      <SubmitForm submit={t.create} onSubmit={submit} isOpened>
+        <div class="fields">
+          <NamesField
+            label={t.policies}
+            names={input.policies}
+            onNames={(policies) => set({ policies })}
+            options={useKnownNames(POLICY_NAMES)}
+          />
+          <Field label={t.lifetime} {...partOf("ttl")} hint={t.asDuration} />
+          <Field label={t.displayName} {...partOf("name")} />
+          <Field label={t.uses} type="number" min={0} {...partOf("uses")} hint={t.usesHint} />
+          <Choice label={t.type} {...partOf("type")} options={TYPES} />
+        </div>
+        <Check label={t.orphan} isOn={input.isOrphan} onChange={(isOrphan) => set({ isOrphan })} />
+      </SubmitForm>
+      {made && <Notice kind="good">{t.tokenShownOnce}</Notice>}
+      {made && <ShownOnceSecret name={t.token} value={made} file="token.txt" />}
+    </Panel>
   );
 }

@@ -3,24 +3,31 @@ import { useCallback, useMemo, useState } from "preact/hooks";
 import type { ApiError } from "../../api/client.ts";
 import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
+import { confirmed } from "../../parts/confirm.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
+import { download } from "../../parts/download.ts";
 import { Icon } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
 import { LongList } from "../../parts/long-list.tsx";
-import { AddButton } from "../../parts/may.tsx";
+import { AddButton, May } from "../../parts/may.tsx";
+import { Menu } from "../../parts/menu.tsx";
 import { Failure, LoadingOrFailure, messageOf, Notice, WayOn } from "../../parts/notice.tsx";
 import { Pin } from "../../parts/pin.tsx";
+import { ProgressBar } from "../../parts/progress-bar.tsx";
 import type { Mount } from "../../state/mounts.ts";
 import { namesFromPolicies } from "../../state/names-from-policies.ts";
+import { addressOf, go } from "../../state/place.ts";
 import { useKept } from "../../state/screen-memory.ts";
+import { useAction } from "../../state/use-loaded.ts";
 import { type Pages, type PartOfList, useAllPages, usePages } from "../../state/use-pages.ts";
+import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, numberText, t } from "../../texts/texts.ts";
 import { MountSettings } from "../mount-settings.tsx";
-import { FolderMenu } from "./folder-menu.tsx";
 import { ImportPanel } from "./import-panel.tsx";
 import { valuesPath } from "./kv.ts";
-import { listPage } from "./names.ts";
+import { listAll, listPage } from "./names.ts";
 import { NewSecret } from "./new-secret.tsx";
+import { exportFolder, removeAll } from "./transfer.ts";
 import { TransferPanel } from "./transfer-panel.tsx";
 
 export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
@@ -143,4 +150,56 @@ function NameList({ to, title, found }: NameListProps) {
 
 function asItIs(name: string): string {
   return name;
+}
+
+interface FolderMenuProps {
+  mount: Mount;
+  folder: string;
+  onTransfer(): void;
+  onImport(): void;
+  /** The first folder of a mount also has the settings of the mount. */
+  onSettings?: (() => void) | undefined;
+  onChange(): void;
+}
+
+function FolderMenu({ mount, folder, onTransfer, onImport, onSettings, onChange }: FolderMenuProps) {
+  const { error, run } = useAction();
+  const { progress, error: failure, transfer, cancel } = useTransfer();
+  const save = (): Promise<void> =>
+    transfer(async (options) => {
+      const secrets = await exportFolder(mount, folder, options);
+      const name = (mount.path + folder).replace(/\/$/, "").replaceAll("/", "-");
+      download(`${name}.json`, JSON.stringify(secrets, null, 2));
+    });
+  const remove = (): Promise<void> =>
+    run(async () => {
+      const names = await listAll(mount, folder);
+      const path = mount.path + folder;
+      const question = fill(t.removeFolderQuestion, { path, count: numberText(names.length) });
+      if (!(await confirmed(question, t.removeForGood, folder))) return;
+      await transfer(async (options) => {
+        await removeAll(mount, names, options);
+        go(addressOf(`secrets/${mount.path}${folder.replace(/[^/]+\/$/, "")}`));
+      });
+      onChange();
+    });
+  return (
+    <>
+      <Menu>
+        <Button text={t.copyOrMove} onClick={onTransfer} />
+        <Button text={t.exportAll} onClick={save} />
+        <May to={["write"]} at={valuesPath(mount, folder)}>
+          <Button text={t.importAll} onClick={onImport} />
+        </May>
+        {folder !== "" && (
+          <May to={["delete"]} at={`${mount.path}${mount.version === 2 ? "metadata/" : ""}${folder}`}>
+            <Button class="danger" text={t.removeForGood} onClick={remove} />
+          </May>
+        )}
+        {onSettings && <Button text={t.mountSettings} onClick={onSettings} />}
+      </Menu>
+      {progress && <ProgressBar label={mount.path + folder} progress={progress} onCancel={cancel} />}
+      <Failure error={error ?? failure} />
+    </>
+  );
 }

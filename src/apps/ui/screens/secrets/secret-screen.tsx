@@ -1,11 +1,17 @@
 // A secret: its values, its versions and its metadata.
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
-import { numberOf } from "../../api/json.ts";
+import { formatEnv } from "#lib/secret-files/env-file.ts";
+import { ask, isConflict } from "../../api/client.ts";
+import { type JsonObject, numberOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
+import { confirmed } from "../../parts/confirm.tsx";
+import { useCopied } from "../../parts/copy.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
+import { download } from "../../parts/download.ts";
+import { Icon } from "../../parts/icon.tsx";
 import { May } from "../../parts/may.tsx";
+import { Menu } from "../../parts/menu.tsx";
 import { Failure, messageOf, Notice, Waiting, WayOn } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { Pin } from "../../parts/pin.tsx";
@@ -15,16 +21,25 @@ import type { Mount } from "../../state/mounts.ts";
 import { addressOf, go, place } from "../../state/place.ts";
 import { requestRights } from "../../state/rights.ts";
 import { useStore } from "../../state/store.ts";
-import { useLoaded } from "../../state/use-loaded.ts";
-import { t } from "../../texts/texts.ts";
+import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { fill, t } from "../../texts/texts.ts";
 import { ActivityOf } from "../activity/activity-list.tsx";
 import { HOLDERS, WhoCanRead } from "../policies/who-may.tsx";
 import { ShareForm } from "../share/one-time-link.tsx";
+import { type ComparedVersions, Comparison } from "./comparison.tsx";
 import { Details } from "./details.tsx";
-import { pathsOfRights, readMetadata, readSecret, valuesPath } from "./kv.ts";
+import { Editor } from "./editor.tsx";
+import {
+  newestVersion,
+  pathsOfRights,
+  readMetadata,
+  readSecret,
+  removeSecret,
+  valuesPath,
+  writeSecret,
+} from "./kv.ts";
+import { ConflictError, mergeEdits } from "./merge-edits.ts";
 import { listPage } from "./names.ts";
-import { SecretEditor } from "./secret-editor.tsx";
-import { SecretMenu } from "./secret-menu.tsx";
 import { SecretValues } from "./secret-values.tsx";
 import { TransferPanel } from "./transfer-panel.tsx";
 import { Versions } from "./versions.tsx";
@@ -221,5 +236,96 @@ function SharePanel({ mount, path, version, onClose }: SharePanelProps) {
     <Panel title={t.shareOnce} text={t.shareHint}>
       <ShareForm wrap={(wrapTtl) => ask({ method: "GET", path: at, query, wrapTtl })} onCancel={onClose} />
     </Panel>
+  );
+}
+
+interface SecretMenuProps {
+  mount: Mount;
+  path: string;
+  data: JsonObject | undefined;
+  onTransfer(): void;
+}
+
+function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
+  const { error, run } = useAction();
+  const [isCopied, copyNow] = useCopied();
+  const name = path.split("/").at(-1) ?? path;
+  const remove = (): Promise<void> =>
+    run(async () => {
+      if (!(await confirmed(fill(t.removeQuestion, { path: mount.path + path }), t.removeForGood))) return;
+      await removeSecret(mount, path);
+      go(addressOf(`secrets/${mount.path}${path.slice(0, path.lastIndexOf("/") + 1)}`));
+    });
+  return (
+    <>
+      {isCopied && (
+        <span class="done" role="status">
+          <Icon name="check" /> {t.copied}
+        </span>
+      )}
+      <Menu>
+        {data && (
+          <>
+            <Button
+              text={t.copyJson}
+              onClick={() => run(() => copyNow(JSON.stringify(data, null, 2), true))}
+            />
+            <Button
+              text={t.saveJson}
+              onClick={() => download(`${name}.json`, JSON.stringify(data, null, 2))}
+            />
+            <Button text={t.saveEnv} onClick={() => download(`${name}.env`, formatEnv(data))} />
+            <Button text={t.copyOrMove} onClick={onTransfer} />
+          </>
+        )}
+        <May to={["delete"]} at={`${mount.path}${mount.version === 2 ? "metadata/" : ""}${path}`}>
+          <Button class="danger" text={t.removeForGood} onClick={remove} />
+        </May>
+      </Menu>
+      <Failure error={error} />
+    </>
+  );
+}
+
+interface SecretEditorProps {
+  mount: Mount;
+  path: string;
+  initial: JsonObject;
+  /** The newest version when the editor was opened; `undefined` if it is unknown. */
+  newest: number | undefined;
+  /** Called when another version was saved in the meantime. */
+  onConflict(): void;
+  onSaved(): void;
+  onCancel(): void;
+}
+
+function SecretEditor(props: SecretEditorProps) {
+  const { mount, path, initial, newest, onConflict, onSaved, onCancel } = props;
+  const [replaced, setReplaced] = useState(newest);
+  /** The version that the edits are based on; after a conflict the newer one. */
+  const [base, setBase] = useState(initial);
+  const [newerVersion, setNewerVersion] = useState<ComparedVersions | undefined>(undefined);
+  const save = async (data: JsonObject): Promise<void> => {
+    try {
+      await writeSecret(mount, path, data, replaced);
+    } catch (error) {
+      if (!isConflict(error) || replaced === undefined) throw error;
+      onConflict();
+      const to = await newestVersion(mount, path);
+      setNewerVersion({ from: newerVersion?.from ?? replaced, to });
+      setReplaced(to);
+      const theirs = await readSecret(mount, path, to).catch(() => undefined);
+      // It may not be readable, or is deleted: all edited values are used.
+      if (!theirs?.data) throw new Error(fill(t.overtaken, { version: to }));
+      setBase(theirs.data);
+      throw new ConflictError(fill(t.overtakenMerged, { version: to }), mergeEdits(base, data, theirs.data));
+    }
+    onSaved();
+  };
+  return (
+    <section class="panel" aria-label={t.edit}>
+      <Editor title={t.edit} initial={initial} onCancel={onCancel} save={save} />
+      {newerVersion && <Comparison mount={mount} path={path} {...newerVersion} />}
+    </section>
   );
 }

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { destinationOf } from "#apps/cli/commands/ssh/destination.ts";
+import { destinationOf } from "#apps/cli/commands/ssh/ssh.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestRequest } from "#test/core-harness/test-request.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";

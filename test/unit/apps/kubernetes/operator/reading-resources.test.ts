@@ -1,8 +1,7 @@
 // How the operator reads what people wrote: without a cluster.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withGlobalAuth } from "#apps/kubernetes/operator/access/global-auth.ts";
-import { hashicorpAccess } from "#apps/kubernetes/operator/access/hashicorp-access.ts";
+import { hashicorpAccess, withGlobalAuth } from "#apps/kubernetes/operator/access/hashicorp-access.ts";
 import type { References } from "#apps/kubernetes/operator/cluster/kinds.ts";
 import { ClusterClient, type KubernetesObject } from "#apps/kubernetes/operator/cluster/objects.ts";
 import { legacySettings } from "#apps/kubernetes/operator/legacy/legacy-settings.ts";

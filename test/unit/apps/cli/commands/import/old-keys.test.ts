@@ -1,7 +1,7 @@
 // The unseal keys of the old server, in the files that people have of them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { keysInFile } from "#apps/cli/commands/import/old-keys.ts";
+import { keysInFile } from "#apps/cli/commands/import/import.ts";
 
 const KEYS = ["8HYv0BNEAGM2CpcGM38KUzxbNR8BDJb4ZFcxqqa8V90K", "hlnqRX7obw1hpyK4IUovG21XSCBvl2YnRbeyH8xPmrnR"];
 const INIT = {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { condensed } from "#apps/cli/commands/operator/snapshot-records.ts";
+import { condensed } from "#apps/cli/commands/operator/inspect-snapshot.ts";
 
 test("a table of thousands of folders shows their first segments instead", () => {
   const folders = Array.from({ length: 300 }, (_, at) => ({ name: `expiry/${at}`, count: 2, bytes: 10 }));
