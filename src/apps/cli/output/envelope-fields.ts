@@ -1,7 +1,7 @@
 // The fields of an answer: all as the rows of a table, or one by the name that the table shows.
 import type { AuthInfo, Envelope, WrapInfo } from "#lib/client/envelope.ts";
 import { type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
-import { factorsOf } from "../second-factors.ts";
+import { factorsOf } from "../mfa.ts";
 import { humanDuration, isInSeconds, plainText, quotedList } from "./text.ts";
 
 type Row = readonly [key: string, value: string];

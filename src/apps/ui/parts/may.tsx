@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { session } from "../api/session.ts";
-import { mayDo, requestRights, rights } from "../state/rights.ts";
+import { mayDo, requestRights, rights } from "../state/capabilities.ts";
 import { useStore } from "../state/store.ts";
 import { Button } from "./button.tsx";
 

@@ -1,6 +1,6 @@
 // A list of tokens or leases, several of which can be revoked at once.
 import { useMemo, useRef, useState } from "preact/hooks";
-import { forEachAtOnce } from "../api/at-once.ts";
+import { forEachAtOnce } from "../api/concurrency.ts";
 import { useKept } from "../state/screen-memory.ts";
 import { useAction } from "../state/use-loaded.ts";
 import { useMedia } from "../state/use-media.ts";

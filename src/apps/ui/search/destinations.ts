@@ -4,10 +4,10 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { session } from "../api/session.ts";
 import { leave } from "../parts/link.tsx";
+import { mayDo, requestRights, rights } from "../state/capabilities.ts";
 import { type Destination, type Right, rightsFor } from "../state/destination.ts";
 import { mounts } from "../state/mounts.ts";
 import { addressOf, isCurrent } from "../state/place.ts";
-import { mayDo, requestRights, rights } from "../state/rights.ts";
 import { useStore } from "../state/store.ts";
 import { whenLoaded } from "../state/when-loaded.ts";
 import { english, t } from "../texts/texts.ts";

@@ -3,7 +3,7 @@
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon.tsx";
 import type { Texts } from "../texts/texts.ts";
-import type { Capability } from "./rights.ts";
+import type { Capability } from "./capabilities.ts";
 
 /** @param segments those of the address that follow the screen's own */
 export type Screen = FunctionComponent<{ segments: readonly string[] }>;

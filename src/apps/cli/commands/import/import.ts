@@ -12,7 +12,7 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askHidden, isConfirmed, requireSomebody } from "../../input/ask.ts";
+import { askHidden, isConfirmed, requireSomebody } from "../../input/prompt.ts";
 import { fileFault } from "../../input/text.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";

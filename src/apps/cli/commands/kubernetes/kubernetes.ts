@@ -8,8 +8,8 @@ import { type CommandGroup, defineCommand } from "../../command.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { plainText } from "../../output/text.ts";
 import { findSecret } from "../kv/secret-path.ts";
+import { type AccessChange, accessChange, type PresentAccess, type WantedAccess } from "./required-access.ts";
 import { status } from "./status.ts";
-import { type AccessChange, accessChange, type PresentAccess, type WantedAccess } from "./wanted-access.ts";
 
 /** RFC 1123, as Kubernetes requires for namespaces and service accounts. */
 const ACCOUNT = /^([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)\/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)$/;

@@ -18,7 +18,7 @@ import {
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askPassword, isConfirmed, requireSomebody } from "../../input/ask.ts";
+import { askPassword, isConfirmed, requireSomebody } from "../../input/prompt.ts";
 import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";

@@ -6,9 +6,9 @@ import { type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { setting } from "../../environment.ts";
-import { askHidden, askPassword } from "../../input/ask.ts";
 import { cleanPath } from "../../input/paths.ts";
-import { factorsOf } from "../../second-factors.ts";
+import { askHidden, askPassword } from "../../input/prompt.ts";
+import { factorsOf } from "../../mfa.ts";
 import { type LoginMethod, secretOf } from "./login-methods.ts";
 
 export interface LoginRequest {

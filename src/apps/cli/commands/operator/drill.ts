@@ -7,7 +7,7 @@ import { decodeText } from "#lib/base/text-file.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askForKeys } from "../../input/ask.ts";
+import { askForKeys } from "../../input/prompt.ts";
 import { megabytes } from "../../output/progress.ts";
 import { humanDuration } from "../../output/text.ts";
 import { findFile } from "./snapshot-file.ts";

@@ -5,7 +5,7 @@ import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { readOneValue } from "../../input/ask.ts";
+import { readOneValue } from "../../input/prompt.ts";
 import { printData, printField, printValue } from "../../output/print.ts";
 import { columns } from "../../output/table.ts";
 import { plainText } from "../../output/text.ts";

@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, objectsIn } from "#lib/client/json-text.
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand, lazyCommand, lazyGroup } from "../../command.ts";
-import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/ask.ts";
+import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
 import { askLeader, printSealStatus } from "../status.ts";

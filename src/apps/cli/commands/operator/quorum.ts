@@ -7,7 +7,7 @@ import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
-import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/ask.ts";
+import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
 
 /** Paths by step: `status` starts, reports and cancels the operation, `update` accepts a key. */
 export type QuorumPaths = Readonly<Record<"status" | "update" | "verify" | "backup", string>>;

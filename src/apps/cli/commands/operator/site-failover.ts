@@ -11,7 +11,7 @@ import {
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askForKeys, requireTyped } from "../../input/ask.ts";
+import { askForKeys, requireTyped } from "../../input/prompt.ts";
 import { printData, printTable, printWarnings } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
 

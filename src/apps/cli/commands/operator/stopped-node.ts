@@ -8,7 +8,7 @@ import { describeLog, LOG_REJECTED } from "#storage/log/describe-log.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { requireTyped } from "../../input/ask.ts";
+import { requireTyped } from "../../input/prompt.ts";
 import { printTable } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import { plainText } from "../../output/text.ts";

@@ -4,7 +4,7 @@ import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
-import { isAllowed } from "../../state/rights.ts";
+import { isAllowed } from "../../state/capabilities.ts";
 import { t } from "../../texts/texts.ts";
 
 export const OWN_REQUESTS = "identity/access/own";

@@ -24,7 +24,7 @@ import { SealedOthers } from "../start/sealed-others.tsx";
 import { Audit } from "./audit.tsx";
 import { Charts } from "./chart.tsx";
 import { Clients } from "./clients.tsx";
-import { Ending } from "./ending.tsx";
+import { Ending } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { Leases } from "./leases.tsx";
 import { NodeTable } from "./node-table.tsx";

@@ -14,10 +14,10 @@ import { useStore } from "../../state/store.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { LatestActivity } from "../activity/activity-list.tsx";
-import { endingItem } from "../cluster/ending.tsx";
+import { endingItem } from "../cluster/expiring.tsx";
 import { EngineList, useCreation } from "../secrets/engines.tsx";
 import { FirstSteps } from "../start/first-steps.tsx";
-import { readLately } from "./lately.ts";
+import { readLately } from "./recent.ts";
 import { readWatched } from "./watched.ts";
 
 export function Home() {

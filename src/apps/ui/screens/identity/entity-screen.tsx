@@ -15,8 +15,8 @@ import { EntityAccessPanel } from "../policies/who-may.tsx";
 import { Aliases } from "./aliases.tsx";
 import { IdentityHead, IdentitySettings } from "./identity-settings.tsx";
 import { changeMembers, Members, Pick } from "./members.tsx";
+import { AuthenticatorApp } from "./mfa.tsx";
 import { aliasOf, displayName, type Identity, identityOf, nameIn, useIdentities } from "./names.ts";
-import { AuthenticatorApp } from "./second-factors.tsx";
 
 export interface IdentityScreenProps {
   path: string;

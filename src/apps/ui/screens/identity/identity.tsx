@@ -16,8 +16,8 @@ import { Applications } from "./applications.tsx";
 import { EntityScreen } from "./entity-screen.tsx";
 import { GroupScreen } from "./group-screen.tsx";
 import { IdentityHead } from "./identity-settings.tsx";
+import { SecondFactors } from "./mfa.tsx";
 import { displayName, type Kind, otherNames, useIdentities } from "./names.ts";
-import { SecondFactors } from "./second-factors.tsx";
 
 export function IdentityScreen({ segments }: { segments: readonly string[] }) {
   const [kind, by, ...rest] = segments;

@@ -12,9 +12,9 @@ import { knownMounts } from "../../state/mounts.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CAPABILITIES } from "./completion.ts";
-import { type HolderKind, holderNames, holderOf } from "./holders.ts";
 import { pathsIn } from "./known-paths.ts";
 import { apiPathOf } from "./kv-paths.ts";
+import { type HolderKind, holderNames, holderOf } from "./subjects.ts";
 import { type Rule, rulesOf } from "./who-may.tsx";
 
 interface AccessResult {

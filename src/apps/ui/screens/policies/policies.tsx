@@ -6,7 +6,7 @@ import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
-import { Neighbours } from "../../parts/neighbours.tsx";
+import { Neighbours } from "../../parts/neighbors.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { creationAt, type Destination } from "../../state/destination.ts";
 import { useLoaded } from "../../state/use-loaded.ts";

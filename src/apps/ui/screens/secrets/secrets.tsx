@@ -1,11 +1,11 @@
 // All screens below /ui/secrets/: the engines and their contents.
-import { Neighbours } from "../../parts/neighbours.tsx";
+import { Neighbours } from "../../parts/neighbors.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
+import { mayDo, rights } from "../../state/capabilities.ts";
 import { creationAt, type Destination } from "../../state/destination.ts";
 import { findMount } from "../../state/find-mount.ts";
 import { loadMounts, mounts } from "../../state/mounts.ts";
 import { place } from "../../state/place.ts";
-import { mayDo, rights } from "../../state/rights.ts";
 import { useStore } from "../../state/store.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";

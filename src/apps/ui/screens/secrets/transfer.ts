@@ -1,8 +1,8 @@
 // Copies and moves secrets and folders. Existing secrets are not overwritten, and nothing is deleted before
 // everything is copied.
 import type { FoundSecret } from "#lib/secret-files/secret-file.ts";
-import { forEachAtOnce } from "../../api/at-once.ts";
 import { ask } from "../../api/client.ts";
+import { forEachAtOnce } from "../../api/concurrency.ts";
 import type { JsonObject } from "../../api/json.ts";
 import { findMount } from "../../state/find-mount.ts";
 import type { Mount } from "../../state/mounts.ts";
