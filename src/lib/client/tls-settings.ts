@@ -2,11 +2,15 @@
 import { readdirSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { getCACertificates, type SecureContextOptions } from "node:tls";
+import {
+  checkServerIdentity as checkByNode,
+  getCACertificates,
+  type PeerCertificate,
+  type SecureContextOptions,
+} from "node:tls";
 import { utf8 } from "#lib/base/bytes.ts";
 import { cleanPem, pemBlocks, pemFault } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
-import { checkServerIdentity } from "./server-identity.ts";
 
 export interface TlsSettings {
   /**
@@ -131,4 +135,20 @@ async function readPem(what: string, path: string): Promise<string> {
 
 function reasonOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : String(error);
+}
+
+/**
+ * Node's check, and beyond it `*.vault-internal` for `vault-0.vault-internal`: clusters have such names,
+ * certificates name them so, and Go's clients accept it. Node wants two labels after the star.
+ */
+export function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
+  const fault = checkByNode(host, certificate);
+  return fault && isNamedByStar(host, certificate.subjectaltname ?? "") ? undefined : fault;
+}
+
+function isNamedByStar(host: string, names: string): boolean {
+  const labels = host.toLowerCase().replace(/\.$/, "").split(".");
+  // Node puts names with special characters in quotes: those could look like several.
+  if (labels.length !== 2 || names.includes('"')) return false;
+  return names.toLowerCase().split(", ").includes(`dns:*.${labels[1]}`);
 }

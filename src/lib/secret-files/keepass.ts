@@ -1,8 +1,8 @@
 // Reads KeePass' XML exports (KeePass 2, KeePassXC).
-import { XmlElement } from "@rgrove/parse-xml";
+import { parseXml, XmlElement, XmlError } from "@rgrove/parse-xml";
 import { FoundItems } from "./found-items.ts";
+import { checkLimit, LIMITS } from "./limits.ts";
 import { type SecretFile, UnreadableFile } from "./secret-file.ts";
-import { parseXmlFile } from "./xml-file.ts";
 
 /** Key names that match those of the other formats. */
 const NAMES = new Map(
@@ -72,4 +72,33 @@ function textOf(element: XmlElement | undefined, name: string): string {
   // XML taken from inside a .kdbx file marks the values that are still encrypted.
   if (child?.attributes.Protected?.toLowerCase() === "true") throw new UnreadableFile("KeePass database");
   return child?.text ?? "";
+}
+
+/** Entities that a document type defines are rejected, not expanded. @returns the root element */
+function parseXmlFile(text: string): XmlElement {
+  // The library builds the whole tree, so its size is checked first.
+  const markup = /<|=\s*["']/g;
+  for (let count = 1; markup.test(text); count++) checkLimit(count, LIMITS.markup);
+  const root = rootOf(text);
+  if (!root) throw new UnreadableFile("not valid");
+  checkDepth(root, 1);
+  return root;
+}
+
+function rootOf(text: string): XmlElement | null {
+  try {
+    return parseXml(text).root;
+  } catch (error) {
+    // The library's messages quote the text.
+    if (error instanceof XmlError) throw new UnreadableFile("not valid", `line ${error.line}`);
+    // A stack overflow, which Firefox reports as InternalError.
+    if (error instanceof Error && /^(Range|Internal)Error$/.test(error.name))
+      checkLimit(Number.POSITIVE_INFINITY, LIMITS.depth);
+    throw error;
+  }
+}
+
+function checkDepth(element: XmlElement, depth: number): void {
+  checkLimit(depth, LIMITS.depth);
+  for (const child of element.children) if (child instanceof XmlElement) checkDepth(child, depth + 1);
 }

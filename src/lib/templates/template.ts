@@ -1,7 +1,10 @@
 // Templates in the language of Vault Agent and consul-template. Rendering is synchronous: secrets that have
 // not been read yet are reported as missing, and the template is rendered again when they are available.
+
+import { matchesGlob } from "#lib/base/glob.ts";
+import { FunctionError } from "./function-error.ts";
 import { FUNCTION_NAMES, functionsFor } from "./functions/all.ts";
-import { withoutDenied } from "./functions/denied.ts";
+import { defineOpen } from "./functions/define.ts";
 import { Budget, DEFAULT_LIMITS, type Limits } from "./language/budget.ts";
 import type { EvaluatorOptions } from "./language/evaluator.ts";
 import { execute } from "./language/execution.ts";
@@ -9,7 +12,21 @@ import { parseTemplate, type Templates } from "./language/parser.ts";
 import type { TemplatePorts } from "./ports.ts";
 import { redact } from "./redact.ts";
 import { ofBuffer, toBuffer, toBytes } from "./text/byte-text.ts";
+import type { TemplateFunction } from "./values/value.ts";
 import { nameOfDependency, type VaultDependency, type VaultResponse } from "./vault/dependency.ts";
+
+const DENIED: TemplateFunction = defineOpen([], "any", () => {
+  throw new FunctionError("function is disabled");
+});
+
+type FunctionsByName = Pick<ReadonlyMap<string, TemplateFunction>, "get">;
+
+/** Applies consul-template's `function_denylist`. In a pattern, `*` matches any string. */
+function withoutDenied(functions: FunctionsByName, patterns: readonly string[]): FunctionsByName {
+  if (patterns.length === 0) return functions;
+  const isDenied = (name: string): boolean => patterns.some((pattern) => matchesGlob(pattern, name));
+  return { get: (name) => (isDenied(name) ? DENIED : functions.get(name)) };
+}
 
 export interface TemplateOptions {
   /** Name for messages, usually the file. */

@@ -5,12 +5,13 @@ import type { Logger } from "#lib/base/logger.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
 import { numberOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
+import { tlsFiles } from "#lib/client/tls-settings.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
+import { pathsOf, type SecretLocation } from "#sdk/framework/secret-location.ts";
 import { dueStep, lifeOf, logIn, nextLook, type PeerToken } from "./peer-token.ts";
-import { filesOf } from "./seal-files.ts";
 import type { TransitSettings } from "./transit-settings.ts";
 
 /** A failure of the peer, for an operator's log. */
@@ -255,4 +256,20 @@ function isRejection(error: unknown): boolean {
 
 function sameToken(a: PeerToken, b: PeerToken): boolean {
   return equalSecrets(a.secret.reveal(), b.secret.reveal());
+}
+
+/** Every file that holds a seal's credentials and certificates. */
+function filesOf({ login, tls }: TransitSettings): string[] {
+  return [...tlsFiles(tls), ...pathsOf(placesOf(login))];
+}
+
+function placesOf(login: TransitSettings["login"]): (SecretLocation | undefined)[] {
+  switch (login.method) {
+    case "token":
+      return [login.token];
+    case "approle":
+      return [login.roleId, login.secretId];
+    case "userpass":
+      return [login.password];
+  }
 }

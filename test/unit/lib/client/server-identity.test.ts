@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { PeerCertificate } from "node:tls";
-import { checkServerIdentity } from "#lib/client/server-identity.ts";
+import { checkServerIdentity } from "#lib/client/tls-settings.ts";
 
 test("a star stands for one label, also before a single one", () => {
   const isFor = (host: string, subjectaltname: string) =>
