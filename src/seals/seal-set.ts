@@ -23,7 +23,7 @@ export class SealSet implements Seal {
   readonly #pause: Pause;
   #members: readonly SealMember[];
   /** Members that could not be used when they were last asked. */
-  readonly #ill = new Set<Seal>();
+  readonly #down = new Set<Seal>();
   /** The own copy that a member has refused to open: its key was replaced, and the copy must be made anew. */
   readonly #rejected = new WeakMap<Seal, Uint8Array>();
 
@@ -94,9 +94,9 @@ export class SealSet implements Seal {
    */
   async unwrapByEach(blob: Uint8Array, purpose: SealPurpose): Promise<UnwrapOutcome> {
     const copies = copiesIn(blob);
-    const guards = this.#members.filter((member) => copiesFor(member, copies).length > 0);
-    if (guards.length === 0) return this.unwrap(blob, purpose);
-    const opening = new FirstOpened(guards.length);
+    const withCopy = this.#members.filter((member) => copiesFor(member, copies).length > 0);
+    if (withCopy.length === 0) return this.unwrap(blob, purpose);
+    const opening = new FirstOpened(withCopy.length);
     const openAny = async (member: SealMember) => {
       let outcome: UnwrapOutcome = NO_MEMBERS;
       for (const copy of copiesFor(member, copies)) {
@@ -105,25 +105,25 @@ export class SealSet implements Seal {
       }
       opening.settle(member, outcome);
     };
-    await Promise.all(guards.map(openAny));
+    await Promise.all(withCopy.map(openAny));
     return opening.done;
   }
 
   /** Whether a member that can be used holds no copy of its own yet, beside others that do. */
   lacksCopy(blob: Uint8Array): boolean {
     const copies = copiesIn(blob);
-    const isGuard = this.#members.some((member) => copiesFor(member, copies).length > 0);
+    const hasCopy = this.#members.some((member) => copiesFor(member, copies).length > 0);
     const isWithout = (member: SealMember) => !copies.some((copy) => this.#isOwn(member, copy));
-    return isGuard && this.#members.some((member) => !this.#ill.has(member.seal) && isWithout(member));
+    return hasCopy && this.#members.some((member) => !this.#down.has(member.seal) && isWithout(member));
   }
 
   /** A member that cannot be used now does not count: it could not wrap either. */
   needsRewrap(blob: Uint8Array): boolean {
     const copies = copiesIn(blob);
-    const isGuard = this.#members.some((member) => copiesFor(member, copies).length > 0);
-    if (!isGuard) return false;
+    const hasCopy = this.#members.some((member) => copiesFor(member, copies).length > 0);
+    if (!hasCopy) return false;
     const isKnown = (copy: SealedCopy) => this.#members.some((member) => this.#isNamedAs(member, copy));
-    const isDone = (member: SealMember) => this.#ill.has(member.seal) || this.#hasFreshCopy(member, copies);
+    const isDone = (member: SealMember) => this.#down.has(member.seal) || this.#hasFreshCopy(member, copies);
     return !copies.every(isKnown) || !this.#members.every(isDone);
   }
 
@@ -191,9 +191,9 @@ export class SealSet implements Seal {
     return copy.type === seal.type && (copy.name === name || isAlone);
   }
 
-  #note(seal: Seal, isWell: boolean): void {
-    if (isWell) this.#ill.delete(seal);
-    else this.#ill.add(seal);
+  #note(seal: Seal, isUp: boolean): void {
+    if (isUp) this.#down.delete(seal);
+    else this.#down.add(seal);
   }
 }
 
@@ -231,8 +231,8 @@ class FirstOpened {
   #verdict(): UnwrapOutcome {
     const [first] = this.#failures;
     if (first && this.#failures.length === 1) return first[1];
-    const away = this.#failures.filter(([, { kind }]) => kind === "unreachable");
-    if (away.length > 0) return { kind: "unreachable", reason: namedReasons(away) };
+    const down = this.#failures.filter(([, { kind }]) => kind === "unreachable");
+    if (down.length > 0) return { kind: "unreachable", reason: namedReasons(down) };
     return { kind: "wrong-key", reason: namedReasons(this.#failures) };
   }
 }

@@ -13,16 +13,16 @@ export interface DirectoryFiles {
  * @throws the system's error, or one with the code ENOTSUP if the file system takes no directories
  */
 export function makeDirectories(files: DirectoryFiles, path: string, mode = 0o777): void {
-  if (tryToMake(files, path, mode)) return;
+  if (tryCreate(files, path, mode)) return;
   const parent = parentOf(path);
   if (parent !== path) makeDirectories(files, parent, mode);
-  if (parent !== path && tryToMake(files, path, mode)) return;
+  if (parent !== path && tryCreate(files, path, mode)) return;
   const message = `${path} cannot be created: the file system of ${parent} does not allow new directories`;
   throw Object.assign(new Error(message), { code: "ENOTSUP" });
 }
 
 /** @returns false when the directory above is missing, or the system says so */
-function tryToMake(files: DirectoryFiles, path: string, mode: number): boolean {
+function tryCreate(files: DirectoryFiles, path: string, mode: number): boolean {
   try {
     files.mkdirSync(path, { mode });
     return true;

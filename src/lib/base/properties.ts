@@ -10,7 +10,7 @@ export interface Property {
 const ESCAPES: Readonly<Record<string, string>> = { t: "\t", n: "\n", r: "\r", f: "\f" };
 const BLANKS = /^[ \t\f]+/;
 /** An odd number of backslashes at its end: the line goes on in the next one. */
-const GOES_ON = /(?<!\\)(?:\\\\)*\\$/;
+const CONTINUED = /(?<!\\)(?:\\\\)*\\$/;
 
 /** A later item of the same name takes the place of an earlier one. */
 export function readProperties(text: string, onReplaced?: (key: string) => void): Property[] {
@@ -22,7 +22,7 @@ export function readProperties(text: string, onReplaced?: (key: string) => void)
     if (line === "") comments = [];
     else if (line.startsWith("#") || line.startsWith("!")) comments.push(line.slice(1).trim());
     else {
-      while (GOES_ON.test(line) && at + 1 < lines.length) {
+      while (CONTINUED.test(line) && at + 1 < lines.length) {
         line = line.slice(0, -1) + (lines[++at] ?? "").replace(BLANKS, "");
       }
       const [key, value] = splitLine(line);

@@ -35,13 +35,13 @@ export function failureOf(outcome: Pick<WireResponse, "status" | "headers"> | Tr
 const FIRST_WAIT_MS = 1000;
 const MAX_WAIT_MS = 1500;
 /** The limit of what a Retry-After header may ask for. */
-const MAX_ASKED_WAIT_MS = 30_000;
+const MAX_RETRY_AFTER_MS = 30_000;
 
 /** Milliseconds to wait before the next attempt, or `undefined` when there must be none. */
 export function waitBeforeRetry(attempt: Attempt, failure: Failure, nowMs: number): number | undefined {
   if (attempt.number >= attempt.limit || !mayRepeat(attempt, failure)) return undefined;
-  const asked = askedWaitMs(failure.retryAfter, nowMs);
-  return asked ?? Math.min(FIRST_WAIT_MS * 2 ** attempt.number, MAX_WAIT_MS);
+  const requested = retryAfterMs(failure.retryAfter, nowMs);
+  return requested ?? Math.min(FIRST_WAIT_MS * 2 ** attempt.number, MAX_WAIT_MS);
 }
 
 function mayRepeat({ repeatable }: Attempt, { status, wasNotSent, retryAfter }: Failure): boolean {
@@ -53,11 +53,11 @@ function mayRepeat({ repeatable }: Attempt, { status, wasNotSent, retryAfter }: 
 }
 
 /** The header holds seconds or a date (RFC 9110, section 10.2.3). */
-function askedWaitMs(retryAfter: string | undefined, nowMs: number): number | undefined {
+function retryAfterMs(retryAfter: string | undefined, nowMs: number): number | undefined {
   if (retryAfter === undefined) return undefined;
   const waitMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - nowMs;
   if (Number.isNaN(waitMs)) return undefined;
-  return Math.min(Math.max(waitMs, 0), MAX_ASKED_WAIT_MS);
+  return Math.min(Math.max(waitMs, 0), MAX_RETRY_AFTER_MS);
 }
 
 export interface RedirectResponse {

@@ -51,7 +51,7 @@ export function reasonInOneLine(error: unknown): string {
 export async function readBody(
   response: WireResponse,
   limit: number,
-  asked: RequestLine,
+  request: RequestLine,
 ): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;
@@ -60,7 +60,7 @@ export async function readBody(
     if (length > limit) {
       response.body.destroy();
       throw badResponse(
-        asked,
+        request,
         "TOO_LARGE",
         `the response is larger than the client's limit of ${limit} bytes`,
       );
@@ -74,21 +74,21 @@ export async function readBody(
 }
 
 /** @throws TransportError (BAD_ANSWER) when `bytes` are not JSON */
-export function readJson(bytes: Uint8Array, asked: RequestLine): Json {
+export function readJson(bytes: Uint8Array, request: RequestLine): Json {
   try {
     return parseJson(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   } catch {
-    throw badResponse(asked, "BAD_ANSWER", "the response is not the expected JSON");
+    throw badResponse(request, "BAD_ANSWER", "the response is not the expected JSON");
   }
 }
 
-export function apiErrorOf(asked: RequestLine, status: number, bytes: Uint8Array): ApiError {
+export function apiErrorOf(request: RequestLine, status: number, bytes: Uint8Array): ApiError {
   const text = new TextDecoder().decode(bytes);
   const body = jsonOrUndefined(text);
   const { errors, warnings, data } = objectOf(body);
   return new ApiError({
-    method: asked.method,
-    url: asked.url,
+    method: request.method,
+    url: request.url,
     status,
     errors: textsOf(errors),
     warnings: textsOf(warnings),
@@ -105,6 +105,6 @@ function jsonOrUndefined(text: string): Json | undefined {
   }
 }
 
-function badResponse(asked: RequestLine, code: string, reason: string): TransportError {
-  return new TransportError({ ...asked, reason, code, delivery: "unknown" });
+function badResponse(request: RequestLine, code: string, reason: string): TransportError {
+  return new TransportError({ ...request, reason, code, delivery: "unknown" });
 }

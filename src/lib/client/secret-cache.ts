@@ -79,7 +79,7 @@ export class SecretCache {
     }
     this.#entries.delete(key);
     return this.#login.with(async (client) => {
-      const envelope = await ask(client, question);
+      const envelope = await fetchSecret(client, question);
       const made = { question, envelope, client, dueAtMs: dueAtMs(envelope, this.#renewalFraction) };
       if (made.dueAtMs !== undefined) this.#entries.set(key, made);
       return made;
@@ -105,7 +105,7 @@ export class SecretCache {
   }
 }
 
-async function ask(client: VaultClient, question: SecretQuestion): Promise<Envelope> {
+async function fetchSecret(client: VaultClient, question: SecretQuestion): Promise<Envelope> {
   const { method, path, query, data } = question;
   const response =
     method === "GET" && data === undefined

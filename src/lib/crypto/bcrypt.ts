@@ -11,7 +11,7 @@ export function isBcryptPassword(password: Uint8Array, hash: string): boolean {
 }
 
 /** For other programs' files of accounts. @returns `undefined` for a password that bcrypt would cut off */
-export function makeBcrypt(password: Uint8Array, cost = 10): string | undefined {
+export function hashBcrypt(password: Uint8Array, cost = 10): string | undefined {
   const text = Buffer.from(password).toString("utf8");
   return truncates(text) ? undefined : hashSync(text, cost);
 }

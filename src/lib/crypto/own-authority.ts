@@ -6,8 +6,8 @@ import {
   alternativeNames,
   type CertificateOptions,
   DAY_MS,
+  encodeCertificate,
   type MadeCertificate,
-  madeCertificate,
   SERIAL_BYTES,
   TLS_PURPOSES,
 } from "./self-signed-certificate.ts";
@@ -28,7 +28,7 @@ export async function makeAuthority(commonName: string): Promise<AuthorityFiles>
     nowMs: Date.now(),
     validMs: AUTHORITY_DAYS * DAY_MS,
   });
-  return madeCertificate(der, key);
+  return encodeCertificate(der, key);
 }
 
 /** @throws TypeError when the two files are no authority */
@@ -52,5 +52,5 @@ export async function issueCertificate(
     alternativeNames: alternativeNames(options),
   };
   const der = await signLeaf({ certificate: authority, key: authorityKey }, leaf);
-  return madeCertificate(der, key);
+  return encodeCertificate(der, key);
 }

@@ -59,7 +59,7 @@ export async function makeSelfSignedCertificate(options: CertificateOptions): Pr
     },
     signerOf(key),
   );
-  return madeCertificate(der, key);
+  return encodeCertificate(der, key);
 }
 
 export function alternativeNames({ names, addresses }: CertificateOptions): readonly Uint8Array[] {
@@ -68,7 +68,7 @@ export function alternativeNames({ names, addresses }: CertificateOptions): read
   return extension ? [extension] : [];
 }
 
-export function madeCertificate(der: Uint8Array, key: AsymmetricKey): MadeCertificate {
+export function encodeCertificate(der: Uint8Array, key: AsymmetricKey): MadeCertificate {
   return {
     certificatePem: `${pemOf("CERTIFICATE", der)}\n`,
     keyPem: `${pemOf("PRIVATE KEY", key.toBytes().secret)}\n`,

@@ -45,7 +45,7 @@ export class Connections {
       forwarding,
     } = this.#forwardedFor.clientOf(peer.remoteAddress, forwardedFor);
     const header = this.#certificateHeader;
-    if (!header || !isBelieved(header, forwarding))
+    if (!header || !isTrusted(header, forwarding))
       return { ...peer, remoteAddress: address, remotePort: port };
     // The connection's certificate is the proxy's, not the client's.
     const value = incoming.headers[header.name];
@@ -111,7 +111,7 @@ interface CertificateHeaderRules {
 const WHAT = "the client certificate header";
 
 /** Whether the certificate in the header counts, instead of the connection's own. */
-function isBelieved(rules: CertificateHeaderRules, forwarding: Forwarding): boolean {
+function isTrusted(rules: CertificateHeaderRules, forwarding: Forwarding): boolean {
   if (forwarding === "forwarded") return true;
   return forwarding === "direct" ? rules.keptWhenNotForwarded : rules.keptWhenUnauthorized;
 }

@@ -116,7 +116,7 @@ function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyR
       reject(error);
     };
     let isAgreed = declared > 0 || !grown;
-    const askFirst = async (): Promise<void> => {
+    const checkFirst = async (): Promise<void> => {
       isAgreed = true;
       incoming.pause();
       most = (await grown?.()) ?? most;
@@ -126,7 +126,7 @@ function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyR
       if (isRejected) return;
       if (body.length + chunk.length > most.bytes) return fail(bodyTooLarge(most));
       body.add(chunk);
-      if (!isAgreed && body.length > SMALL_BODY_BYTES) askFirst().catch(fail);
+      if (!isAgreed && body.length > SMALL_BODY_BYTES) checkFirst().catch(fail);
     });
     let isWhole = false;
     incoming.on("end", () => {

@@ -42,9 +42,9 @@ export class ResponseHeaders {
   }
 
   /** The caller must not change them. */
-  of({ status, contentType, headers }: HttpResponse, asked: IncomingHttpHeaders): Headers {
+  of({ status, contentType, headers }: HttpResponse, requested: IncomingHttpHeaders): Headers {
     const shared = this.#shared(status, contentType);
-    const repeated = asked[this.#repeated];
+    const repeated = requested[this.#repeated];
     if (!headers && repeated === undefined) return shared;
     // The answer's own headers win over the listener's.
     const name = this.#options.repeated ?? "";

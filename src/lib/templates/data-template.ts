@@ -23,8 +23,8 @@ import { SPRIG_UNSUPPORTED } from "./functions/unsupported.ts";
 import { Budget, DEFAULT_LIMITS } from "./language/budget.ts";
 import { execute } from "./language/execution.ts";
 import { joinTemplates, parseTemplate, type Templates } from "./language/parser.ts";
-import { LastingResults } from "./lasting-results.ts";
 import { redact } from "./redact.ts";
+import { ResultCache } from "./result-cache.ts";
 import { toBuffer, toBytes } from "./text/byte-text.ts";
 import type { TemplateFunction } from "./values/value.ts";
 import { Dict } from "./values/value.ts";
@@ -70,7 +70,7 @@ export interface DataTemplateOptions {
 }
 
 /** Otherwise a Secret would change whenever somebody looks at it, and restart its programs. */
-const LASTING = new LastingResults<Uint8Array>();
+const RESULTS = new ResultCache<Uint8Array>();
 
 /** Values can be any bytes, like Go's strings. */
 export type DataBytes = ReadonlyMap<string, Uint8Array>;
@@ -97,7 +97,7 @@ export function renderData(text: string, data: string | DataBytes, options: Data
   const render = (): Uint8Array => rendered(templates, data, { name, errorOnMissingKey });
   if (!isChanging) return render();
   const given = typeof data === "string" ? data : [...data].map(([key, bytes]) => [key, encodeBase64(bytes)]);
-  return LASTING.resultOf(JSON.stringify([options, text, given]), render);
+  return RESULTS.resultOf(JSON.stringify([options, text, given]), render);
 }
 
 interface Rendering {

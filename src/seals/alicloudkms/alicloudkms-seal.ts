@@ -20,7 +20,7 @@ import type { AliCloudKmsSettings } from "./alicloudkms-settings.ts";
 
 const API_VERSION = "2016-01-20";
 const CIPHERTEXT = /^[\x21-\x7e]{1,8192}$/;
-const NOT_MADE_BY_IT = /^(InvalidParameter|InvalidCiphertext)/;
+const FOREIGN_CIPHERTEXT = /^(InvalidParameter|InvalidCiphertext)/;
 /** Answers for a key of another account or region, and for one that these credentials may not use. */
 const OUT_OF_REACH = /^Forbidden\.(KeyNotFound|NoPermission)$/;
 
@@ -55,7 +55,7 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
     const encoded = new Uint8Array(base64Length(plaintext.length));
     encodeBase64Into(plaintext, encoded, 0);
     try {
-      const response = await this.#ask("Encrypt", { KeyId: utf8(this.#settings.keyId), Plaintext: encoded });
+      const response = await this.#call("Encrypt", { KeyId: utf8(this.#settings.keyId), Plaintext: encoded });
       const ciphertext = textAt(response, "CiphertextBlob");
       const key = textAt(response, "KeyId");
       if (!ciphertext || !key || !this.isCiphertext(ciphertext)) {
@@ -70,7 +70,7 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
   async decrypt({ ciphertext, keyId }: WrappedDataKey): Promise<Uint8Array> {
     let response: Uint8Array;
     try {
-      response = await this.#ask("Decrypt", { CiphertextBlob: utf8(ciphertext) });
+      response = await this.#call("Decrypt", { CiphertextBlob: utf8(ciphertext) });
     } catch (error) {
       throw (await this.#isForeign(error, keyId)) ? new ForeignCiphertextError(error) : error;
     }
@@ -92,13 +92,13 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
   /** A refusal of the configured key's own ciphertext may pass; the refusal of another key's will not. */
   async #isForeign(error: unknown, keyId: string): Promise<boolean> {
     if (!(error instanceof ServiceRejection)) return false;
-    if (NOT_MADE_BY_IT.test(error.code)) return true;
+    if (FOREIGN_CIPHERTEXT.test(error.code)) return true;
     if (!OUT_OF_REACH.test(error.code)) return false;
     const probe = await this.encrypt(randomBytes(32)).catch(() => undefined);
     return probe !== undefined && probe.keyId.split("/")[0] !== keyId.split("/")[0];
   }
 
-  async #ask(action: "Encrypt" | "Decrypt", parameters: Record<string, Uint8Array>): Promise<Uint8Array> {
+  async #call(action: "Encrypt" | "Decrypt", parameters: Record<string, Uint8Array>): Promise<Uint8Array> {
     const url = this.#settings.endpoint;
     const call = { url, action, version: API_VERSION, parameters };
     const { bytes } = await this.#account.call((credentials) => ({

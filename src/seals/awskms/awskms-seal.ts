@@ -24,7 +24,7 @@ import type { SealKind } from "../seal.ts";
 import type { AwsKmsSettings } from "./awskms-settings.ts";
 
 const STANDARD_REGION = "us-east-1";
-const NOT_MADE_BY_IT = ["InvalidCiphertextException", "IncorrectKeyException"];
+const FOREIGN_CIPHERTEXT = ["InvalidCiphertextException", "IncorrectKeyException"];
 /** Answers for a key of another account or region, and for one that these credentials may not use. */
 const OUT_OF_REACH = ["AccessDeniedException", "NotFoundException"];
 
@@ -56,7 +56,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   }
 
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
-    const response = await this.#ask("Encrypt", () =>
+    const response = await this.#call("Encrypt", () =>
       new JsonBytes()
         .literal('{"KeyId":')
         .text(this.#settings.keyId)
@@ -74,7 +74,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   async decrypt(wrapped: WrappedDataKey): Promise<Uint8Array> {
     let response: Uint8Array;
     try {
-      response = await this.#ask("Decrypt", () =>
+      response = await this.#call("Decrypt", () =>
         new JsonBytes().literal('{"CiphertextBlob":').text(wrapped.ciphertext),
       );
     } catch (error) {
@@ -98,7 +98,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   /** A refusal of the configured key's own ciphertext may pass; the refusal of another key's will not. */
   async #isForeign(error: unknown, keyId: string): Promise<boolean> {
     if (!(error instanceof ServiceRejection)) return false;
-    if (NOT_MADE_BY_IT.includes(error.code)) return true;
+    if (FOREIGN_CIPHERTEXT.includes(error.code)) return true;
     if (!OUT_OF_REACH.includes(error.code)) return false;
     const probe = await this.encrypt(randomBytes(32)).catch(() => undefined);
     return probe !== undefined && probe.keyId !== keyId;
@@ -114,7 +114,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
     return region ?? ofKey ?? readRegion(sources.sharedFile) ?? credentials?.region ?? STANDARD_REGION;
   }
 
-  async #ask(operation: "Encrypt" | "Decrypt", open: () => JsonBytes): Promise<Uint8Array> {
+  async #call(operation: "Encrypt" | "Decrypt", open: () => JsonBytes): Promise<Uint8Array> {
     return (await this.#account.call((credentials) => this.#callFor(operation, open, credentials))).bytes;
   }
 

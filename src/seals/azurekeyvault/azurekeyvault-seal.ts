@@ -45,7 +45,7 @@ class AzureKey implements RemoteKey<AzureKeyVaultSettings> {
   }
 
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
-    const response = await this.#ask(`${this.#settings.keyName}/wrapkey`, () => quotedBase64Url(plaintext));
+    const response = await this.#call(`${this.#settings.keyName}/wrapkey`, () => quotedBase64Url(plaintext));
     const ciphertext = textAt(response, "value");
     const [, name, version] = VERSION.exec(textAt(response, "kid") ?? "") ?? [];
     if (!ciphertext || !name || !this.isCiphertext(ciphertext)) {
@@ -58,7 +58,7 @@ class AzureKey implements RemoteKey<AzureKeyVaultSettings> {
     if (!KEY_ID.test(keyId)) throw new ForeignCiphertextError("its key ID is not an Azure Key Vault key ID");
     let response: Uint8Array;
     try {
-      response = await this.#ask(`${keyId}/unwrapkey`, () => new JsonBytes().text(ciphertext).finish());
+      response = await this.#call(`${keyId}/unwrapkey`, () => new JsonBytes().text(ciphertext).finish());
     } catch (error) {
       const isForeign = error instanceof ServiceRejection && (error.status === 400 || error.status === 404);
       throw isForeign ? new ForeignCiphertextError(error) : error;
@@ -78,7 +78,7 @@ class AzureKey implements RemoteKey<AzureKeyVaultSettings> {
     this.#context.egress.close();
   }
 
-  async #ask(path: string, value: () => ReturnType<typeof quotedBase64Url>): Promise<Uint8Array> {
+  async #call(path: string, value: () => ReturnType<typeof quotedBase64Url>): Promise<Uint8Array> {
     const url = `${withoutLastSlashes(this.#settings.endpoint)}/keys/${path}?api-version=${API_VERSION}`;
     const body = () => {
       const quoted = value();

@@ -46,7 +46,7 @@ class GcpKey implements RemoteKey<GcpCkmsSettings> {
   }
 
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
-    const response = await this.#ask("encrypt", () =>
+    const response = await this.#call("encrypt", () =>
       new JsonBytes().literal('{"plaintext":').base64(plaintext).literal("}"),
     );
     const ciphertext = textAt(response, "ciphertext");
@@ -60,7 +60,7 @@ class GcpKey implements RemoteKey<GcpCkmsSettings> {
   async decrypt({ ciphertext }: WrappedDataKey): Promise<Uint8Array> {
     let response: Uint8Array;
     try {
-      response = await this.#ask("decrypt", () =>
+      response = await this.#call("decrypt", () =>
         new JsonBytes().literal('{"ciphertext":').text(ciphertext).literal("}"),
       );
     } catch (error) {
@@ -82,7 +82,7 @@ class GcpKey implements RemoteKey<GcpCkmsSettings> {
     this.#context.egress.close();
   }
 
-  async #ask(operation: "encrypt" | "decrypt", open: () => JsonBytes): Promise<Uint8Array> {
+  async #call(operation: "encrypt" | "decrypt", open: () => JsonBytes): Promise<Uint8Array> {
     const { endpoint, keyName } = this.#settings;
     const url = `${withoutLastSlashes(endpoint)}/v1/${keyName}:${operation}`;
     const body = () => open().finish().bytes;

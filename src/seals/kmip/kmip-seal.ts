@@ -60,7 +60,7 @@ class KmipKey implements RemoteKey<KmipSettings> {
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
     const keyId = this.#keyId;
     const iv = randomBytes(IV_BYTES);
-    const response = await this.#ask("encrypt", keyId, [
+    const response = await this.#call("encrypt", keyId, [
       item.bytes("data", plaintext),
       item.bytes("ivCounterNonce", iv),
     ]);
@@ -74,7 +74,7 @@ class KmipKey implements RemoteKey<KmipSettings> {
     const hasTagField = (await this.#speaks()) >= TAG_FIELD_SINCE;
     const end = hasTagField ? bytes.length - TAG_BYTES : bytes.length;
     try {
-      const response = await this.#ask("decrypt", keyId, [
+      const response = await this.#call("decrypt", keyId, [
         item.bytes("data", bytes.subarray(IV_BYTES, end)),
         item.bytes("ivCounterNonce", bytes.subarray(0, IV_BYTES)),
         hasTagField ? item.bytes("authenticatedEncryptionTag", bytes.subarray(end)) : undefined,
@@ -101,18 +101,18 @@ class KmipKey implements RemoteKey<KmipSettings> {
     this.#link.close();
   }
 
-  async #ask(operation: "encrypt" | "decrypt", keyId: string, content: Content): Promise<Item> {
+  async #call(operation: "encrypt" | "decrypt", keyId: string, content: Content): Promise<Item> {
     const version = await this.#speaks();
     const whole = [item.text("uniqueIdentifier", keyId), PARAMETERS, ...content];
-    return readResponse(await this.#link.ask(writeRequest(version, OPERATION[operation], whole)));
+    return readResponse(await this.#link.send(writeRequest(version, OPERATION[operation], whole)));
   }
 
   async #speaks(): Promise<Version> {
     if (this.#version !== undefined) return this.#version;
     const wanted = VERSIONS.filter((version) => version >= LEAST_VERSION);
     // In 1.1, which brought this question.
-    const question = writeRequest(1, OPERATION.discoverVersions, wanted.map(versionItem));
-    const response = readResponse(await this.#link.ask(question));
+    const request = writeRequest(1, OPERATION.discoverVersions, wanted.map(versionItem));
+    const response = readResponse(await this.#link.send(request));
     const spoken = response.items.map((one) => numberOf(one, "protocolVersionMinor"));
     this.#version = wanted.find((version) => spoken.includes(version));
     if (this.#version !== undefined) return this.#version;

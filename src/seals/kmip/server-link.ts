@@ -24,8 +24,8 @@ export class ServerLink {
   }
 
   /** @throws Error that names the server and what went wrong */
-  ask(message: Uint8Array): Promise<Uint8Array> {
-    const response = this.#turn.then(() => this.#askNow(message));
+  send(message: Uint8Array): Promise<Uint8Array> {
+    const response = this.#turn.then(() => this.#sendNow(message));
     this.#turn = response.catch(() => undefined);
     return response;
   }
@@ -35,7 +35,7 @@ export class ServerLink {
     this.#open?.socket.destroy();
   }
 
-  async #askNow(message: Uint8Array): Promise<Uint8Array> {
+  async #sendNow(message: Uint8Array): Promise<Uint8Array> {
     const { endpoint, timeoutMs } = this.#settings;
     const isReused = this.#isOpen;
     let late: NodeJS.Timeout | undefined;
@@ -48,7 +48,7 @@ export class ServerLink {
     } catch (error) {
       this.close();
       // The server may have closed it just now. To ask twice does no harm.
-      if (isReused) return this.#askNow(message);
+      if (isReused) return this.#sendNow(message);
       const { host, port } = endpoint;
       throw new Error(`the KMIP server at ${host}:${port}: ${(error as Error).message}`, { cause: error });
     } finally {

@@ -162,7 +162,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     if (found.type === "rsa") {
       const publicHalf = encryptsInToken
         ? undefined
-        : AsymmetricKey.ofPublicJwk(await this.#ask("publicKey", found.address));
+        : AsymmetricKey.ofPublicJwk(await this.#call("publicKey", found.address));
       return { mechanism: "rsa-oaep", key: found.address, hmacKey: undefined, publicHalf };
     }
     const ofHmac =
@@ -181,7 +181,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     types: readonly NewKey["type"][],
     made: NewKey,
   ): Promise<{ readonly address: KeyAddress; readonly type: NewKey["type"] }> {
-    const find = async () => (await this.#ask("find", wanted)).find(({ type }) => types.includes(type));
+    const find = async () => (await this.#call("find", wanted)).find(({ type }) => types.includes(type));
     let key = await find();
     const { label } = wanted;
     if (!key && label !== undefined && wanted.id === undefined && this.#settings.makesKeys) {
@@ -190,7 +190,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
           "no such key",
           `the key ${JSON.stringify(label)} is in use but missing from the token: restore it, or configure a new label`,
         );
-      if (await this.#ask("make", { label, key: made }))
+      if (await this.#call("make", { label, key: made }))
         this.#logger.warn("generated a seal key in the HSM: back up the token", { label, type: made.type });
       key = await find();
     }
@@ -200,7 +200,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
   }
 
   #use(verb: KeyUse["verb"], key: KeyAddress, mechanism: Mechanism, data: Uint8Array): Promise<Uint8Array> {
-    return this.#ask("use", { verb, key, mechanism, data }).catch((error: unknown) => {
+    return this.#call("use", { verb, key, mechanism, data }).catch((error: unknown) => {
       const isOaep = mechanism.name === "rsa-oaep" && error instanceof TokenError;
       if (!isOaep || !/CKR_(?:ARGUMENTS_BAD|MECHANISM_PARAM_INVALID)/.test(error.message)) throw error;
       const hint = `the HSM may not support rsa_oaep_hash = "${mechanism.hash}"`;
@@ -208,7 +208,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     });
   }
 
-  async #ask<K extends OperationName>(
+  async #call<K extends OperationName>(
     operation: K,
     argument: TokenQuestion<K>["argument"],
   ): Promise<ResponseOf<K>> {

@@ -49,7 +49,9 @@ class TransitKey implements RemoteKey<TransitSettings> {
   /** @throws CredentialError, ApiError, TransportError, UnusableResponseError */
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
     const body = new JsonBytes().literal('{"plaintext":').base64(plaintext).literal("}").finish().bytes;
-    const ciphertext = await this.#ask("encrypt", body, (response) => textAt(response, "data", "ciphertext"));
+    const ciphertext = await this.#call("encrypt", body, (response) =>
+      textAt(response, "data", "ciphertext"),
+    );
     const version = ciphertext === undefined ? undefined : ciphertextVersion(ciphertext);
     if (ciphertext === undefined || version === undefined) {
       throw new UnusableResponseError("the peer's response contains no ciphertext");
@@ -60,7 +62,7 @@ class TransitKey implements RemoteKey<TransitSettings> {
   async decrypt({ ciphertext }: WrappedDataKey): Promise<Uint8Array> {
     const body = new JsonBytes().literal('{"ciphertext":').text(ciphertext).literal("}").finish().bytes;
     try {
-      const plaintext = await this.#ask("decrypt", body, (response) =>
+      const plaintext = await this.#call("decrypt", body, (response) =>
         base64At(response, "data", "plaintext"),
       );
       if (plaintext) return plaintext;
@@ -88,7 +90,7 @@ class TransitKey implements RemoteKey<TransitSettings> {
     return this.#session.close();
   }
 
-  async #ask<T>(
+  async #call<T>(
     operation: "encrypt" | "decrypt",
     body: Uint8Array,
     read: (response: Uint8Array) => T,

@@ -72,7 +72,7 @@ function objectsOf(value: HclValue): HclObject[] {
 export class HclReader {
   readonly object: HclObject;
   readonly #itemsByName = new Map<string, HclItem[]>();
-  readonly #asked = new Set<string>();
+  readonly #read = new Set<string>();
 
   constructor(object: HclObject) {
     this.object = object;
@@ -90,7 +90,7 @@ export class HclReader {
 
   /** The argument's value; the last one after objects of several files were joined. null counts as absent. */
   value(name: string): HclValue | undefined {
-    const value = this.#ask(name).at(-1)?.value;
+    const value = this.#items(name).at(-1)?.value;
     return value?.kind === "null" ? undefined : value;
   }
 
@@ -116,7 +116,7 @@ export class HclReader {
 
   /** Blocks called `name` with `labelCount` labels, in the order written. @throws HclError of kind `value` */
   blocks(name: string, labelCount = 0): readonly HclBlock[] {
-    return this.#ask(name)
+    return this.#items(name)
       .filter((item) => item.value.kind !== "null")
       .flatMap((item) => blocksOf(item, labelCount));
   }
@@ -128,11 +128,11 @@ export class HclReader {
 
   /** Items that were never read. */
   unread(): readonly HclItem[] {
-    return this.object.items.filter((item) => !this.#asked.has(item.keys[0].name));
+    return this.object.items.filter((item) => !this.#read.has(item.keys[0].name));
   }
 
-  #ask(name: string): readonly HclItem[] {
-    this.#asked.add(name);
+  #items(name: string): readonly HclItem[] {
+    this.#read.add(name);
     return this.#itemsByName.get(name) ?? [];
   }
 }

@@ -50,13 +50,13 @@ async function decrypt(
   hash: OaepHash,
 ): Promise<Uint8Array> {
   const { web } = HASHES[hash];
-  if (!web) return decryptOaepAtOnce(key, ciphertext, hash);
+  if (!web) return decryptOaepSync(key, ciphertext, hash);
   const webKey = key.privateHalf.toCryptoKey({ name: "RSA-OAEP", hash: web }, false, ["decrypt"]);
   return new Uint8Array(await webcrypto.subtle.decrypt({ name: "RSA-OAEP" }, webKey, ciphertext));
 }
 
 /** On this thread. @throws OpenSSL's error when it is not encrypted to this key */
-export function decryptOaepAtOnce(key: AsymmetricKey, ciphertext: Uint8Array, hash: OaepHash): Uint8Array {
+export function decryptOaepSync(key: AsymmetricKey, ciphertext: Uint8Array, hash: OaepHash): Uint8Array {
   const padding = constants.RSA_PKCS1_OAEP_PADDING;
   return privateDecrypt({ key: key.privateHalf, oaepHash: hash, padding }, ciphertext);
 }

@@ -13,7 +13,7 @@ import { isSignedBy } from "./signer.ts";
 import { isValidAt } from "./trusted-chain.ts";
 import { sequence } from "./write-der.ts";
 
-export interface Asked {
+export interface OcspQuery {
   readonly certificate: Certificate;
   readonly issuer: Certificate;
   /** Responders that are trusted besides the issuer and those that it has named. */
@@ -36,22 +36,25 @@ const URI = 0x86;
 const SKEW_MS = 300_000;
 
 /** @returns DER of the question */
-export function questionAbout({ certificate, issuer }: Pick<Asked, "certificate" | "issuer">): Uint8Array {
+export function questionAbout({
+  certificate,
+  issuer,
+}: Pick<OcspQuery, "certificate" | "issuer">): Uint8Array {
   return writeOcspRequest(issuerOf(issuer), Uint8Array.fromHex(evenHex(certificate.serialNumber)));
 }
 
 /** @returns the status, or why the answer proves nothing */
-export function provenStatus(result: Uint8Array, asked: Asked): ProvenStatus | string {
+export function provenStatus(result: Uint8Array, query: OcspQuery): ProvenStatus | string {
   const response = readOcspResponse(result);
   if (!response) return "the response is malformed or unsuccessful";
-  const { certificate, issuer, nowMs } = asked;
+  const { certificate, issuer, nowMs } = query;
   const own = response.statuses.find(
     ({ id }) => id.serialNumber === certificate.serialNumber && isIssuedBy(id, issuerOf(issuer)),
   );
   if (!own) return "the response is for another certificate";
   const sent = response.certificates.map((der) => readCertificate(der)).filter((one) => one !== undefined);
   const delegates = sent.filter((one) => isDelegate(one, issuer, nowMs));
-  const isProven = [issuer, ...asked.responders, ...delegates].some(({ native }) =>
+  const isProven = [issuer, ...query.responders, ...delegates].some(({ native }) =>
     isSignedBy(response.signature, AsymmetricKey.ofCertificate(native)),
   );
   if (!isProven) return "the response is not signed by the issuer or its delegated responder";

@@ -95,10 +95,10 @@ export interface RequestContent {
 /** @returns DER */
 export function writeCertificateRequest(content: RequestContent, signer: Signer): Promise<Uint8Array> {
   const { subject, publicKey, extensions } = content;
-  const asked =
+  const requested =
     extensions.length === 0
       ? new Uint8Array()
       : sequence(objectId(EXTENSION_REQUEST), setOf(sequence(...extensions)));
-  const attributes = writeDer(ATTRIBUTES, content.attributes ?? asked);
+  const attributes = writeDer(ATTRIBUTES, content.attributes ?? requested);
   return signed(signer, sequence(integer(0), subject, publicKey, attributes));
 }

@@ -1,6 +1,6 @@
 // Makes certificates (RFC 5280 §4.1).
 import type { AsymmetricKey } from "../asymmetric-key.ts";
-import { type Signer, signed, signedAtOnce } from "./signer.ts";
+import { type Signer, signed, signedSync } from "./signer.ts";
 import { explicit, integer, sequence, time } from "./write-der.ts";
 
 const VERSION_3 = explicit(0, integer(2));
@@ -24,8 +24,8 @@ export function signCertificate(content: CertificateContent, signer: Signer): Pr
 }
 
 /** On this thread, which RSA keys keep busy for some milliseconds. @returns DER */
-export function signCertificateAtOnce(content: CertificateContent, key: AsymmetricKey): Uint8Array {
-  return signedAtOnce(key, (algorithm) => bodyOf(content, algorithm));
+export function signCertificateSync(content: CertificateContent, key: AsymmetricKey): Uint8Array {
+  return signedSync(key, (algorithm) => bodyOf(content, algorithm));
 }
 
 function bodyOf(content: CertificateContent, algorithm: Uint8Array): Uint8Array {

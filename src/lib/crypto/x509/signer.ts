@@ -151,7 +151,7 @@ export async function signed(signer: Signer, body: Uint8Array): Promise<Uint8Arr
 }
 
 /** The same on this thread, with the usual hash. @throws RangeError for a key of another type */
-export function signedAtOnce(key: AsymmetricKey, bodyFor: (algorithm: Uint8Array) => Uint8Array): Uint8Array {
+export function signedSync(key: AsymmetricKey, bodyFor: (algorithm: Uint8Array) => Uint8Array): Uint8Array {
   const { algorithm } = signerOf(key);
   const shape = shapeOf(key);
   const hash = shape && shape.type !== "ed25519" ? HASHES[usualBits(shape)] : null;

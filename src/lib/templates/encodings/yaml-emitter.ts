@@ -154,14 +154,14 @@ export class YamlEmitter {
     this.#isIndentation = true;
     this.#isAfterSpace = true;
     for (const line of linesOf(text)) {
-      const isEnded = hasBreak(line.slice(-1));
-      const content = isEnded ? line.slice(0, -1) : line;
+      const hasLineBreak = hasBreak(line.slice(-1));
+      const content = hasLineBreak ? line.slice(0, -1) : line;
       if (content !== "") {
         this.indent(indent);
         this.#put(content);
       }
-      if (isEnded) this.#break(line.slice(-1));
-      this.#isIndentation = isEnded;
+      if (hasLineBreak) this.#break(line.slice(-1));
+      this.#isIndentation = hasLineBreak;
     }
   }
 }

@@ -4,7 +4,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { readKeyStore, writeKeyStore } from "#lib/crypto/pkcs12/key-store.ts";
-import { decryptOaepAtOnce } from "#lib/crypto/rsa/oaep.ts";
+import { decryptOaepSync } from "#lib/crypto/rsa/oaep.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
@@ -115,7 +115,7 @@ function decrypt(scheme: string, hash: string, data: string, keyPem: string): st
   if (scheme !== "RSA-OAEP") throw new FunctionError("rsaDecrypt: the scheme must be RSA-OAEP or None");
   return attempt("rsaDecrypt", () => {
     const key = AsymmetricKey.ofSecretPem(toBuffer(keyPem));
-    return ofBuffer(decryptOaepAtOnce(key, toBuffer(data), OAEP_HASHES[hash] ?? "sha256"));
+    return ofBuffer(decryptOaepSync(key, toBuffer(data), OAEP_HASHES[hash] ?? "sha256"));
   });
 }
 

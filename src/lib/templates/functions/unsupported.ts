@@ -18,7 +18,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-const LASTING: Readonly<Record<string, readonly string[]>> = {
+const ALWAYS: Readonly<Record<string, readonly string[]>> = {
   "encrypt with Vault's transit engine": ["decryptAES", "encryptAES"],
   "store passwords in Vault": ["derivePassword"],
 };
@@ -34,11 +34,11 @@ const RANDOM: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Of sprig's functions, under their own names. */
-export const SPRIG_UNSUPPORTED: Functions = rejections(LASTING);
+export const SPRIG_UNSUPPORTED: Functions = rejections(ALWAYS);
 
 export const UNSUPPORTED: Functions = {
   ...rejections(REASONS),
-  ...rejections({ ...LASTING, ...RANDOM }, "sprig_"),
+  ...rejections({ ...ALWAYS, ...RANDOM }, "sprig_"),
 };
 
 function rejections(reasons: Readonly<Record<string, readonly string[]>>, prefix = ""): Functions {

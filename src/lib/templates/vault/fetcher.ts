@@ -154,11 +154,11 @@ export class VaultFetcher {
   /** The capability that the token's policies probably lack, for the error message. */
   #missingCapability({ path }: VaultDependency, request: VaultRequest): string {
     const [escapedPath = "", query = ""] = request.path.split("?");
-    const asked = decodeURIComponent(escapedPath);
+    const requested = decodeURIComponent(escapedPath);
     if (this.#knownMountOf(path) === undefined)
-      return `: no engine is mounted at ${asked}, or the token's policies do not allow any access to it`;
+      return `: no engine is mounted at ${requested}, or the token's policies do not allow any access to it`;
     const capability = request.method === "PUT" ? "update" : query === "list=true" ? "list" : "read";
-    return `: the token's policies lack "${capability}" on ${asked}`;
+    return `: the token's policies lack "${capability}" on ${requested}`;
   }
 
   /** A secret is deleted if the deletion time of its newest version has passed. */

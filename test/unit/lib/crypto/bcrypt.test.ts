@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
-import { isBcryptPassword, makeBcrypt } from "#lib/crypto/bcrypt.ts";
+import { hashBcrypt, isBcryptPassword } from "#lib/crypto/bcrypt.ts";
 import { bcryptCostOf } from "#lib/crypto/bcrypt-form.ts";
 
 const isRight = (password: string, hash: string) => isBcryptPassword(utf8(password), hash);
@@ -48,8 +48,8 @@ for (const text of rejected) {
 }
 
 test("a new hash has a salt of its own, and none is made of a password that would be cut off", () => {
-  const hashes = [makeBcrypt(utf8("pass"), 4), makeBcrypt(utf8("pass"), 4)];
+  const hashes = [hashBcrypt(utf8("pass"), 4), hashBcrypt(utf8("pass"), 4)];
   assert.notEqual(hashes[0], hashes[1]);
   for (const hash of hashes) assert.equal(isRight("pass", hash ?? ""), true);
-  assert.equal(makeBcrypt(utf8("x".repeat(73)), 4), undefined);
+  assert.equal(hashBcrypt(utf8("x".repeat(73)), 4), undefined);
 });

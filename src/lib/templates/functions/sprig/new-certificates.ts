@@ -14,7 +14,7 @@ import {
   subjectKeyIdExtension,
 } from "#lib/crypto/x509/extensions.ts";
 import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
-import { signCertificateAtOnce } from "#lib/crypto/x509/sign-certificate.ts";
+import { signCertificateSync } from "#lib/crypto/x509/sign-certificate.ts";
 import { keyIdOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { FunctionError } from "../../function-error.ts";
@@ -82,7 +82,7 @@ function certificateFor({ name, days, addresses, names, key: pem, issuer, isCa =
       ...alternativeNames({ names: textsIn(names), addresses: textsIn(addresses) }),
     ],
   };
-  const der = signCertificateAtOnce(content, authority?.key ?? key);
+  const der = signCertificateSync(content, authority?.key ?? key);
   return pair(`${pemOf("CERTIFICATE", der)}\n`, pem ?? key.traditionalPem());
 }
 

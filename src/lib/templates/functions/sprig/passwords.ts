@@ -1,17 +1,17 @@
 // Hashes passwords for other programs, such as nginx and Prometheus. Hashes are salted, so they are cached:
 // otherwise the file would change with each rendering.
-import { makeBcrypt } from "#lib/crypto/bcrypt.ts";
-import { LastingResults } from "../../lasting-results.ts";
+import { hashBcrypt } from "#lib/crypto/bcrypt.ts";
+import { ResultCache } from "../../result-cache.ts";
 import { toBuffer } from "../../text/byte-text.ts";
 import { define, type Functions } from "../define.ts";
 
-const hashes = new LastingResults<string>();
+const hashes = new ResultCache<string>();
 
 /** sprig returns this text instead of an error. */
 const TOO_LONG = "failed to encrypt string with bcrypt: bcrypt: password length exceeds 72 bytes";
 
 const hashOf = (password: string, account: string): string =>
-  hashes.resultOf(JSON.stringify([account, password]), () => makeBcrypt(toBuffer(password)) ?? TOO_LONG);
+  hashes.resultOf(JSON.stringify([account, password]), () => hashBcrypt(toBuffer(password)) ?? TOO_LONG);
 
 export const SPRIG_PASSWORDS: Functions = {
   bcrypt: define(["string"], (password) => hashOf(password, "")),

@@ -4,7 +4,7 @@ import { digestOf } from "#lib/crypto/hash-function.ts";
 
 const MAX_KEPT = 10_000;
 
-export class LastingResults<T> {
+export class ResultCache<T> {
   /** By digest, so that no password is kept. */
   readonly #results = new Map<string, T>();
 
