@@ -7,12 +7,15 @@ import { oldestVersion } from "#core/sealing/seal-records.ts";
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import { requireOutsideData } from "./destination.ts";
 import { openStorage, type ServerCloudAccess } from "./open-storage.ts";
 import { dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
 import { applyRetention, messageOf, type Run, usedBytes } from "./retention.ts";
-import { auditRun } from "./run-audit.ts";
 import {
   BEGUN_KEY,
   begunRecord,
@@ -325,4 +328,25 @@ export class SnapshotSchedules {
 
 function isUnchanged(transaction: Transaction, { name, schedule }: NamedSchedule): boolean {
   return JSON.stringify(transaction.read(scheduleRecord, scheduleKey(name))) === JSON.stringify(schedule);
+}
+
+/**
+ * No client requested the run, but it is audited because it copies all data out of the cluster.
+ * @throws VaultError if no audit device accepted the entry
+ */
+async function auditRun(audit: AuditLog, name: string, { url, error }: ScheduleStatus): Promise<void> {
+  if (!audit.isEnabled) return;
+  const request: Request = {
+    id: randomUuid(),
+    operation: "update",
+    path: `sys/storage/raft/snapshot-auto/run/${name}`,
+    namespace: ROOT_NAMESPACE,
+    parameters: new Map([["url", url]]),
+    token: undefined,
+    connection: { remoteAddress: "", remotePort: 0 },
+    headers: { get: () => undefined, names: () => [] },
+  };
+  const caller = { token: undefined, policies: [], remainingUses: undefined, carriesKeys: false };
+  const subject = { request, operation: request.operation, mount: undefined, ...caller };
+  await audit.response(subject, error === "" ? {} : { error: new VaultError("upstream_failed", error) });
 }

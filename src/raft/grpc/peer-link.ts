@@ -3,9 +3,7 @@
 import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "./aligned-interval.ts";
-import { BackOff } from "./back-off.ts";
 import { decodeResponse, encodeFacts, encodeGreeting } from "./codec/frame-codec.ts";
-import { Distance } from "./distance.ts";
 import { LANE_PATHS, type Lane } from "./lanes.ts";
 import type { LinkLimits } from "./link-limits.ts";
 import { DialError, type DialFailure, type PeerDialer } from "./peer-dialer.ts";
@@ -17,6 +15,61 @@ import {
   GrpcSession,
   type GrpcStatus,
 } from "./wire/grpc-session.ts";
+
+const MIN_DELAY_MS = 20;
+const SHORT_DELAY_MS = 50;
+/**
+ * This many attempts wait about `SHORT_DELAY_MS`. The others elect a leader at that moment, and each attempt takes
+ * time from that.
+ */
+const SHORT_ATTEMPTS = 6;
+const MAX_DELAY_MS = 1000;
+
+/**
+ * The delay before redialing: short at first, since a killed process may restart immediately, then longer. A
+ * restarted peer also dials in, which cuts the wait short.
+ */
+export class BackOff {
+  readonly #random: (bound: number) => number;
+  #attempts = 0;
+
+  /** @param random a number in [0, bound) */
+  constructor(random: (bound: number) => number) {
+    this.#random = random;
+  }
+
+  nextMs(): number {
+    const doublings = Math.max(0, Math.min(this.#attempts - SHORT_ATTEMPTS, 10));
+    this.#attempts++;
+    const longestMs = Math.min(SHORT_DELAY_MS * 2 ** doublings, MAX_DELAY_MS);
+    return MIN_DELAY_MS + this.#random(longestMs - MIN_DELAY_MS);
+  }
+
+  reset(): void {
+    this.#attempts = 0;
+  }
+}
+
+/** Sites that vote together are nearer. */
+const FAR_MS = 10;
+/** One a second. While a machine is busy, several are slow. */
+const MIN_PINGS = 10;
+
+/** Uses only the fastest ping: others are slow when a machine is busy, and compression would add load. */
+export class Distance {
+  #fastestMs = Number.POSITIVE_INFINITY;
+  #pings = 0;
+
+  /** In another region, where the link may be slow and paid for by the byte. */
+  get isFar(): boolean {
+    return this.#pings >= MIN_PINGS && this.#fastestMs >= FAR_MS;
+  }
+
+  responded(roundTripMs: number): void {
+    this.#pings++;
+    this.#fastestMs = Math.min(roundTripMs, this.#fastestMs);
+  }
+}
 
 export type LinkFailure =
   | DialFailure

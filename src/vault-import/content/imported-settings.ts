@@ -5,9 +5,9 @@ import { RATE_LIMITS_KEY, rateLimitsRecord } from "#core/quotas/rate-limits.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
-import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
+import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { attemptRestriction, type ImportPart, setByRequest } from "./import-part.ts";
-import { quotaPaths } from "./quota-paths.ts";
+import { vaultMounts } from "./imported-mounts.ts";
 
 /** An old record for each setting. */
 interface SettingKind {
@@ -226,4 +226,19 @@ function tokenRole(role: StoredJson): JsonObject {
     .filter(([, value]) => value !== 0);
   const { token_type: type, ...others } = Object.fromEntries(named);
   return { ...others, ...(type !== undefined && { token_type: tokenType(type) }) };
+}
+
+/**
+ * When Vault moves a mount, its quotas follow in memory, but their stored records keep the old path.
+ * @returns maps a stored path of the root namespace to the current one; `undefined`: it names no mount
+ */
+async function quotaPaths(vault: StoredVault): Promise<(stored: string) => string | undefined> {
+  const mounts = await vaultMounts(vault);
+  const former = vault.before ? await vaultMounts(vault.before) : [];
+  return (stored) => {
+    if (stored === "" || mounts.some(({ entry }) => stored.startsWith(entry.path))) return stored;
+    const last = former.find(({ entry }) => stored.startsWith(entry.path))?.entry;
+    const moved = mounts.find(({ entry }) => entry.uuid === last?.uuid)?.entry;
+    return last && moved && moved.path + stored.slice(last.path.length);
+  };
 }

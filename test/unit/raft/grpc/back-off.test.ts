@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BackOff } from "#raft/grpc/back-off.ts";
+import { BackOff } from "#raft/grpc/peer-link.ts";
 
 test("who may be back at once is tried at once, who stays away ever more rarely, and who was there anew", () => {
   const backOff = new BackOff((bound) => bound);

@@ -1,7 +1,7 @@
 // Which peers are far.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Distance } from "#raft/grpc/distance.ts";
+import { Distance } from "#raft/grpc/peer-link.ts";
 
 function after(...roundTripsMs: number[]): boolean {
   const distance = new Distance();
