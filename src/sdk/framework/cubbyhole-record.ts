@@ -1,4 +1,4 @@
-// A secret in a token's cubbyhole: written by the token itself, or by the core when it wraps an answer.
+// A secret in a token's cubbyhole, written by the token or by response wrapping.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";

@@ -1,4 +1,4 @@
-// The two paths that most engines and auth methods have: the names of their roles, and one role by its name.
+// The two role paths of most engines and auth methods: the list, and one role by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import {
@@ -22,14 +22,14 @@ export interface Roles<E, F extends Fields, T>
   readonly listedAt?: readonly string[];
   /** Default: names of all roles. */
   readonly listSummary?: string;
-  /** What becomes of the credentials or tokens that a deleted role has given. */
+  /** What happens to the credentials or tokens that a deleted role issued. */
   readonly afterDeletion: string;
   readonly stored: StoredFolder<T>;
-  /** `storage`: logins write them, or they were released there. Default: `settings`, which threads cache. */
+  /** `storage` if logins write the records or a release stored them there. Default: `cachedStorage`. */
   readonly area?: "cachedStorage" | "storage";
-  /** What else a deletion does. */
+  /** Additional work on deletion. */
   readonly deleted?: (call: WriteCall, name: string) => void;
-  /** The answer to a read. */
+  /** Builds the read response. */
   readonly describe: (role: T, name: string) => JsonObject;
   readonly update: OperationDeclaration<E, F>;
 }

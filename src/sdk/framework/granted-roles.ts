@@ -1,4 +1,4 @@
-// To whom a method gives which policies: roles and users with settings of their own, or names in maps.
+// Lists the policies that an auth method grants: through roles and users, or through name mappings.
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -7,7 +7,7 @@ import type { RoleTokens } from "./token-settings.ts";
 const DEFAULT_POLICY = "default";
 
 interface GrantedRoles extends Pick<GrantedLogins, "folder" | "storedBelow" | "storesAccounts" | "aliasOf"> {
-  /** As in `defineRoles`. Default: `settings`. */
+  /** As in `defineRoles`. Default: `cachedStorage`. */
   readonly area?: "cachedStorage" | "storage";
   read(view: ReadStorageView, name: string): RoleTokens | undefined;
 }
@@ -24,9 +24,9 @@ export function grantedRoles({ area = "cachedStorage", read, ...declared }: Gran
 }
 
 /**
- * @param folders of the API and of the storage, which have the same names
+ * @param folders the same in the API and in storage
  * @param policiesOfAll as in `GrantedLogins`
- * @param policiesOfUser of a user's record and of the groups, as a login maps them
+ * @param policiesOfUser maps a user's record and groups to policies, as a login does
  */
 export function mappedLogins<
   Mapping extends { readonly policies: readonly string[]; readonly groups?: readonly string[] },
@@ -37,7 +37,7 @@ export function mappedLogins<
   policiesOfUser: NonNullable<GrantedLogins["policiesOfLogin"]>,
 ): readonly GrantedLogins[] {
   return folders.map((folder): GrantedLogins => {
-    // Aliases may have capitals, which most records are stored without.
+    // Aliases may contain uppercase letters, but most records are stored in lowercase.
     const find = (view: ReadStorageView, name: string): Mapping | undefined =>
       view.read(record, `${folder}/${name}`) ?? view.read(record, `${folder}/${name.toLowerCase()}`);
     const sourcesOf = (view: ReadStorageView, name: string): readonly string[] =>

@@ -1,4 +1,4 @@
-// Hashes and random bytes for clients without a source: sys/tools/… and <transit mount>/hash, random.
+// The hash and random paths of sys/tools and the transit engine.
 import type { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { digestOf, HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
@@ -9,7 +9,6 @@ import type { Response } from "#sdk/logical/response.ts";
 import { secretBase64 } from "./json/base64-field.ts";
 import { JsonBytes } from "./json/json-bytes.ts";
 
-/** Encodes bytes in the format that the client wants. */
 export function encodeAs(format: string, bytes: Uint8Array): string | RawJson {
   if (format === "hex") return bytes.toHex();
   if (format === "base64") return new JsonBytes(bytes.length * 2 + 16).base64(bytes).finish();
@@ -46,7 +45,6 @@ function requireHash(name: string): HashName {
   throwInvalidRequest(`unsupported algorithm: expected one of ${OFFERED.join(", ")}`);
 }
 
-// Random bytes for clients without a source of their own: sys/tools/random and <transit mount>/random.
 const DEFAULT_BYTES = 32;
 const MAX_BYTES = 128 * 1024;
 const SOURCES = ["platform", "seal", "all"];

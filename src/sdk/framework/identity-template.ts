@@ -1,11 +1,11 @@
-// Templates of identities in the settings of roles, such as `{{identity.entity.name}}.example.org`.
+// Identity templates in role settings, such as `{{identity.entity.name}}.example.org`.
 import type { Caller } from "#sdk/logical/request.ts";
 
 const TEMPLATE = /\{\{(.*?)\}\}/g;
 
 /**
- * The text with the caller's values. `undefined`: one is lacking or not allowed.
- * @param isAllowed people may choose values of their identities, and could write patterns
+ * Fills in the caller's values. `undefined`: one is missing or not allowed.
+ * @param isAllowed users can choose some identity values, and could inject patterns
  */
 export function filledTemplate(
   text: string,

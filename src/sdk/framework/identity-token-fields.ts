@@ -1,4 +1,4 @@
-// Settings of mounts that show another service an identity token of this cluster, in place of a secret.
+// Settings of mounts that authenticate to an external system with an identity token instead of a secret.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
@@ -20,7 +20,7 @@ interface SentIdentity {
   readonly identity_token_ttl?: number;
 }
 
-/** The settings with what was sent. @returns `undefined`: identity tokens are not used */
+/** Applies the request's fields. @returns `undefined`: identity tokens are not used */
 export function withIdentityFields(
   before: IdentityTokenRequest | undefined,
   sent: SentIdentity,
@@ -37,7 +37,7 @@ export function describeIdentity(identity: IdentityTokenRequest | undefined) {
   };
 }
 
-/** @returns what makes such a token. @throws VaultError invalid_request when this server makes none */
+/** @returns the token source. @throws VaultError invalid_request if this server issues none */
 export function identityTokens(
   { identityToken: make }: MountContext,
   wanted: IdentityTokenRequest,
@@ -46,7 +46,7 @@ export function identityTokens(
   return async () => (await make(wanted)).token;
 }
 
-/** As the API takes them. */
+/** Converts Vault's stored settings to API parameters. */
 export function identityOfVault({ identity_token_audience: audience, identity_token_ttl: ttl }: VaultRecord) {
   return {
     identity_token_audience: audience ?? "",

@@ -1,6 +1,6 @@
-// Queues operations with private keys. Each thread uses one at a time, and all threads together as many as
-// there are slots: libuv's pool has four threads, and LevelDB's writes need one of them. Making an RSA key of
-// 4096 bits takes seconds, so new keys have a queue and threads of their own.
+// Queues private key operations: one at a time per thread, and one per slot in the process, because libuv's
+// pool has four threads and LevelDB's writes need one. Generating a 4096-bit RSA key takes seconds, so key
+// generation has a separate queue and threads.
 
 import { generateRsaOnPool, type RsaGenerator } from "#lib/crypto/rsa-generation.ts";
 import { requireAwaited, type Waiting } from "#sdk/logical/awaited-request.ts";
@@ -54,7 +54,6 @@ export class KeyWorkQueue implements KeyWork {
     });
   }
 
-  /** Slots for a process with this number of cores. */
   static slotsFor(cores: number): KeyWorkSlots {
     return {
       uses: SharedSlots.forSlots(slotsForCores(cores)),

@@ -1,4 +1,4 @@
-// config/lease of engines whose roles do not say how long secrets live.
+// The config/lease path of engines whose roles have no TTLs.
 import type { LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds } from "#sdk/logical/fields/scalars.ts";
@@ -40,7 +40,7 @@ export function leasePath<Mount>(): AnyPath<Mount> {
   });
 }
 
-/** 0: as the mount says. */
+/** 0: the mount's TTL. */
 export function leaseTerms(cachedStorage: ReadStorageView): LeaseTerms {
   return cachedStorage.read(leaseRecord, KEY) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
 }

@@ -1,5 +1,4 @@
-// Names in storage: the fields of the operation "list", which returns one folder, and the operation "scan",
-// which returns all names at any depth.
+// Helpers for "list", which returns one folder, and "scan", which returns names at any depth.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
@@ -17,7 +16,7 @@ export interface NamesPath {
   readonly list: (call: ReadCall<typeof listFields>) => Promise<string[]>;
 }
 
-/** A path that only lists what its records are called. */
+/** A path that only lists record names. */
 export function namesPath<Mount>({ pattern, summary, list }: NamesPath): AnyPath<Mount> {
   return definePath<Mount>()(listFields, {
     pattern,
@@ -30,12 +29,12 @@ export function namesPath<Mount>({ pattern, summary, list }: NamesPath): AnyPath
   });
 }
 
-/** As many as one answer can hold without blocking the thread. */
+/** The most that one response can hold without blocking the thread. */
 const MAX_NAMES = 100_000;
 
 /**
- * @param folder "" or with its slash
- * @param part names after this one, and so many at most; by default all of them
+ * @param folder "" or with a trailing slash
+ * @param part where to resume, and the maximum count; default: all names
  * @returns names relative to the folder, without folders. @throws VaultError for too many
  */
 export async function scanNames(
@@ -44,7 +43,7 @@ export async function scanNames(
   { after = "", limit = 0 }: ListOptions = {},
 ): Promise<string[]> {
   const most = limit > 0 ? Math.min(limit, MAX_NAMES) : MAX_NAMES + 1;
-  // After a folder comes what follows all of its names.
+  // Resuming after a folder skips everything in it.
   const last = after.endsWith("/") ? `${after}\u{10ffff}` : after;
   const found = await storage.scan(folder, { after: last, limit: most });
   if (found.length > MAX_NAMES)

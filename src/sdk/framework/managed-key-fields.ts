@@ -22,6 +22,6 @@ export function rejectChangedKey({ name }: Pick<ManagedKey, "name">): never {
   );
 }
 
-/** For mounts of a server without hardware modules. */
+/** For servers without an HSM. */
 export const withoutManagedKeys: FindManagedKey = () =>
   throwInvalidRequest("this server has no managed keys");

@@ -1,12 +1,12 @@
-// Lists of other servers that come in pages: the header Link names the next one (RFC 8288).
+// Paginated lists of external systems, whose Link header names the next page (RFC 8288).
 import { EgressError, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
 
 const NEXT = /<([^>]*)>\s*;[^,]*\brel="?(?:[^",;]* )?next\b/;
 const MAX_PAGES = 100;
 
 /**
- * @param target path and query of this page, to which a link may be relative
- * @returns those of the next one; its host is left out, since only the configured one is asked
+ * @param target path and query of this page, the base of relative links
+ * @returns path and query of the next page; the host is dropped, since only the configured one is called
  */
 export function nextPageOf(
   { headers }: Pick<EgressExchangeResponse, "headers">,
@@ -19,11 +19,11 @@ export function nextPageOf(
 
 export interface Page<T> {
   readonly items: readonly T[];
-  /** Absent: it was the last one. */
+  /** Absent on the last page. */
   readonly next: string | undefined;
 }
 
-/** @param read a page by its path and query @throws EgressError when there is no end */
+/** @param read fetches a page by path and query @throws EgressError if there are too many pages */
 export async function allPages<T>(first: string, read: (target: string) => Promise<Page<T>>): Promise<T[]> {
   const all: T[] = [];
   let target: string | undefined = first;

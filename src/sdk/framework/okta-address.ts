@@ -1,10 +1,10 @@
-// Where the API of an organisation at Okta is.
+// The API address of an Okta organization.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 
 export interface OktaOrganization {
-  /** The first part of its host. */
+  /** The first label of the host name. */
   readonly orgName: string;
-  /** Such as `oktapreview.com`, or the whole address of an organisation with its own. "": `okta.com`. */
+  /** Such as `oktapreview.com`, or the full URL of a custom domain. "": `okta.com`. */
   readonly baseUrl: string;
 }
 

@@ -1,5 +1,5 @@
-// A handler runs again after a conflict. Answers of others, and results of long computations, then serve the
-// second run too: providers answer some questions only once, and more waiting makes the next conflict likely.
+// Caches external responses and expensive results across the retries of a handler. Providers accept some
+// requests only once, and waiting again would make another conflict likely.
 import type { Request } from "#sdk/logical/request.ts";
 
 interface Kept {
@@ -8,10 +8,10 @@ interface Kept {
 }
 
 export class OncePerRequest {
-  /** By the parameters of the request, which all of its runs share. */
+  /** Keyed by the request's parameters, which all attempts share. */
   readonly #kept = new WeakMap<object, Kept>();
 
-  /** @param settings what the outcome depends on besides the request: it is asked anew when they differ */
+  /** @param settings other inputs of the result; it is fetched again if they change */
   run<T>({ parameters }: Request, ask: () => Promise<T>, settings = ""): Promise<T> {
     const kept = this.#kept.get(parameters);
     if (kept?.settings === settings) return kept.outcome as Promise<T>;
@@ -24,7 +24,7 @@ export class OncePerRequest {
 export class CachedByKey<T> {
   #last: { readonly key: string; readonly made: T } | undefined;
 
-  /** @param key all that it depends on */
+  /** @param key all inputs of the result */
   get(key: string, make: () => T): T {
     if (this.#last?.key !== key) this.#last = { key, made: make() };
     return this.#last.made;

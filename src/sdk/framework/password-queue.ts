@@ -1,6 +1,6 @@
 // Queues password hashes. Each takes a core and 32 MiB, and they share libuv's pool with all asynchronous
-// file access: with 64 at once a single fdatasync was measured at ten seconds. Imported hashes that take
-// longer than our own have a queue of their own, so that they do not delay other logins.
+// file access: with 64 concurrent hashes, one fdatasync took ten seconds. Slower imported hashes have a
+// separate queue, so that they do not delay other logins.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { bcryptCostOf } from "#lib/crypto/bcrypt-form.ts";
@@ -20,10 +20,10 @@ export interface PasswordScheme {
   isCurrent(stored: string): boolean;
 }
 
-/** Of hashes that other systems made. */
+/** Verifies imported hashes. */
 export type BcryptCheck = (password: Uint8Array, hash: string) => Promise<boolean>;
 
-/** Keeps this thread busy: a server gives it one of its own. */
+/** Blocks the calling thread, so a server runs it on a dedicated one. */
 async function isBcryptPasswordHere(password: Uint8Array, hash: string): Promise<boolean> {
   const { isBcryptPassword } = await import("#lib/crypto/bcrypt.ts");
   return isBcryptPassword(password, hash);

@@ -2,18 +2,15 @@
 import { LOOPBACK } from "./web-address.ts";
 
 /**
- * The address to use for the one that a client has asked for; `undefined`: none is allowed. OpenBao's client
- * doubles the slash after the mount.
+ * The redirect URI to use for the requested one; `undefined`: not allowed. OpenBao's client doubles the slash
+ * after the mount.
  */
 export function allowedRedirect(wanted: string, allowed: readonly string[]): string | undefined {
   const tidy = wanted.replace(/(?<!:)\/{2,}/g, "/");
   return [wanted, tidy].find((uri) => isAllowedRedirect(uri, allowed));
 }
 
-/**
- * Whether a registered address is meant. On loopback the port does not count: programs listen on any that is
- * free (RFC 8252 §7.3).
- */
+/** Ignores the port on loopback, where clients listen on any free one (RFC 8252 §7.3). */
 export function isAllowedRedirect(uri: string, allowed: readonly string[]): boolean {
   if (!URL.canParse(uri)) return false;
   if (!LOOPBACK.includes(new URL(uri).hostname)) return allowed.includes(uri);
@@ -27,7 +24,7 @@ function withoutPort(uri: string): string {
   return url.href;
 }
 
-/** Of a redirect that leads back to this server's API: the path of its mount, such as `oidc`. */
+/** The mount path, such as `oidc`, of a redirect to this server's API. */
 export function mountOfRedirect(uri: string): string | undefined {
   const path = URL.canParse(uri) ? new URL(uri).pathname : "";
   return /^\/v1\/auth\/(.+)\/oidc\/callback$/.exec(path)?.[1];

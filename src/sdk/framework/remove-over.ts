@@ -1,4 +1,4 @@
-// Removes what is over from a folder of a mount's storage, in steps that are short enough for a transaction.
+// Deletes expired records from a storage folder, in steps that each fit a transaction.
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 

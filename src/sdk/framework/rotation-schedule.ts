@@ -1,4 +1,4 @@
-// When a password on another server changes automatically: after some time, or by a schedule like cron's.
+// Schedules automatic password rotation, by period or by cron expression.
 import { Cron } from "croner";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -14,7 +14,7 @@ export interface RotationSchedule {
   readonly periodSeconds: number;
   /** Minute, hour, day, month and day of the week in UTC; empty: none. */
   readonly cron: string;
-  /** A change that is later than this waits for the next time. 0: it is made as soon as possible. */
+  /** A rotation that misses this window waits for the next one. 0: no window. */
   readonly windowSeconds: number;
 }
 
@@ -32,7 +32,7 @@ interface SentRotation {
   readonly rotation_window?: number;
 }
 
-/** The schedule with what was sent; a period replaces a schedule, and the reverse. */
+/** Applies the request's fields. A period replaces a cron schedule, and vice versa. */
 export function withRotationFields(before: RotationSchedule, sent: SentRotation): RotationSchedule {
   const { rotation_period: period, rotation_schedule: cron, rotation_window: window } = sent;
   if (period && cron) {
@@ -60,7 +60,7 @@ function requireValid({ periodSeconds, cron, windowSeconds }: RotationSchedule):
     throwInvalidRequest("could not parse rotation_schedule: it never matches");
 }
 
-/** By the clock on the wall. @param nowMs later than the result: the change is due. `undefined`: never */
+/** In wall-clock time; the rotation is due once `nowMs` passes the result. `undefined`: never. */
 export function nextRotationMs(
   { periodSeconds, cron, windowSeconds }: RotationSchedule,
   { changedAtMs, nowMs }: { changedAtMs: number; nowMs: number },
@@ -85,7 +85,6 @@ function parsed(cron: string): Cron {
   }
 }
 
-/** As answers show it. */
 export function describeRotation({ periodSeconds, cron, windowSeconds }: RotationSchedule): {
   rotation_period?: number;
   rotation_schedule?: string;
@@ -95,7 +94,7 @@ export function describeRotation({ periodSeconds, cron, windowSeconds }: Rotatio
   return { rotation_schedule: cron, ...(windowSeconds > 0 && { rotation_window: windowSeconds }) };
 }
 
-/** With all members, whether they are set or not. */
+/** Includes unset fields. */
 export function describeWholeRotation(rotation: RotationSchedule) {
   const unset = { rotation_policy: "", rotation_period: 0, rotation_schedule: "", rotation_window: 0 };
   return { ...unset, ...describeRotation(rotation) };
@@ -110,7 +109,7 @@ export function rotationOfVault(record: VaultRecord): JsonObject {
   };
 }
 
-/** When a Vault has changed a password for the last time, from which its next change follows. */
+/** When Vault last rotated the password, which determines the next rotation. */
 export function changeOfVault(account: VaultRecord): { readonly changedAtWallMs?: number } {
   const changedAtWallMs = timeMsOf(account.last_vault_rotation);
   return changedAtWallMs > 0 ? { changedAtWallMs } : {};

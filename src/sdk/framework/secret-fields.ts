@@ -21,7 +21,7 @@ export function fieldsIn(
   return typeof fields === "object" && fields !== null ? (fields as SecretFields) : undefined;
 }
 
-/** Whether kv version 2 holds the path. */
+/** Whether the path is in a KV v2 mount. */
 export function isVersioned(others: Pick<SubRequests, "mountOf">, path: string): boolean {
   const mount = others.mountOf(path);
   return isKvType(mount?.type) && mount?.options.version === "2";

@@ -1,5 +1,5 @@
-// A secret of a `seal` block: a value, or a file that is read whenever the secret is needed. Files are read
-// at once and with a limit, as a path may name a device that never ends.
+// A secret in a `seal` block: a literal value, or a file that is read on each use. Reads are synchronous and
+// limited in size, since the path may name an endless device.
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
@@ -9,7 +9,7 @@ export type SecretLocation =
   | { readonly kind: "value"; readonly secret: Secret }
   | { readonly kind: "file"; readonly path: string };
 
-/** Of the files among these places, to notice their changes. */
+/** The file paths among these locations, for change detection. */
 export function pathsOf(locations: readonly (SecretLocation | undefined)[]): string[] {
   return locations.flatMap((location) => (location?.kind === "file" ? [location.path] : []));
 }

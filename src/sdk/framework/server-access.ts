@@ -1,4 +1,4 @@
-// How a server with an HTTP API and tokens is reached, as Consul and Nomad are.
+// Connection settings for token-based HTTP APIs, such as Consul's and Nomad's.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
@@ -13,7 +13,7 @@ export interface ServerAccess {
   readonly url: string;
   readonly token: string;
   readonly caPem: string;
-  /** "": none is shown. */
+  /** "": no client certificate. */
   readonly certificatePem: string;
   readonly keyPem: string;
 }
@@ -27,8 +27,8 @@ export const ACCESS_FIELDS = {
 };
 
 /**
- * Settings that the request lacks stay as they were. The token goes to no other server. What cannot work yet
- * is accepted with a warning, and refused once it is used.
+ * Omitted settings keep their values. The stored token is never sent to a different server. Incomplete
+ * settings are accepted with a warning and rejected on use.
  */
 export function withAccessFields(
   before: ServerAccess | undefined,
@@ -67,7 +67,7 @@ export function describeAccess({ url, caPem, certificatePem }: ServerAccess): Js
   return { address: url, ca_cert: caPem, client_cert: certificatePem };
 }
 
-/** @param header that the token goes in. */
+/** @param header carries the token */
 export function serverOf(access: ServerAccess, product: string, header: string): ApiServer {
   const { url, token, caPem, certificatePem, keyPem } = access;
   const fault = certificateFault(access);

@@ -1,4 +1,4 @@
-// Calls of the HTTP APIs that administer other servers, within an act: JSON, and refusals in their own words.
+// Calls the JSON admin APIs of external systems during an external call, and reports their error messages.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -13,11 +13,11 @@ import { plainReason } from "./plain-reason.ts";
 
 export interface ApiServer
   extends Pick<EgressExchangeRequest, "caPem" | "certifiedName" | "headers" | "identity" | "isUnverified"> {
-  /** What people call it, such as `RabbitMQ`. */
+  /** Display name, such as `RabbitMQ`. */
   readonly product: string;
-  /** What all paths begin with. */
+  /** The base URL. */
   readonly url: string;
-  /** Whether an answer with status 500 is a refusal all the same. */
+  /** Whether a response with status 500 is still a rejection. */
   readonly isRejection?: (reason: string) => boolean;
 }
 
@@ -26,11 +26,11 @@ export interface ApiCall {
   /** With its leading slash. */
   readonly path: string;
   readonly body?: object;
-  /** In place of a body: fields as a web form sends them. */
+  /** URL-encoded form fields, instead of a body. */
   readonly form?: Readonly<Record<string, string>>;
 }
 
-/** The server has answered, and changed nothing. */
+/** The server responded and changed nothing. */
 export class ApiRejection extends RejectedCallError {
   readonly status: number;
 
@@ -41,7 +41,7 @@ export class ApiRejection extends RejectedCallError {
   }
 }
 
-/** @returns the answer's JSON; `undefined` when a change has none. @throws ApiRejection, EgressError */
+/** @returns the response's JSON; `undefined` if a write returns none. @throws ApiRejection, EgressError */
 export async function callApi(
   egress: Pick<EgressExchange, "exchange">,
   server: ApiServer,
@@ -67,14 +67,14 @@ export async function callApi(
   response.bytes.fill(0);
   const json = jsonIn(text);
   const isDone = response.status >= 200 && response.status < 300;
-  // Half an answer, or the page of a proxy, must not pass for an empty list.
+  // A truncated response or a proxy's error page must not pass for an empty list.
   if (isDone && method === "GET" && json === undefined)
     throw new EgressError("unusable answer", `${placeOf(server)} did not return valid JSON`);
   if (isDone) return json;
   throw failureOf(server, response.status, (reasonIn(json) ?? text).trim());
 }
 
-/** A server that is overloaded or out of order has decided nothing: it is asked again later. */
+/** An overloaded or failing server has not rejected the call, so it is retried later. */
 function failureOf(server: ApiServer, status: number, reason: string): Error {
   const message = plainReason(`${placeOf(server)} returned ${status}: ${reason || "no reason given"}`);
   const mayPass = (status >= 500 || status === 429) && !server.isRejection?.(reason);
@@ -93,7 +93,7 @@ function jsonIn(text: string): unknown {
   }
 }
 
-/** Servers give it under one of these names, some as a list that begins with the word for it. */
+/** Servers use one of these keys for the reason; some send a list that starts with an error code. */
 function reasonIn(json: unknown): string | undefined {
   const { message, reason, error } = (json ?? {}) as Record<string, unknown>;
   const { reason: inner } = (error ?? {}) as { reason?: unknown };
@@ -101,7 +101,7 @@ function reasonIn(json: unknown): string | undefined {
   return words.find((word): word is string => typeof word === "string" && word !== "");
 }
 
-/** What is gone already, or was never made. */
+/** Whether the error says that the object does not exist. */
 export function isAbsent(error: unknown): boolean {
   return error instanceof ApiRejection && error.status === 404;
 }
@@ -128,7 +128,7 @@ export async function isFound(read: Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** Steps after the first of a creation: if one fails without any effect, the core takes back the others. */
+/** Runs the later steps of a creation. Even if one fails without effect, the core undoes the earlier ones. */
 export async function afterFirstStep<T>(steps: () => Promise<T>): Promise<T> {
   try {
     return await steps();

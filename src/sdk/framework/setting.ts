@@ -1,5 +1,5 @@
-// Settings of a role or a configuration, each told once: among the fields of its path. The stored record, its
-// first values, a change and the answer to a read follow from that.
+// Declares each setting of a role or configuration once, as a field of its path. The stored record, its
+// defaults, updates and the read response are derived from that.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
@@ -9,11 +9,11 @@ import { secondsOf } from "#sdk/vault-format/values.ts";
 import { StoredFolder } from "./stored-folder.ts";
 
 interface Rules<Given, Value> {
-  /** Of a new record. Default: nothing, as its type has it: "", 0, false, an empty list or map. */
+  /** The value in a new record. Default: the type's zero value ("", 0, false, an empty list or map). */
   readonly first?: NoInfer<Value>;
-  /** What is stored of a given value; it refuses wrong ones. `undefined`: the value stays. */
+  /** Validates a given value and converts it for storage. `undefined`: keep the stored value. */
   take?(given: Given): Value | undefined;
-  /** What a read answers. `undefined`: nothing. Default: what is stored. */
+  /** The value in a read response; `undefined` omits it. Default: the stored value. */
   show?(value: NoInfer<Value>): JsonValue | undefined;
 }
 
@@ -44,7 +44,7 @@ export type SettingsOf<F extends Fields> = {
 };
 type ValueOf<F> = F extends Setting<string, infer _, infer Value> ? Value : never;
 
-/** The fields alone, for a record that has their settings in a part of its own. */
+/** Only the fields, for a record that stores their settings in a nested object. */
 export function plainFields<F extends Fields>(fields: F) {
   const plain = Object.entries(fields as Readonly<Record<string, Partial<AnySetting>>>).map(
     ([name, { stored: _, ...field }]) => [name, field],
@@ -54,7 +54,7 @@ export function plainFields<F extends Fields>(fields: F) {
   };
 }
 
-/** A field that has one value alone here, which answers show. @param refusal of all others */
+/** A field with a single supported value, which reads return. @param rejection for any other value */
 export function constant<T extends JsonValue>(
   value: T,
   field: Field<T>,
@@ -82,7 +82,7 @@ export function settingsOf<F extends Fields>(fields: F) {
   const oldNames = Object.entries(fields).filter(([, { currentName }]) => currentName !== undefined);
   const rows = settings.map(([name, { type, currentName, stored }]) => ({
     name,
-    // Today's takes precedence.
+    // The current name takes precedence.
     names: [name, ...oldNames.filter(([, old]) => old.currentName === name).map(([old]) => old)],
     isOld: currentName !== undefined,
     first: NOTHING[type],
@@ -101,11 +101,11 @@ export function settingsOf<F extends Fields>(fields: F) {
       });
       return { ...before, ...Object.fromEntries(changes.filter(([, value]) => value !== undefined)) };
     },
-    /** Where such records lie, each by its name. @param kind of the records */
+    /** The storage folder of such records, by name. */
     storedIn<T extends SettingsOf<F> = SettingsOf<F>>(folder: string, kind: string): StoredFolder<T> {
       return new StoredFolder(folder, jsonRecord<T>(kind, 1, { defaults: first as object as Defaults<T> }));
     },
-    /** What a read answers. */
+    /** Builds the read response. */
     describe(record: SettingsOf<F>): JsonObject {
       const values = record as Readonly<Record<string, unknown>>;
       const asItIs = (value: unknown) => value as JsonValue;
@@ -115,13 +115,13 @@ export function settingsOf<F extends Fields>(fields: F) {
   };
 }
 
-/** A new record whose members have the names of fields. @param usual those that are not empty at first */
+/** A new record whose members are named after the fields. @param usual the nonempty defaults */
 export function firstValues<F extends Fields>(fields: F, usual: FieldValues<F> = {}) {
   const empty = Object.entries(fields).map(([name, { type }]) => [name, NOTHING[type]]);
   return { ...Object.fromEntries(empty), ...usual } as Required<FieldValues<F>>;
 }
 
-/** A Vault's record as parameters, where its members have the names of fields. What is empty is left out. */
+/** Converts a Vault record whose members are named after the fields to parameters, omitting empty values. */
 export function parametersOf(fields: Fields, record: VaultRecord): JsonObject {
   const set = Object.entries(fields).filter(([name, { isIgnored }]) => !isIgnored && isSet(record[name]));
   return Object.fromEntries(
@@ -138,14 +138,14 @@ export function orNull<T extends JsonValue & object>(value: T): T | null {
   return Object.keys(value).length > 0 ? value : null;
 }
 
-/** For `show`: the answer lacks what is empty. */
+/** For `show`: omits an empty value from the response. */
 export function unlessEmpty<T extends JsonValue>(value: T): T | undefined {
   const isEmpty =
     typeof value === "object" && value !== null ? Object.keys(value).length === 0 : value === "";
   return isEmpty ? undefined : value;
 }
 
-/** For records whose members have the names of their fields. What the request lacks stays as it was. */
+/** For records whose members are named after their fields. Omitted fields keep their values. */
 export function withSent<T extends object>(
   before: T,
   sent: { readonly [Name in keyof T]?: T[Name] | undefined },

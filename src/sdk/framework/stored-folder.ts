@@ -3,7 +3,7 @@ import type { RecordKind } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 export class StoredFolder<T> {
-  /** With its slash. */
+  /** With a trailing slash. */
   readonly folder: string;
   readonly #record: RecordKind<T>;
 

@@ -1,20 +1,20 @@
-// A stored secret only goes to the server that it was set for: whoever may change an address would learn it.
+// A stored secret is sent only to the server it was set for; otherwise changing the address would reveal it.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
-/** @param isSamePlace it still goes where it went before. @returns "" if it has to be given again */
+/** @param isSamePlace the destination is unchanged. @returns "" if the secret must be supplied again */
 export function kept<T extends string>(isSamePlace: boolean, secret: T | undefined): T | "" {
   return isSamePlace && secret !== undefined ? secret : "";
 }
 
 export interface MovedSecret {
-  /** The parameter that the request lacks. */
+  /** The parameter that the request omits. */
   readonly secret: string;
-  /** Addresses or names of the servers, as the parameters have them. */
+  /** Server addresses or names, as in the parameters. */
   readonly before: readonly string[];
   readonly after: readonly string[];
 }
 
-/** Ports may change, and servers may go. */
+/** Changing ports and removing servers is allowed. */
 export function requireKnownServers({ secret, before, after }: MovedSecret): void {
   const known = new Set(before.map(hostIn));
   if (after.every((address) => known.has(hostIn(address)))) return;
@@ -23,7 +23,7 @@ export function requireKnownServers({ secret, before, after }: MovedSecret): voi
   );
 }
 
-/** A socket in the file system is named by its whole path. */
+/** A Unix socket is identified by its full path. */
 function hostIn(address: string): string {
   if (address.startsWith("/")) return address;
   const place = address
@@ -34,8 +34,8 @@ function hostIn(address: string): string {
 }
 
 /**
- * The secret one after a request. Without the other it is of no use, so they go together: Terraform takes
- * both out by a blank for the one that it knows.
+ * The secret half of a credential pair after an update. It is cleared with the other half, because Terraform
+ * removes both by blanking the one that it knows.
  */
 export function secretHalf(
   { shown, secret }: { readonly shown: string | undefined; readonly secret: string | undefined },

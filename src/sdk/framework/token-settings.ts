@@ -11,7 +11,7 @@ import { secondsOf } from "#sdk/vault-format/values.ts";
 import { isWithin, parseCidrs } from "./bound-cidrs.ts";
 import { isSet, plainFields, type SettingsOf, setting, settingsOf } from "./setting.ts";
 
-/** The settings and their fields. The record of a role or user has them in a part of its own. */
+/** A role's or user's record stores these settings in a nested object. */
 const ROWS = {
   ...withoutPrefix({
     token_policies: setting("policies", anyPolicies("Policies to attach to issued tokens."), {
@@ -79,17 +79,16 @@ export function withTokenFields(settings: RoleTokenSettings, given: TokenFieldVa
   return changed;
 }
 
-/** Few have the map, so records leave out an empty one. */
+/** The map is rarely used, so records omit an empty one. */
 function withoutEmptyMap({ aliasMetadata, ...others }: SettingsOf<typeof ROWS>): RoleTokenSettings {
   return { ...others, ...(Object.keys(aliasMetadata).length > 0 && { aliasMetadata }) };
 }
 
-/** The settings in the answer to a read. */
 export function describeTokenSettings(settings: RoleTokenSettings): JsonObject {
   return rows.describe({ aliasMetadata: {}, ...settings });
 }
 
-/** Settings of a login from `address`. An address outside the bounds is refused by the core. */
+/** Settings for a login from `address`. The core denies an address outside the bound CIDRs. */
 export function settingsAt(settings: RoleTokenSettings, address: string): TokenSettings {
   const isBound = settings.strictlyBindIp && isWithin(settings.boundCidrs, address);
   return isBound ? { ...settings, boundCidrs: [address.replace(/^::ffff:(?=[\d.]+$)/, "")] } : settings;
@@ -118,9 +117,8 @@ function requireConsistent(settings: TokenSettings): void {
 }
 
 /**
- * A login is renewed only while its policies stay the same, apart from `default`: another setting decides
- * about it.
- * @param before as stored with the token: null, where Go wrote it, means none
+ * Renewal requires unchanged policies, except `default`, which a separate setting controls.
+ * @param before as stored with the token; Go writes null for none
  */
 export function requireSamePolicies(before: readonly string[] | null, now: readonly string[]): void {
   const granted = (names: readonly string[]) => new Set(names.filter((name) => name !== DEFAULT_POLICY));
@@ -128,8 +126,7 @@ export function requireSamePolicies(before: readonly string[] | null, now: reado
   throwInvalidRequest("policies have changed, not renewing");
 }
 
-// Token settings of a role or a user. Most methods also take the names that the settings had before
-// `token_…`, and show those that they were given.
+// Legacy names of the `token_*` fields. Most auth methods accept them, and return those that were used.
 export const OLD_TOKEN_FIELDS = {
   policies: oldNameOf("token_policies", anyPolicies),
   ttl: oldNameOf("token_ttl", seconds),
@@ -146,16 +143,16 @@ const todaysName = (old: OldTokenField) => `token_${old}` as const;
 /** A method may take fewer of the old names. */
 type Given = TokenFieldValues & Partial<FieldValues<typeof OLD_TOKEN_FIELDS>>;
 
-/** The part of a stored role or user that decides about its tokens. */
+/** The token settings of a stored role or user. */
 export interface RoleTokens {
   settings: RoleTokenSettings;
-  /** Settings that were given by their old names, which answers then show too. */
+  /** Settings that were set by their legacy names, which reads then also return. */
   oldNames: readonly OldTokenField[];
 }
 
 export const NEW_ROLE_TOKENS: RoleTokens = { settings: DEFAULT_ROLE_TOKEN_SETTINGS, oldNames: [] };
 
-/** Settings that are not given stay. Today's names take precedence. */
+/** Omitted settings keep their values. Current names take precedence. */
 export function tokensAfter({ settings, oldNames }: RoleTokens, given: Given): RoleTokens {
   const values: Record<string, unknown> = { ...given };
   for (const old of OLD_NAMES) values[todaysName(old)] ??= given[old];
@@ -172,7 +169,7 @@ export function describeTokens({ settings, oldNames }: RoleTokens): JsonObject {
 // Token settings in the records of a Vault's roles and users, by the names that the API gives them.
 const VAULT_TYPES = ["default", "service", "batch", "default-service", "default-batch"];
 
-/** The names before `token_…`, where somebody has used them, in one of these spellings. */
+/** How Vault's records spell the legacy names. */
 const SPELLINGS = {
   policies: ["policies", "Policies"],
   bound_cidrs: ["bound_cidrs", "BoundCIDRs"],
@@ -183,7 +180,7 @@ const SPELLINGS = {
 } as const;
 const IN_SECONDS = /(?:ttl|period)$/;
 
-/** Answers show a setting by its old name too if it was set by it, and so do the parameters. */
+/** Includes a setting's legacy name if it was set by that name, as read responses do. */
 export function tokenParameters(record: VaultRecord): JsonObject {
   const given: Record<string, unknown> = {};
   for (const [old, spellings] of Object.entries(SPELLINGS)) {
@@ -206,7 +203,7 @@ export function tokenParameters(record: VaultRecord): JsonObject {
   };
 }
 
-/** A number, and in older records a text. */
+/** A number, or a string in older records. */
 export function tokenType(stored: unknown): string {
   if (typeof stored === "string" && stored !== "") return stored;
   return VAULT_TYPES[Number(stored ?? 0)] ?? "default";

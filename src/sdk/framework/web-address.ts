@@ -2,17 +2,17 @@
 
 export const LOOPBACK: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
 
-/** Whether a setting is the whole address of a web server, http or https. */
+/** Whether a setting is an absolute http or https URL. */
 export function isWebAddress(url: string): boolean {
   return /^https?:\/\//i.test(url) && URL.canParse(url);
 }
 
-/** @param endpoint as operators write it: without a scheme it is `https://`, as for the clouds' own tools */
+/** @param endpoint defaults to `https://` without a scheme, as in the cloud providers' tools */
 export function addressOf(endpoint: string): string {
   return endpoint.includes("://") ? endpoint : `https://${endpoint}`;
 }
 
-/** Plain http is for servers of this machine alone: others could read what is sent, or answer. */
+/** Allows plain http only for this machine: elsewhere traffic could be read or responses forged. */
 export function isSafeAddress(url: string): boolean {
   if (!isWebAddress(url)) return false;
   const { protocol, hostname } = new URL(url);

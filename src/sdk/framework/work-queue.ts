@@ -1,9 +1,7 @@
-// Runs slow work, at most as many at a time in the process as there are slots.
-// When too many wait, further work is refused.
+// Limits concurrent slow work in the process to a number of slots, and rejects work when the queue is full.
 import { VaultError } from "#lib/base/vault-error.ts";
 
-// A number of slots shared by all threads of a process. They are given in order: each `take` draws a number
-// and waits until enough slots were given back.
+// Slots shared by all threads, granted in order: each `take` draws a ticket and waits for enough releases.
 const DRAWN = 0;
 const GIVEN_BACK = 1;
 const SLOTS = 2;
@@ -12,7 +10,7 @@ const WORDS = 3;
 export class SharedSlots {
   readonly #words: Int32Array;
 
-  /** @param memory made by `forSlots` on one thread and passed to the others */
+  /** @param memory created by `forSlots` on one thread and passed to the others */
   constructor(memory: SharedArrayBuffer) {
     this.#words = new Int32Array(memory);
   }
@@ -48,7 +46,7 @@ export interface WorkQueueOptions {
   takesSeveral?: boolean;
   /** Name of the waiting work, for the error message. */
   what: string;
-  /** How long the oldest has waited when there is more work than can be done; default: a second. */
+  /** The wait of the oldest item that indicates overload. Default: one second. */
   overloadMs?: number;
 }
 
@@ -61,9 +59,9 @@ interface Waiting {
 const OVERLOAD_MS = 1000;
 
 /**
- * The oldest first. With more work than can be done, everybody would wait until his client gives up. So then
- * every other turn is for the newest, whose client still has patience, and those between are for the oldest:
- * a few clients that come back again and again must not keep the others waiting for ever.
+ * First in, first out. Under overload every client would then time out, so turns alternate between the newest
+ * item, whose client is still waiting, and the oldest, so that clients that keep retrying cannot starve the
+ * others.
  */
 export class WorkQueue {
   readonly #slots: SharedSlots;
@@ -106,7 +104,7 @@ export class WorkQueue {
   }
 
   async #serveOne(): Promise<void> {
-    // Those who were displaced leave a turn that nobody needs.
+    // Displaced items leave unused turns.
     if (this.#waiting.length === 0) return;
     await this.#slots.take();
     this.#wasNewest = this.#isOverloaded && !this.#wasNewest;

@@ -5,12 +5,12 @@ import type { Request } from "./request.ts";
 
 export type Waiting = Pick<Request, "remainingMs">;
 
-/** Whether the client still waits for the answer. */
+/** Whether the client is still waiting for the response. */
 export function isAwaited({ remainingMs }: Waiting): boolean {
   return remainingMs === undefined || remainingMs() > 0;
 }
 
-/** @throws VaultError not_executed when the client does not wait any more */
+/** @throws VaultError not_executed if the client has stopped waiting */
 export function requireAwaited(request: Waiting): void {
   if (isAwaited(request)) return;
   throw new VaultError("not_executed", "not executed: the client is no longer waiting");

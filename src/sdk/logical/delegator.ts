@@ -1,5 +1,5 @@
 // The caller who delegated access, as stored with an access grant or a broker service. It names the sources
-// of the giver's permissions, which the core checks again at every use (core/tokens/delegations.ts).
+// of the delegator's permissions, which the core rechecks on every use (core/tokens/delegations.ts).
 import type { Capability } from "./operation.ts";
 
 export type Scope = GivenPaths | GivenPolicies;

@@ -1,76 +1,73 @@
-// What people and programs must know of an engine or auth method without running it. Beside each engine lies
-// one such description, and config/builtins/descriptions.ts lists them all. The web page, the command line, the agent
-// and the configuration read them: they are data, and bring no code of an engine along.
+// Static metadata of an engine or auth method, listed in config/builtins/descriptions.ts. The web UI, CLI,
+// agent and configuration read it without loading the engine's code.
 
 export interface Description {
-  /** As mounts name it. */
+  /** The mount type. */
   readonly type: string;
   readonly kind: "secret" | "auth";
-  /** One line about it, for those who choose. */
+  /** A one-line summary for users choosing a type. */
   readonly about: string;
   readonly login?: LoginDescription;
-  /** Failed logins lock a name out. The login path has a `lockoutName` then. */
+  /** Failed logins lock the user out. Requires a `lockoutName` on the login path. */
   readonly hasLockout?: true;
-  /** What is in its mounts, the most important first. Those of an auth method say who gets what policies. */
+  /** What its mounts contain, most important first. An auth method's lists assign policies. */
   readonly lists?: readonly ListDescription[];
-  /** Settings without which nothing works in a mount. */
+  /** Settings that a mount needs before it works. */
   readonly setup?: SetupDescription;
-  /** By the first or last word of a path. A form without one shows the fields in the order of the API. */
+  /** Keyed by the first or last path segment. Other forms show their fields in API order. */
   readonly forms?: Readonly<Record<string, FormDescription>>;
 }
 
-/** How to log in. */
 export interface LoginDescription {
-  /** What people call it. */
+  /** Display name. */
   readonly name: string;
   /** A sentence, such as "Logs in with an LDAP username and password." */
   readonly summary: string;
   readonly fields: readonly LoginField[];
   /** What follows `vault login -method=TYPE`. */
   readonly example: string;
-  /** People log in this way, not programs: the page offers to list new mounts for everybody. */
+  /** For human users, not machines: the web UI offers to list new mounts on the login page. */
   readonly isForPeople?: true;
-  /** Who has no signed token logs in at the provider, by browser. */
+  /** Users without a JWT log in at the provider, in a browser. */
   readonly isAtProvider?: true;
-  /** The certificate of the TLS connection proves who logs in. */
+  /** Authenticates with the TLS client certificate. */
   readonly isByCertificate?: true;
-  /** The agent cannot log in this way. */
+  /** Auto-auth does not support this method. */
   readonly isNotForAgents?: true;
 }
 
 export interface LoginField {
-  /** The parameter of the API. */
+  /** The API parameter. */
   readonly name: string;
-  /** What a form shows. */
   readonly label: string;
   /** A sentence. */
   readonly help: string;
-  /** The field is the last word of the path: `login/<username>`. */
+  /** The field is the last path segment: `login/<username>`. */
   readonly isInPath?: true;
-  /** Asked for without echo when it is not given. One field at most. */
+  /** Prompted for without echo if omitted. At most one field. */
   readonly isSecret?: true;
   readonly isOptional?: true;
   readonly agent?: AgentSetting;
 }
 
-/** The agent's setting that a field comes from, by its name in Vault's agent. */
+/** The auto-auth setting that supplies a field, named as in Vault Agent. */
 export interface AgentSetting {
   readonly key: string;
   /** Default: that of the field. */
   readonly help?: string;
   readonly isOptional?: true;
-  /** What applies without it, for the manual. */
+  /** For the manual. */
   readonly defaultValue?: string;
   /** The setting is the path of a file that holds the value. */
   readonly file?: {
     readonly defaultPath?: string;
-    /** Whether it is deleted after it was read. */
+    /** The setting that deletes the file after reading. */
     readonly removeKey?: string;
-    /** Whether what it leads to is deleted in place of a link. */
+    /** The setting that deletes a symlink's target instead of the link. */
     readonly removeTargetKey?: string;
-    /** Accepted: the file is read at each login. */
+    /** Accepted but unused: the file is read at each login. */
     readonly periodKey?: string;
-    /** The path at which the value was wrapped: the file holds the wrapping token then. */
+    /** The setting for the expected wrapping path; the file then holds a wrapping token. */
     readonly wrappedAtKey?: string;
   };
 }
@@ -79,9 +76,9 @@ export interface ListDescription {
   /** Below the mount. */
   readonly folder: string;
   readonly title: string;
-  /** Absent: nobody makes one by hand. */
+  /** Absent: items are not created manually. */
   readonly newText?: string;
-  /** What an empty list says. */
+  /** Shown for an empty list. */
   readonly empty: string;
   /** Default "key". */
   readonly icon?: "user" | "people" | "certificate" | "database";
@@ -90,21 +87,21 @@ export interface ListDescription {
 export interface SetupDescription {
   readonly path: string;
   readonly text: string;
-  /** One of these has to be set, where settings can be read before there are any. */
+  /** For settings that are readable before setup: one of these must be set. */
   readonly needs?: readonly string[];
 }
 
 export interface FormDescription {
-  /** What everybody fills in. All other fields are folded away. */
+  /** The commonly used fields. All others are collapsed. */
   readonly groups: readonly FieldGroupDescription[];
-  /** Usual values of something new, where the API has no default or another one. */
+  /** Initial values for a new item, where the API has no default or a different one. */
   readonly first?: Readonly<Record<string, string>>;
 }
 
-/** Names of fields, with blanks between them. A group whose defaults are good for most is folded. */
+/** Space-separated field names. A group whose defaults suit most users is collapsed. */
 export type FieldGroupDescription = readonly [title: string, fields: string, form?: "folded"];
 
-/** A group of many forms. */
+/** Shared by many forms. */
 export const TOKEN_RIGHTS: FieldGroupDescription = [
   "What they may do",
   "token_policies token_ttl token_max_ttl",
@@ -119,7 +116,6 @@ export function rolesIn(folder: string): ListDescription {
   };
 }
 
-/** A login with a name and a password. */
 export const PASSWORD_FIELDS: readonly LoginField[] = [
   {
     name: "username",

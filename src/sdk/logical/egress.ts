@@ -1,29 +1,28 @@
-// The way out: engines and auth methods reach other servers and the files of their pod through this port
-// alone. Each mount has its own, with its own connections, so a server that hangs delays nobody but the mount
-// that asks it.
+// The only way for engines and auth methods to reach external systems and pod files. Each mount has separate
+// connections, so a hanging server delays only the mount that calls it.
 
 export interface EgressRequest {
   readonly method: "GET" | "POST";
   /**
-   * An http or https address that the mount's configuration names. It may lie anywhere, on this machine too.
-   * Never build one from a host that a token names.
+   * An http or https URL from the mount's configuration; any host is allowed, including this machine. Never
+   * build one from a host named in a token.
    */
   readonly url: string;
   /**
-   * Set where an answer names `url`, as discovery documents do: the configured address that gave this answer.
-   * Then `url` may lie on the same host or on a public one, but on no other host of this machine or its link.
-   * "": no configured address stands behind it, as where a certificate names its OCSP server.
+   * The configured URL whose response supplied `url`, as with discovery documents. `url` may then be on the
+   * same host or a public one, but not on another local or link-local host. "": no configured URL vouches for
+   * it, as with a certificate's OCSP server.
    */
   readonly namedBy?: string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** PEM of the authorities to trust. Absent or empty: those that the system trusts. */
+  /** Trusted CAs as PEM. Absent or empty: the system's. */
   readonly caPem?: string | undefined;
-  /** Shown to the server. */
+  /** The TLS client certificate. */
   readonly identity?: ClientIdentity | undefined;
   /** The name that the server's certificate must have. Absent or empty: that of `url`. */
   readonly certifiedName?: string | undefined;
-  /** Every certificate will do. */
+  /** Skips certificate verification. */
   readonly isUnverified?: boolean | undefined;
 }
 
@@ -36,7 +35,7 @@ export interface ClientIdentity {
 export interface EgressResponse {
   readonly status: number;
   readonly text: string;
-  /** Of the header, without parameters and in lower case; "" when there is none. */
+  /** The media type, lowercase and without parameters; "" if absent. */
   readonly contentType: string;
 }
 
@@ -44,28 +43,25 @@ export interface EgressResponse {
 export interface EgressExchangeRequest extends Omit<EgressRequest, "method" | "body"> {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly body?: Uint8Array | undefined;
-  /**
-   * The server belongs to this machine, as the metadata service of its cloud does: it is called directly,
-   * never through a proxy, and for a second at most.
-   */
+  /** A machine-local server, such as a cloud metadata service: never proxied, with a one-second timeout. */
   readonly isNearby?: boolean;
   /** Default 4 MiB. */
   readonly maxResponseBytes?: number;
   /** Default 10 s. */
   readonly timeoutMs?: number;
-  /** Gives the request up, as that of an act. The server may have received it. */
+  /** Aborts the request. The server may already have received it. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface EgressExchangeResponse {
   readonly status: number;
-  /** By names in lower case. */
+  /** Keyed by lowercase name. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   /** The caller must wipe them if they hold a secret. */
   readonly bytes: Uint8Array;
 }
 
-/** As `Outside.request`, with bytes instead of text. Seals have no other way out. */
+/** Like `Egress.request`, with bytes instead of strings. The only egress available to seals. */
 export interface EgressExchange {
   /** @throws EgressError */
   exchange(request: EgressExchangeRequest): Promise<EgressExchangeResponse>;
@@ -77,7 +73,7 @@ export type EgressFailure =
   | "unreachable"
   | "untrusted"
   | "forbidden"
-  /** By the server, for a reason of its own. */
+  /** The server rejected the request. */
   | "refused"
   | "timed out"
   | "given up"
@@ -91,7 +87,9 @@ export const UNSENT_FAILURES: ReadonlySet<EgressFailure> = new Set<EgressFailure
   "untrusted",
 ]);
 
-/** No usable answer came. The message names the server and the cause, for the log; it holds no secret. */
+/**
+ * No usable response arrived. The message names the server and the cause for the log, and holds no secret.
+ */
 export class EgressError extends Error {
   readonly failure: EgressFailure;
 
@@ -108,7 +106,7 @@ export interface DirectoryServer {
   readonly url: string;
   readonly startTls: boolean;
   readonly tls: {
-    /** Absent or empty: the authorities that the system trusts. */
+    /** Absent or empty: the system's CAs. */
     readonly caPem?: string | undefined;
     readonly certificatePem?: string | undefined;
     readonly keyPem?: string | undefined;
@@ -127,97 +125,93 @@ export interface DirectoryEntry {
 }
 
 export interface DirectorySearch {
-  /** As of RFC 4515. */
+  /** RFC 4515 syntax. */
   readonly filter: string;
   readonly attributes: readonly string[];
-  /** 0: the answer is not paged. */
+  /** 0: no paging. */
   readonly pageSize: number;
-  /** Default: the whole subtree. An entry that does not exist gives an empty answer, a subtree an error. */
+  /** Default: subtree. A missing base gives an empty result for "entry" and an error for "subtree". */
   readonly scope?: "subtree" | "entry";
-  /** Those of `attributes` whose values are bytes. They come in hexadecimal. */
+  /** The binary ones among `attributes`, returned as hex. */
   readonly binary?: readonly string[];
 }
 
-/** Bytes, since a password of Active Directory is no text in UTF-8. */
+/** Bytes, since an Active Directory password is not UTF-8. */
 export type DirectoryValues = readonly Uint8Array[];
 
-/** Of one attribute. */
+/** A change to one attribute. */
 export interface DirectoryStep {
   readonly operation: "add" | "delete" | "replace";
   readonly attribute: string;
   readonly values: DirectoryValues;
 }
 
-/** Of the entry with this distinguished name (RFC 4511 §4.6 to §4.8). */
+/** A change to the entry with this DN (RFC 4511 §4.6 to §4.8). */
 export type DirectoryChange = { readonly name: string } & (
   | { readonly kind: "add"; readonly attributes: ReadonlyMap<string, DirectoryValues> }
   | { readonly kind: "modify"; readonly steps: readonly DirectoryStep[] }
   | { readonly kind: "delete" }
 );
 
-/** A connection to an LDAP server. Its methods throw an EgressError for no proper answer. */
+/** An LDAP connection. Methods throw EgressError if there is no valid response. */
 export interface Directory {
   /**
    * An empty name with an empty password binds anonymously.
-   * @returns whether the server accepts them
-   * @throws EgressError "refused" when the server does not let this account in, whatever its password is
+   * @returns whether the server accepts the credentials
+   * @throws EgressError "refused" if the server denies this account regardless of its password
    */
   bind(name: string, password: string): Promise<boolean>;
   /** Referrals to other servers are not followed. */
   search(base: string, search: DirectorySearch): Promise<readonly DirectoryEntry[]>;
   /**
-   * @param attribute that holds passwords there: `unicodePwd` in Active Directory
-   * @throws EgressError "refused" when the server refuses this password, or this account's change
+   * @param attribute holds the password: `unicodePwd` in Active Directory
+   * @throws EgressError "refused" if the server rejects the password or denies the change
    */
   changePassword(name: string, next: string, attribute: "userPassword" | "unicodePwd"): Promise<void>;
   /**
-   * @returns "exists": there is such an entry already, and "absent": there is none, or not the values to
-   * delete. Nothing has changed then
-   * @throws EgressError "refused" when the server does not want the change, or this account may not make it
+   * @returns "exists" or "absent" (the entry, or the values to delete) if nothing changed for that reason
+   * @throws EgressError "refused" if the server rejects or denies the change
    */
   change(change: DirectoryChange): Promise<"done" | "exists" | "absent">;
 }
 
-/** TLS from the first byte on. Drivers whose protocol begins it later do so themselves. */
+/** Implicit TLS. Drivers whose protocol upgrades to TLS later do that themselves. */
 export interface SocketTls {
-  /** Absent or empty: the authorities that the system trusts. */
+  /** Absent or empty: the system's CAs. */
   readonly caPem?: string | undefined;
-  /** Shown to the server. */
+  /** The TLS client certificate. */
   readonly identity?: ClientIdentity | undefined;
   /** The name that the server's certificate must have. Absent or empty: `host`. */
   readonly certifiedName?: string | undefined;
   readonly isUnverified: boolean;
 }
 
-/** A server with a protocol of its own, for which there is a driver. */
+/** A server reached through a protocol driver. */
 export type SocketPlace =
   | { readonly host: string; readonly port: number; readonly tls?: SocketTls | undefined }
-  /** A socket in the file system. */
+  /** A Unix socket. */
   | { readonly path: string };
 
 /**
- * Node's `net.Socket`, which this folder may not name. It connects at once, and to this place only: a
- * driver's own call of `connect` changes nothing.
+ * Node's `net.Socket`, which this folder may not import. It connects immediately and only to the given
+ * address: a driver's `connect` call has no effect.
  */
 export type DriverSocket = object;
 
-/** A question by UDP. */
+/** A UDP request. */
 export interface DatagramExchange {
   readonly host: string;
   readonly port: number;
   readonly message: Uint8Array;
   readonly timeoutMs: number;
-  /** Whether the server has sent this, for this question. All else is ignored. */
+  /** Whether the datagram is the server's response to this request. Others are ignored. */
   isResponse(datagram: Uint8Array): boolean;
 }
 
 /** A file that Kubernetes puts into every pod. */
 export type PodFile = "token" | "ca.crt";
 
-/**
- * The proof that a client holds a name: a file of his web server, records in the DNS, or the certificate
- * that his server has for a protocol.
- */
+/** Proof that a client controls a name: an HTTP file, DNS records, or a TLS certificate for a protocol. */
 export type HostProof =
   | { readonly kind: "file"; readonly host: string; readonly path: string }
   | { readonly kind: "texts"; readonly host: string }
@@ -229,9 +223,9 @@ export type HostProof =
     };
 
 export interface ProofRules {
-  /** Address and port of the resolver; "": that of the system. */
+  /** Address and port; "": the system resolver. */
   readonly dnsResolver: string;
-  /** Networks in which hosts are called although they lie on this machine, its link or a metadata service. */
+  /** Networks that may be called even though they are local, link-local or a metadata service. */
   readonly permittedNetworks: readonly string[];
   /** Networks in which no host is called. */
   readonly excludedNetworks: readonly string[];
@@ -239,8 +233,8 @@ export interface ProofRules {
 
 export interface Egress extends EgressExchange {
   /**
-   * Reads a proof. Whoever asks for it has chosen the host, so only permitted addresses are called.
-   * @returns one file or certificate (DER), or all text records
+   * The client chooses the host, so only permitted addresses are called.
+   * @returns one file or certificate (DER), or all TXT records
    * @throws EgressError
    */
   readProof(proof: HostProof, rules: ProofRules): Promise<readonly Uint8Array[]>;
@@ -249,14 +243,14 @@ export interface Egress extends EgressExchange {
    * @throws EgressError
    */
   request(request: EgressRequest): Promise<EgressResponse>;
-  /** The question is sent again while there is no answer. @throws EgressError */
+  /** Resends the request while there is no response. @throws EgressError */
   exchangeDatagrams(exchange: DatagramExchange): Promise<Uint8Array>;
   /** Connects for the duration of `work`. @throws EgressError */
   withDirectory<T>(server: DirectoryServer, work: (directory: Directory) => Promise<T>): Promise<T>;
-  /** The driver's user closes it. Connections that are still open when the mount is closed end then. */
+  /** The caller closes the socket; closing the mount closes any that remain. */
   openSocket(place: SocketPlace): DriverSocket;
-  /** Read anew each time, since Kubernetes replaces it. `undefined`: no pod, or no right to read it. */
+  /** Not cached, since Kubernetes replaces the file. `undefined`: not in a pod, or not readable. */
   readPodFile(name: PodFile): Promise<string | undefined>;
-  /** Called by the core when the mount is closed. Acts that are under way end within their time limit. */
+  /** Called by the core when the mount closes. Running external calls finish within their deadline. */
   close(): void;
 }

@@ -20,17 +20,17 @@ export interface Engine<E = unknown> {
   kind: "secret" | "auth";
   /** An older name of the type, which existing mounts keep and new ones may still use. */
   formerType?: string;
-  /** The kinds of databases that it knows, which the catalog of plugins lists by themselves. */
+  /** Supported database types, which the plugin catalog lists separately. */
   databases?: readonly string[];
-  /** Part of the core: it has one mount, which is made when the cluster is initialised. */
+  /** Part of the core, with a single mount that is created at initialization. */
   isBuiltIn?: true;
   paths: readonly AnyPath<E>[];
   open(context: MountContext): E;
-  /** Renews a token that a login of this method made. `undefined`: the login would not succeed any more. */
+  /** Renews a token that this auth method issued. `undefined`: the login would no longer succeed. */
   renew?: (engine: E, internal: JsonObject, call: RenewalCall) => MaybePromise<AuthGrant | undefined>;
-  /** The leased secrets that it makes. */
+  /** The kinds of leased secrets that it issues. */
   secrets?: readonly SecretKind<E>[];
-  /** The passwords that it changes on other servers. */
+  /** The kinds of passwords that it rotates on external systems. */
   credentials?: readonly CredentialKind<E>[];
   /** Why these mount options are invalid; undefined: they are valid. */
   checkOptions?: (options: MountOptions) => string | undefined;
@@ -38,22 +38,22 @@ export interface Engine<E = unknown> {
   forOptions?: (options: MountOptions) => AnyEngine;
   /** Decides what changed options mean for a mount that may hold data. Absent: nothing. */
   changeOptions?: (before: MountOptions, after: MountOptions) => OptionsChange;
-  /** Performs the upgrade that `changeOptions` asked for. */
+  /** Performs the upgrade that `changeOptions` requested. */
   upgrade?: EngineUpgrade;
   /** Absent: its logins get no policies that are set here. */
   grantedLogins?: readonly GrantedLogins[];
-  /** Absent: its mounts keep nothing that people look for by name. */
+  /** Absent: its mounts have nothing to search by name. */
   searchedNames?: SearchedNames;
-  /** Keys that people should renew from time to time. Absent: it has none. */
+  /** Keys that operators should rotate periodically. */
   rotatedKeys?: (views: MountViews) => AsyncIterable<RotatedKey>;
   periodicTask?: PeriodicTask<E>;
   jobs?: readonly EngineJob<E>[];
   /**
-   * Describes a path, or with "" all of them, where the mount knows that better than the declared paths.
+   * Describes a path ("": all paths) for mounts whose declared paths are not specific enough.
    * @returns `help` as text, and `openapi`
    */
   help?: (engine: E, path: string) => Promise<JsonObject>;
-  /** Takes over the mounts of a Vault. Absent: they stay behind. */
+  /** Imports its mounts from Vault. Absent: they are skipped. */
   vaultImport?: VaultImport;
 }
 
@@ -61,9 +61,9 @@ export interface RotatedKey {
   readonly name: string;
   /** Log time. */
   readonly changedMs: number;
-  /** Absent: it changes only by a request. */
+  /** Absent: rotated only on request. */
   readonly nextMs?: number | undefined;
-  /** In the mount: the path that renews it. */
+  /** The mount-relative path that rotates it. */
   readonly renewedAt: string;
   /** The path in the mount that describes it. */
   readonly describedAt: string;
@@ -81,8 +81,8 @@ export type AnyEngine = Engine<any>;
 /** Converts the stored data of a mount after a change of its options, as a durable job. */
 export interface EngineUpgrade {
   /**
-   * Runs in the transaction that changes the options. From its commit on the engine refuses requests until
-   * the upgrade is complete.
+   * Runs in the transaction that changes the options. The engine then rejects requests until the upgrade
+   * completes.
    */
   begin(views: MountViews): void;
   /**
@@ -112,8 +112,8 @@ export interface PeriodicTask<E> {
 }
 
 /**
- * Work of one mount that is too long for one proposal. A handler or the periodic task records it with
- * `beginJob`, and whoever leads goes on with it until it is done.
+ * A mount's work that is too large for one proposal. A handler or the periodic task records it with
+ * `beginJob`, and the current leader runs it to completion.
  */
 export interface EngineJob<E> {
   readonly name: string;

@@ -1,22 +1,22 @@
-// Users, groups or roles of an auth method whose logins get policies: for those who ask who may do what.
+// The users, groups or roles of an auth method that assign policies, for access reviews.
 import type { MountViews, ReadStorageView } from "./storage-view.ts";
 
 type Views = Pick<MountViews, "storage" | "cachedStorage">;
 
 export interface GrantedLogins {
-  /** Of the API: each of them is at `<folder>/<name>`. */
+  /** Each record's API path is `<folder>/<name>`. */
   readonly folder: string;
-  /** In the mount's storage, with a slash at its end. */
+  /** Storage prefix, with a trailing slash. */
   readonly storedBelow: string;
-  /** Which part of the storage it is. */
+  /** Selects the storage view that holds the records. */
   viewOf(views: Views): ReadStorageView;
-  /** Of the tokens of such a login. `undefined`: there is none of this name. */
+  /** The policies of such a login's tokens. `undefined`: no record has this name. */
   policiesOf(view: ReadStorageView, name: string): readonly string[] | undefined;
   /** Other records that `policiesOf` reads, as API paths in the mount. Absent: none. */
   sourcesOf?(view: ReadStorageView, name: string): readonly string[];
   /**
-   * Of everybody who logs in by the method, as its settings have it. Absent: none.
-   * @param isListed there is a record of this name
+   * Policies that the method's settings assign to every login. Absent: none.
+   * @param isListed a record has this name
    */
   policiesOfAll?(views: Views, isListed: boolean): readonly string[];
   /** What a user in these directory groups gets. Only for methods that also admit users without a record. */

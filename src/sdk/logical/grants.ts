@@ -29,7 +29,7 @@ export interface AuthGrant {
   renewable: boolean;
   /** Stored with the token and passed to `renew`. */
   internal: JsonObject;
-  /** Of a renewal: `internal` takes the place of what was stored. Absent: that stays. */
+  /** On renewal: `internal` replaces the stored value. */
   replacesInternal?: true;
   /** Names of external groups that this login reported. */
   groupAliases?: readonly string[];
@@ -37,13 +37,13 @@ export interface AuthGrant {
   directoryGroups?: readonly string[];
 }
 
-/** A secret that gets a lease with its answer. The lease stores `internal` for renewal and revocation. */
+/** A secret that is returned with a lease. The lease stores `internal` for renewal and revocation. */
 export interface SecretGrant {
   /** The name of the engine's secret, which renews and revokes it. */
   kind: string;
-  /** The server that keeps it, as in `Connection`. Absent: it lies in the mount's own storage. */
+  /** Its server, as in `Connection`. Absent: it is in the mount's storage. */
   connection?: string;
-  /** Of the role; undefined: the mount's. */
+  /** The role's TTL; undefined: the mount's. */
   ttlSeconds?: number | undefined;
   maxTtlSeconds?: number | undefined;
   renewable: boolean;

@@ -1,8 +1,7 @@
-// Keys that a hardware module keeps (sys/managed-keys). Engines get their public halves, and what the private
-// ones have made. Asking for that changes nothing in the module, so a handler may do it, and do it again
-// after a conflict.
+// Keys held in an HSM (sys/managed-keys). Engines get only public keys and the results of private key
+// operations. Those do not change the HSM, so a handler may call them and be retried.
 
-/** One of both; the other is absent or empty. */
+/** Exactly one is set and nonempty. */
 export interface ManagedKeyReference {
   readonly id?: string | undefined;
   readonly name?: string | undefined;
@@ -13,13 +12,11 @@ export interface ManagedKey {
   readonly name: string;
   /** What its mechanism does. `ecdsa` and the next two are signatures. */
   readonly scheme: "ecdsa" | "pkcs1v15" | "pss" | "oaep";
-  /**
-   * A JSON Web Key. Makes the pair if there is none, and the key's settings allow that. @throws VaultError
-   */
+  /** A JSON Web Key. Generates a missing key pair if the settings allow it. @throws VaultError */
   publicJwk(): Promise<Readonly<Record<string, string>>>;
   /**
-   * ECDSA as DER.
-   * @param hash which made the digest, such as sha2-256; "none": the input is signed as it is
+   * ECDSA signatures are DER.
+   * @param hash the digest's algorithm, such as sha2-256; "none": the input is signed as is
    * @throws VaultError
    */
   sign(digest: Uint8Array, hash: string): Promise<Uint8Array>;

@@ -15,7 +15,7 @@ import type { MountViews } from "./storage-view.ts";
 export interface MountLimits {
   defaultTtlSeconds: number;
   maxTtlSeconds: number;
-  /** Set at the mount. Absent: `maxTtlSeconds` is that of the server, which is for tokens and leases. */
+  /** Absent: `maxTtlSeconds` is the server's, which applies to tokens and leases. */
   ownMaxTtlSeconds?: number;
 }
 
@@ -32,20 +32,20 @@ export interface MountContext {
   options: Readonly<Record<string, string>>;
   limits: MountLimits;
   random: Random;
-  /** The real time of day in milliseconds, for what clients compute by their own clocks. It may jump. */
+  /** Wall-clock time, for values that clients compute with their own clocks. It may jump. */
   wallMs: () => number;
   pause: Pause;
   logger: Logger;
   passwords: PasswordHasher;
   /**
-   * A new password by a policy of `sys/policies/password`; an empty name: without a policy.
-   * @throws VaultError invalid_request when there is no such policy
+   * Generates a password from a policy in `sys/policies/password`; an empty name: the default policy.
+   * @throws VaultError invalid_request if the policy does not exist
    */
   makePassword(policy: string): string;
   egress: Egress;
-  /** For mounts that have no credentials of their own. */
+  /** For mounts without configured credentials. */
   ownIdentity: OwnCloudIdentity;
-  /** Tells another service which mount of which cluster asks: the mount needs no secret of that service. */
+  /** Identifies this mount and cluster to an external system, so that no shared secret is needed. */
   identityToken?(wanted: IdentityTokenRequest): Promise<IdentityToken>;
   /** Absent: there are none. */
   managedKey?: FindManagedKey;
@@ -56,8 +56,8 @@ export interface MountContext {
   /** Absent: no plugin may run. */
   databases?: DatabasePrograms;
   /**
-   * Commits a part of a write that is too large for one log entry. The request's own writes name it
-   * afterwards; nobody reads it before. `work` runs again after a conflict.
+   * Commits part of a write that is too large for one log entry. Nothing reads the part until the request's
+   * own writes refer to it. `work` is retried after a conflict.
    */
   commitPart(work: (views: MountViews) => void): Promise<void>;
   /** Absent: the engine limits such work on its own thread only. */
@@ -65,9 +65,8 @@ export interface MountContext {
 }
 
 export interface IdentityTokenRequest {
-  /** The service that the token is for, as that expects it. */
   readonly audience: string;
-  /** 0: an hour. It may get less, as the key's settings have it. */
+  /** 0: one hour. The key's settings may shorten it. */
   readonly ttlSeconds: number;
 }
 
@@ -86,8 +85,8 @@ export interface KeyWork {
   /** A signature or a decryption. */
   use<T>(work: () => Promise<T>): Promise<T>;
   /**
-   * The creation of a key. `generateRsa` makes a private RSA key of so many bits, PKCS #8.
-   * @param request nothing is made when its client has left in the meantime
+   * Generates a key. `generateRsa` returns a PKCS #8 RSA private key of the given size.
+   * @param request the work is skipped if its client has disconnected
    */
   make<T>(
     work: (generateRsa: (bits: number) => Promise<Uint8Array>) => Promise<T>,
@@ -104,7 +103,7 @@ export interface PasswordHasher {
   hash(password: Secret): Promise<string>;
   /**
    * `stored` undefined (no such user) takes the same time and returns false.
-   * @param onTurn runs after the wait in the queue and before the check; an error of it ends the check
+   * @param onTurn runs between the queue wait and the check; throwing aborts the check
    */
   verify(password: Secret, stored: string | undefined, onTurn?: () => MaybePromise<void>): Promise<boolean>;
   /** False: the hash has another algorithm or cost, and should be replaced when the password is known. */

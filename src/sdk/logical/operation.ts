@@ -7,7 +7,7 @@ export type Operation =
   | "list"
   | "scan"
   | "patch"
-  /** Brings back what a loaded snapshot holds. */
+  /** Restores data from a loaded snapshot. */
   | "recover"
   | "help";
 

@@ -1,7 +1,7 @@
-// Who the server itself is at each cloud: by its environment, its pod, its container or its machine. Mounts
-// without credentials of their own work as that.
+// The server's own cloud identities, from its environment, pod, container or machine. Mounts without
+// configured credentials use them.
 
-/** Absent: mounts may not work as the server there. All throw an Error if it has no identity there. */
+/** An absent member: mounts may not use that identity. Each throws if the server has none. */
 export interface OwnCloudIdentity {
   readonly awsKeys?: () => Promise<OwnAwsKeys>;
   readonly azureToken?: (wanted: WantedAzureToken) => Promise<OwnToken>;
@@ -15,7 +15,7 @@ export interface OwnAwsKeys {
     readonly secretAccessKey: string;
     readonly sessionToken: string | undefined;
   };
-  /** In wall-clock time; `undefined`: they do not end. */
+  /** In wall-clock time; `undefined`: they do not expire. */
   readonly endsAtMs: number | undefined;
 }
 
@@ -24,9 +24,9 @@ export interface WantedAzureToken {
   readonly resource: string;
   /** URL of the cloud's token service. */
   readonly authority: string;
-  /** "": as the server's environment says. */
+  /** "": from the server's environment. */
   readonly tenantId: string;
-  /** Of one of several identities; "": as the server's environment says. */
+  /** Selects one of several identities; "": from the server's environment. */
   readonly clientId: string;
 }
 

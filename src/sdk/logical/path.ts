@@ -1,5 +1,5 @@
-// Each path is declared once, with all that the server must know of it. Router, policies, OpenAPI, help and
-// completion on the command line read that declaration; no other file matches paths by name.
+// Each path is declared once, with everything that the server must know about it. The router, policies,
+// OpenAPI, help and CLI completion read that declaration; no other file matches paths by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Credentials, ReadCredentials } from "./effects/credentials.ts";
@@ -22,9 +22,11 @@ import type { Bearer, ClientCredential, SubRequests } from "./sub-requests.ts";
 export type Access = "token" | "sudo" | "self" | "node" | "none";
 
 /**
- * Which node serves a path: the leader; the node that was asked, which answers for itself, sealed or not; or
- * any node for what only reads, once its state is as new as the leader's was when it was asked. The outcome
- * of such reads follows from the state alone: not from a wall clock, nor from the leader's memory.
+ * Which node serves a path:
+ * - `leader`.
+ * - `asked`: the node that received the request, about itself, even while sealed.
+ * - `any`: for reads, any node, once it has caught up with the leader's state as of the request. The result
+ *   must depend only on that state, not on a wall clock or the leader's memory.
  */
 export type ServingNode = "leader" | "asked" | "any";
 
@@ -46,16 +48,16 @@ interface CallBase<F extends Fields> {
   readonly fields: FieldValues<F>;
   /** Undefined on paths without a token. */
   readonly caller: Caller | undefined;
-  /** As decided: an `update` of something new is a `create`. */
+  /** As authorized: an `update` of something new is a `create`. */
   readonly operation: Operation;
   /** Log time, which decides about TTLs, in milliseconds since the epoch. */
   readonly nowMs: number;
-  /** Adds a warning to the answer. */
+  /** Adds a warning to the response. */
   warn(warning: string): void;
   /** Other paths of the API, with the caller's permissions. @throws VaultError if there is no caller */
   subRequests(): SubRequests;
   /**
-   * The same for the holder of a token, or for a client that the handler has authenticated.
+   * Like `subRequests`, for a token's bearer or a client that the handler has authenticated.
    * @throws VaultError permission_denied if the token is not valid
    */
   subRequestsOf(client: ClientCredential | Bearer): Promise<SubRequests>;
@@ -67,7 +69,7 @@ export interface ReadCall<F extends Fields = Fields> extends CallBase<F> {
   readonly storage: ReadStorageView;
   /** Storage for records that every thread caches. */
   readonly cachedStorage: ReadStorageView;
-  /** Passwords that the engine changes on other servers. */
+  /** Passwords that the engine rotates on external systems. */
   readonly credentials: ReadCredentials;
 }
 
@@ -82,20 +84,19 @@ export interface WriteCall<F extends Fields = Fields> extends CallBase<F>, JobSt
   emitEvent(type: string, details?: EventDetails): void;
 }
 
-/** None of it may be secret: it stands in the log without encryption. */
+/** Must contain no secrets: the log stores it unencrypted. */
 export interface EventDetails {
   /**
-   * Path in the mount under which the changed data are read. Policies are asked whether a subscriber may know
-   * of it. Absent: the path of the request.
+   * The mount-relative path that reads the changed data. Policies on it decide which subscribers get the
+   * event. Default: the request path.
    */
   readonly dataPath?: string;
-  /** False: data were only used. Default: true. */
+  /** False: the data was only used. Default: true. */
   readonly isModified?: boolean;
-  /** Further members of the event's metadata. */
   readonly metadata?: Readonly<Record<string, string>>;
 }
 
-/** A handler may run again after a conflict, so it has no effects besides its writes and its reply. */
+/** A handler may be retried after a conflict, so its only effects are its writes and its response. */
 export type ReadHandler<E, F extends Fields> = (
   engine: E,
   call: ReadCall<F>,
@@ -105,18 +106,18 @@ export type WriteHandler<E, F extends Fields> = (
   call: WriteCall<F>,
 ) => MaybePromise<Response | undefined>;
 
-/** Work on another server: what a handler prepares, instead of a reply. Helpers in `effects/` make it. */
+/** External work that a handler returns instead of a response. Helpers in `effects/` create it. */
 export interface Effect {
   readonly intent: Intent;
   /** Outside any transaction, once, with a deadline. */
   execute(engine: unknown, externalCall: ExternalCall, validity: Validity): Promise<unknown>;
-  /** In a transaction that also checks the caller's rights again. */
+  /** Runs in a transaction that also rechecks the caller's permissions. */
   commitOutcome(engine: unknown, made: unknown, call: WriteCall): MaybePromise<Response | undefined>;
   undo?(engine: unknown, call: WriteCall): MaybePromise<void>;
-  /** Of a delegated request whose outcome cannot be committed: ends what was made. */
+  /** Revokes what a delegated request created if its outcome cannot be committed. */
   withdraw?(engine: unknown, made: unknown, externalCall: ExternalCall): Promise<void>;
 }
-/** It may also answer at once, when nothing is to be done outside. */
+/** May return a response directly if no external work is needed. */
 type EffectHandler<E, F extends Fields> = (
   engine: E,
   call: WriteCall<F>,
@@ -135,7 +136,7 @@ interface OperationOptions {
 export type OperationDeclaration<E, F extends Fields> =
   | (OperationOptions & { writes: false; isExternal?: false; run: ReadHandler<E, F> })
   | (OperationOptions & { writes: true; isExternal?: false; run: WriteHandler<E, F> })
-  /** Declared by `makesSecret`, `changesCredential` and `asksOutside`, for reads too. */
+  /** Declared by `makesSecret`, `changesCredential` and `queriesExternal`, for reads too. */
   | (OperationOptions & { writes: true; isExternal: true; run: EffectHandler<E, F> });
 
 export interface PathDeclaration<E, F extends Fields = Fields> {
@@ -174,11 +175,11 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   withoutLeader?: "always" | "after-contact";
   /** Default "refuse". A path that serves while sealed cannot use encrypted storage. */
   whenSealed?: "refuse" | "serve";
-  /** Makes a write of something new a "create" for policies. Without it every write is an "update". */
+  /** Makes a write of something new a "create" for policies. Otherwise every write is an "update". */
   exists?: (engine: E, call: ReadCall<F>) => MaybePromise<boolean>;
   /**
-   * The parameter that names the token on which the path works. Without it that is the request's own token:
-   * the handler checks it, and no policy is asked.
+   * The parameter that names the token to operate on. If omitted, that is the request's own token: the
+   * handler checks it, and no policy applies.
    */
   tokenParameter?: keyof F & string;
   /** The parameter that holds the caller's token when the header has none, as Vault's clients do. */
@@ -186,77 +187,72 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   /** `update` on this full path also permits every write here, unless a policy denies the request's path. */
   alsoPermittedBy?: string;
   /**
-   * The answer of a path that needs no token depends on the caller: a token that is sent must be valid, and
-   * the audit log names its owner. No policy is asked, and no use of the token is counted.
+   * An unauthenticated path whose response depends on the caller. A token that is sent must be valid and is
+   * audited, but no policy applies and no use is counted.
    */
   optionalAuth?: true;
   /** Cluster members may also call it for themselves, without a token. */
   servesNodes?: true;
   /** For listeners that serve the path without a token when they are configured to. */
   opening?: ListenerOpening;
-  /** A path of `sys/` in all namespaces. The others concern the whole cluster, and only the root has them. */
+  /** A `sys/` path that exists in every namespace. The others are cluster-wide and exist only in the root. */
   inNamespaces?: true;
-  /** HEAD is a read whose answer has no body. */
+  /** HEAD is a read whose response has no body. */
   supportsHead?: true;
   rawBody?: RawBody;
   /** Captured names that may hold colons, such as the serial numbers of certificates (`17:a4:…`). */
   colons?: readonly (keyof F & string)[];
   /**
-   * Captured names that may hold all letters, digits and signs of Unicode, and blanks between words, as names
-   * in directories do; those of `:rest*` slashes too. Letters that have several encodings are captured in one
-   * of them (NFC). Blanks at the ends, double ones and signs that nobody sees are refused: directories ignore
-   * them, so a name would have many spellings.
+   * Captured names that may contain any Unicode letters, digits and symbols, and spaces between words, as
+   * LDAP names do; `:rest*` may also contain slashes. They are normalized to NFC. Leading, trailing or
+   * repeated spaces and invisible characters are rejected: directories ignore them, so a name would have many
+   * spellings.
    */
   printable?: readonly (keyof F & string)[];
-  /** `:rest*` is base64. A slash is a letter of it, so two of them do not enclose an empty segment. */
+  /** `:rest*` is base64, whose alphabet includes the slash, so `//` is not an empty segment. */
   restIsBase64?: true;
-  /** Headers of answers without which the path's protocol does not work. Others need the mount's setting. */
+  /** Response headers that the path's protocol requires. Others must be allowed by the mount. */
   responseHeaders?: readonly string[];
   /** Lower-case names of headers that the path reads, whatever the mount lets through. */
   requestHeaders?: readonly string[];
-  /** Old clients look for the data at the top level of the answer too. */
+  /** Old clients also expect the data at the top level of the response. */
   dataAtTop?: true;
   /**
-   * Sent twice, a request changes nothing more than once. So when a leader is lost that may have executed it,
-   * it is sent again to the next one, instead of telling the client that nobody knows.
+   * The request is idempotent. If a leader that may have executed it is lost, it is resent to the next one
+   * instead of failing with an unknown outcome.
    */
   isRepeatable?: true;
   /** A write may enable the first audit device: that device then records this request too. */
   enablesAudit?: true;
   /** A write changes permissions. Implied by a field with `givesRights`. The activity search uses it. */
   changesRights?: true;
-  /** A write seals the node: audit devices are closed before the answer, and record the request alone. */
+  /** A write seals the node: audit devices close before the response, so they record only the request. */
   seals?: true;
-  /** The body is the client's own data: every parameter is taken, as it came, from `request.parameters`. */
+  /** The body is the client's data: the handler takes every parameter unchanged from `request.parameters`. */
   takesAnyParameter?: true;
-  /** Keys of the seal or a root token pass here: every audit device hashes them, `log_raw` or not. */
+  /** Carries unseal keys or a root token: every audit device hashes them, even with `log_raw`. */
   carriesKeys?: true;
-  /**
-   * A write stores its body as it came, in one entry of the log. A larger body than an entry may be is
-   * refused before it is read.
-   */
+  /** A write stores its body unchanged in one log entry, so a larger body is rejected before it is read. */
   storesBody?: true;
   /**
-   * Policies of the stored record, where any change passes them on, as that of a password does. A change that
-   * sends none of them (`givesRights` of a field) then needs these.
+   * The stored record's policies, if any update (such as a new password) gives access to them. An update that
+   * sends no `givesRights` field is checked against these.
    */
   storedPolicies?: (engine: E, call: ReadCall<F>) => readonly string[] | undefined;
-  /** The same for the path of which the stored record lets others use what is read there. */
+  /** The same for the path whose data the stored record shares with others. */
   storedSource?: (engine: E, call: ReadCall<F>) => string | undefined;
   /**
-   * What it writes bounds what others may do. So a parameter that it does not know, but that may be one more
-   * bound, misspelt or of another version, is refused. Any other is dropped with a warning, as on all paths
-   * (core/model/unknown-parameter.ts).
+   * The path writes constraints. An unknown parameter that could be a misspelled or unsupported constraint is
+   * rejected; others are dropped with a warning, as on all paths (core/model/unknown-parameter.ts).
    */
   takesBounds?: true;
-  /** Whether parameters are allowed that the path does not know: the handler takes `request.parameters`. */
+  /** Whether undeclared parameters are allowed; the handler reads them from `request.parameters`. */
   keepsOthers?: (fields: FieldValues<F>) => boolean;
   /** Names of parameters are read in any case, as Go's JSON decoder does for fields of a struct. */
   anyCase?: true;
   /**
-   * Captured names without case: single segments, or printable ones. They are lower-cased once, before
-   * anything is decided. Policies must allow the name as it was written and in lower case
-   * (GHSA-fg5x-7whg-6c28).
+   * Case-insensitive captured names (single segments or `printable`), lowercased once before authorization.
+   * Policies must allow the name both as written and in lowercase (GHSA-fg5x-7whg-6c28).
    */
   caseless?: readonly (keyof F & string)[];
   /** Marks a login path. Failures are counted, and users locked out, by the returned name. */
@@ -274,7 +270,7 @@ export interface ListedItem {
   readonly mount: string;
 }
 
-/** How a login says which role it asks for. */
+/** How a login names its role. */
 interface LoginRole<Name extends string> {
   readonly parameter: Name;
   /** Finds the name of the role. Default: the parameter is the name. */
@@ -305,7 +301,7 @@ export function reads<E, F extends Fields>(
   return { ...options, writes: false, run };
 }
 
-/** It may write. A call that leaves nothing behind costs no more than a read. */
+/** Declares an operation that may write. A call that writes nothing costs no more than a read. */
 export function writes<E, F extends Fields>(
   run: WriteHandler<E, F>,
   options: OperationOptions = {},
@@ -320,6 +316,6 @@ export interface LoginAttempt {
    * @throws VaultError permission_denied when other failures have locked the name in the meantime
    */
   requireOpen(): MaybePromise<void>;
-  /** Delays the answer to a refused login until `due` resolves. The failure is counted at once. */
+  /** Delays the response to a failed login until `due` resolves. The failure is counted immediately. */
   rejectWhen(due: () => Promise<void>): void;
 }

@@ -1,11 +1,11 @@
-// Normalises the names of policies before they are compared or stored. "ROOT", " root" and look-alike letters
-// have given root access in similar software (CVE-2025-5999, CVE-2025-54996, CVE-2025-64761, CVE-2024-9180),
-// so the types below are the only way to assign a policy to a token, role, user, group or entity.
+// Normalizes policy names before they are compared or stored. "ROOT", " root" and look-alike letters have
+// given root access in similar software (CVE-2025-5999, CVE-2025-54996, CVE-2025-64761, CVE-2024-9180), so
+// the types below are the only way to assign a policy to a token, role, user, group or entity.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 export const ROOT_POLICY = "root";
 export const DEFAULT_POLICY = "default";
-/** Policies of tokens that a server makes for itself. They cannot be assigned, changed or listed. */
+/** Policies of the server's internal tokens. They cannot be assigned, changed or listed. */
 export const INTERNAL_POLICIES: readonly string[] = ["response-wrapping", "control-group"];
 
 const MAX_NAME_LENGTH = 256;
@@ -24,16 +24,13 @@ const UNSEEN = /[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]/u;
 // A program that decodes a URL once more would read another name.
 const ESCAPES = /[%\\]/;
 
-/**
- * The normalised name; "" when nothing is left.
- * @throws VaultError invalid_request
- */
+/** The normalized name; "" if nothing is left. @throws VaultError invalid_request */
 export function normalizePolicyName(name: string): string {
   const trimmed = name.replace(BLANKS_AROUND, "");
   if (trimmed.length > MAX_NAME_LENGTH) rejectName(`is longer than ${MAX_NAME_LENGTH} characters`);
   if (UNSEEN.test(trimmed.replaceAll(" ", ""))) rejectName("contains an invisible character");
   if (ESCAPES.test(trimmed)) rejectName("contains a percent sign or a backslash");
-  // Refuses full-width and other compatibility forms, which look like another name.
+  // Rejects full-width and other compatibility forms, which look like another name.
   if (trimmed.normalize("NFKC") !== trimmed) rejectName("is not in Unicode's normal form NFKC");
   const segments = trimmed === "" ? [] : trimmed.split("/");
   if (segments.some((segment) => segment === "" || segment === "." || segment === "..")) {
@@ -63,8 +60,8 @@ export function rejectRoot(names: PolicyNames): GrantablePolicyNames {
 }
 
 /**
- * What users write, as it may be stored. `root` cannot be assigned to a user or role: a user with write
- * access to them could otherwise become root (CVE-2025-5999). @throws VaultError invalid_request
+ * Normalizes user input for storage. Rejects `root`, or anyone who may write a user or role could become root
+ * (CVE-2025-5999). @throws VaultError invalid_request
  */
 export function grantablePolicies(names: readonly string[]): GrantablePolicyNames {
   return rejectRoot(normalizePolicyNames(names));

@@ -29,21 +29,20 @@ export class UnknownRecordError extends Error {
 /** How a record's format may change. */
 export interface JsonRecordOptions<T> {
   /**
-   * Values of members that records of earlier releases lack, in nested objects too. A new member needs
-   * nothing else: the version stays, so an earlier release reads what a later one wrote, without the member.
+   * Values for members missing from older records, including nested ones. A new member needs nothing else:
+   * the version stays the same, and earlier releases ignore the member.
    */
   readonly defaults?: Defaults<T>;
-  /** The oldest version that differs by nothing but such members. Default: `version`. */
+  /** The oldest version that differs only by such members. Default: `version`. */
   readonly oldest?: number;
   /**
-   * For a member that no release may ignore, such as one that narrows rights: the version of a value that
-   * makes use of it. Earlier releases refuse to read that one and go on reading all others. Default:
-   * `version`.
+   * Raises the version of values that use a member no release may ignore, such as a restriction. Earlier
+   * releases reject those values and still read all others. Default: `version`.
    */
   readonly versionOf?: (value: T) => number;
 }
 
-/** Of a union, members that all its types have: a value for one of them would be put into the others too. */
+/** For a union, only members common to all its types, since a default is applied to every type. */
 export type Defaults<T> = { readonly [Name in keyof T & string]?: T[Name] | Defaults<T[Name]> };
 
 /** A record with JSON content. `T` must survive JSON. */
@@ -74,7 +73,7 @@ export function jsonRecord<T>(
 
 type Members = Record<string, unknown>;
 
-/** @param value as it was parsed; it is completed in place */
+/** @param value the parsed record, completed in place */
 function addMissing(value: Members, defaults: Members): Members {
   for (const [name, standard] of Object.entries(defaults)) {
     const found = value[name];

@@ -21,47 +21,47 @@ export interface Redaction {
 }
 
 export interface Request {
-  /** UUID of the request in answers, logs and audit entries. */
+  /** The UUID in responses, logs and audit entries. */
   id: string;
   operation: Operation;
   /** A read that came as HEAD. */
   isHead?: true;
-  /** Another node only asks whether the client may do this there, before it reads the body. */
+  /** Another node only checks whether the client may do this, before it reads the body. */
   admits?: "update" | "patch";
-  /** Another node asks this of this one itself, as JSON (apps/server/request/forwarding/ask-member.ts). */
+  /** A JSON query from another node to this one (apps/server/request/forwarding/ask-member.ts). */
   question?: string;
-  /** The path with its query as the client has sent them, for signatures over them. */
+  /** The path and query as the client sent them, for verifying signatures. */
   target?: string;
-  /** Normalised, without `v1/` or a leading slash. Ends in `/` for a list. */
+  /** Normalized, without `v1/` or a leading slash. Ends in `/` for a list. */
   path: string;
-  /** Id of the namespace. That of the root until the pipeline has located the request. */
+  /** Namespace ID; the root's until the pipeline has resolved the namespace. */
   namespace: string;
-  /** Path of the namespace, with trailing slash; "": the root. Absent: the request is not located yet. */
+  /** With a trailing slash; "": the root. Absent until the namespace is resolved. */
   namespacePath?: string;
   /** The namespace that the client named in a header, without outer slashes. Absent: none, or the root. */
   askedNamespace?: string;
   parameters: ReadonlyMap<string, Parameter>;
   token: Secret | undefined;
   /**
-   * A cluster member sends this for itself, or its listener serves the path without a token. Only paths that
-   * declare so accept it in place of a token (core/model/tokenless-access.ts).
+   * Sent by a cluster member, or through a listener that serves the path without a token. Only paths that opt
+   * in accept this instead of a token (core/model/tokenless-access.ts).
    */
   isFromNode?: true;
-  /** Parts of answers without a token that the listener hides. */
+  /** What the listener hides in unauthenticated responses. */
   redaction?: Redaction;
   connection: Connection;
   headers: RequestHeaders;
   /** A body that is not JSON (snapshot upload, OCSP). */
   rawBody?: AsyncIterable<Uint8Array>;
-  /** In seconds; the client wants the answer wrapped. */
+  /** Requests response wrapping. */
   wrapTtlSeconds?: number;
   /** Set on the sub-requests of a recovery. Policies must allow `recover` in place of their operation. */
   recovery?: { readonly source?: RecoverySource };
   /** The parameters are not known yet, so policy rules about them are skipped. */
   isWithoutBody?: true;
-  /** Of a sub-request: the ID of the request whose handler made it. */
+  /** For a sub-request: the ID of the request that issued it. */
   parentId?: string;
-  /** Of a sub-request: how many requests led to it. */
+  /** For a sub-request: its nesting depth. */
   depth?: number;
   /** Milliseconds that the client still waits. 0: it has disconnected, or was told of a timeout. */
   remainingMs?(): number;
@@ -90,13 +90,13 @@ export interface Caller {
   tokenType: "service" | "batch";
   /** Log time; 0: never. */
   expiresAtMs: number;
-  /** The token is good for a number of requests. */
+  /** The token has a use limit. */
   hasCountedUses: boolean;
   /** Id of the token's cubbyhole; undefined for a batch token. */
   cubbyholeId: string | undefined;
   /**
-   * The value of a template's expression, such as `identity.entity.name`. `undefined`: the caller has none.
-   * People may choose some of these values themselves, so an engine must not read them as patterns or lists.
+   * Evaluates a template expression, such as `identity.entity.name`; `undefined`: no value. Users can choose
+   * some of these values, so an engine must not read them as patterns or lists.
    */
   identityValue(expression: string): string | undefined;
 }

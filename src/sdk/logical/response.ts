@@ -1,4 +1,4 @@
-// The reply of a handler. `undefined` means 204 for a write and 404 for a read.
+// A handler's response. `undefined` means 204 for a write and 404 for a read.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import type { AuthGrant, SecretGrant } from "./grants.ts";
 
@@ -7,11 +7,11 @@ export interface Response {
   /** Used instead of `data`: an object as JSON text. */
   rawData?: RawJson;
   warnings?: readonly string[];
-  /** A successful login, for which the core makes a token. */
+  /** A successful login, for which the core issues a token. */
   auth?: AuthGrant;
-  /** A secret that exists already, or with the writes of this call. It gets a lease. */
+  /** A secret to lease. It already exists, or this call's writes create it. */
   secret?: SecretGrant;
-  /** `lease_duration` of an answer without a lease (kv v1). */
+  /** `lease_duration` of a response without a lease (KV v1). */
   leaseDurationSeconds?: number;
   /** Overrides 200 and 204. */
   status?: number;
@@ -20,13 +20,13 @@ export interface Response {
   /** A body that is not JSON. */
   raw?: RawResponse;
   headers?: Readonly<Record<string, string>>;
-  /** Accessor of the credential in `data`, which the token that wraps the answer shows. */
+  /** Accessor of the credential in `data`, shown with the wrapping token. */
   credentialAccessor?: string;
-  /** The answer is wrapped even if the client did not ask for it. */
+  /** Wraps the response even if the client did not request it. */
   wrap?: WrapRequest;
 }
 
-/** A list that tells something of each name. `undefined` (404): there is none. */
+/** A list response with `key_info`. `undefined` (404) if it is empty. */
 export function namesWithInfo(
   all: readonly (readonly [name: string, info: JsonObject])[],
 ): Response | undefined {
@@ -35,11 +35,11 @@ export function namesWithInfo(
 }
 
 export interface WrapRequest {
-  /** A shorter time that the client asks for takes precedence. */
+  /** A shorter TTL requested by the client takes precedence. */
   ttlSeconds: number;
   /** Default: the path of the request. */
   creationPath?: string;
-  /** Display name of whoever asked for the wrapped answer first. Default: the caller's. */
+  /** Display name of the original requester. Default: the caller's. */
   wrappedBy?: string;
 }
 

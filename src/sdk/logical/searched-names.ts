@@ -21,6 +21,6 @@ export interface SearchedNames {
 export interface SecretMetadata {
   readonly custom: RawJson | undefined;
   readonly changedMs: number;
-  /** As the answers of the engine name its author; `undefined`: unknown. */
+  /** The author, as the engine's responses show it; `undefined`: unknown. */
   changedBy(): JsonObject | RawJson | undefined;
 }

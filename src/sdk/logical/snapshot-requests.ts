@@ -4,13 +4,13 @@ import { isReadOperation } from "./operation.ts";
 import type { Request } from "./request.ts";
 
 export const SNAPSHOT_PARAMETERS = {
-  /** Of reads and lists. Policies may forbid it. */
+  /** For reads and lists. Policies may deny it. */
   read: "read_snapshot_id",
   recover: "recover_snapshot_id",
   source: "recover_source_path",
 } as const;
 
-/** Whether the snapshot answers, and not today's data. */
+/** Whether the request uses a snapshot instead of live data. */
 export function concernsSnapshot({
   operation,
   parameters,

@@ -37,9 +37,9 @@ export interface StorageView extends ReadStorageView {
 
 export interface JobStarter {
   /**
-   * Records work that is too long for this call. It begins once the writes of this call are committed.
-   * @param name of one of the engine's `jobs`. A mount does one of a name at a time
-   * @returns false: it is under way already
+   * Records a job that starts after this call's writes commit.
+   * @param name one of the engine's `jobs`; a mount runs one per name at a time
+   * @returns false if it is already running
    */
   beginJob(name: string, state?: JsonObject): boolean;
 }

@@ -1,5 +1,4 @@
-// How an engine asks for other paths of the API: each as a request of its own, which policies decide and the
-// audit log records.
+// Lets an engine call other API paths. Each sub-request is authorized and audited separately.
 import type { Secret } from "#lib/base/secret.ts";
 import type { Delegator, Scope } from "./delegator.ts";
 import type { Operation } from "./operation.ts";
@@ -7,22 +6,21 @@ import type { Caller, Parameter } from "./request.ts";
 import type { Response } from "./response.ts";
 import type { TokenCreator } from "./token-origin.ts";
 
-/** A caller whom a path without a token has let in by a proof of its own, such as a signature. */
+/** A client that an unauthenticated path has authenticated itself, for example by a signature. */
 export interface ClientCredential {
   /** For the audit log. */
   readonly name: string;
-  /** What they allow is all that he may do. */
+  /** The client's only permissions. */
   readonly policies: readonly string[];
 }
 
-/** The holder of a token that the caller passes on, as a proxy does for the programs behind it. */
+/** The bearer of a token that the caller forwards, as a proxy does for its clients. */
 export interface Bearer {
   readonly token: Secret;
-  /** From which he has sent it. */
+  /** The bearer's remote address. */
   readonly address: string;
 }
 
-/** Where a path leads. */
 export interface PathMount {
   /** With trailing slash. */
   readonly path: string;
@@ -32,7 +30,7 @@ export interface PathMount {
 
 export interface Obtained {
   readonly response: Response | undefined;
-  /** Of what was made for this read. `undefined`: it was there. */
+  /** The lease of a secret created by this read. `undefined`: the secret already existed. */
   readonly lease: { readonly id: string; readonly seconds: number } | undefined;
 }
 
@@ -58,25 +56,25 @@ export interface SubRequests {
    */
   denies(path: string, allowed?: string): boolean;
   /**
-   * Reads what a secrets engine keeps there. What a read would make anew, such as an account, is refused.
-   * @throws VaultError as the same request of the caller would
+   * Reads a stored secret. Rejects a read that would create one, such as an account.
+   * @throws VaultError as the same request from the caller would
    */
   read(path: string, parameters?: ReadonlyMap<string, Parameter>): Promise<Response | undefined>;
   /**
-   * The same, and what the read makes ends with the caller's token. A handler may run again, so it first
-   * looks for what it has obtained before, and stored by `commitPart`.
+   * Like `read`, but may create a secret, which is revoked with the caller's token. Since a handler may be
+   * retried, it first looks for what it obtained earlier and stored with `commitPart`.
    */
   obtain(path: string): Promise<Obtained>;
-  /** Whether something obtained is still good. */
+  /** Whether an obtained lease is still valid. */
   holds(leaseId: string): Promise<boolean>;
   /**
-   * Of a holder it counts as a use of his token. So it is for handlers that run once: those that make one
-   * read at most, and no write.
+   * Counts as a use of a bearer's token, so it is only for handlers that run once: those with at most one
+   * read and no write.
    */
   update(path: string, parameters: ReadonlyMap<string, Parameter>): Promise<Response | undefined>;
   /**
-   * Reads for this caller with the giver's permissions.
-   * @param use the update that entitles the caller to it @throws VaultError permission_denied: giver is gone
+   * Reads for this caller with the delegator's permissions.
+   * @param use the update that entitles the caller @throws VaultError permission_denied: delegator is gone
    */
   onBehalfOf(delegator: Delegator, use: EntitlingUpdate): Promise<SubRequests>;
   /** The caller's token and those from which it descends. */

@@ -1,4 +1,4 @@
-// How an engine or login method takes over what a Vault has stored for it.
+// How an engine or auth method imports its data from Vault.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Credentials } from "./effects/credentials.ts";
 import type { MountViews } from "./storage-view.ts";
@@ -7,13 +7,13 @@ import type { MountViews } from "./storage-view.ts";
 // biome-ignore lint/suspicious/noExplicitAny: each engine knows the members of its own records
 export type VaultRecord = any;
 
-/** The decrypted entries of one mount of a Vault, by their names below the mount's own prefix. */
+/** The decrypted entries of one Vault mount, by mount-relative name. */
 export interface VaultMountData {
   bytes(name: string): Uint8Array | undefined;
   json(name: string): VaultRecord | undefined;
   /** Names below a prefix, at any depth, in the order of their bytes. */
   names(prefix: string): AsyncIterable<string>;
-  /** Entries of JSON below a prefix. Their names are without it. @param names only these */
+  /** JSON entries below a prefix, named relative to it. @param names only these */
   records(
     prefix: string,
     names?: ReadonlySet<string>,
@@ -28,9 +28,9 @@ export interface VaultMountData {
 
 export interface VaultChange {
   readonly name: string;
-  /** Of an entry that is gone: the last one. */
+  /** For a deleted entry: its last value. */
   readonly value: Uint8Array;
-  /** The last import has brought it, and the Vault has it no longer. */
+  /** The last import included it, and Vault has since deleted it. */
   readonly isGone: boolean;
 }
 
@@ -38,50 +38,50 @@ export interface ImportViews extends MountViews {
   readonly credentials: Credentials;
 }
 
-/** A mount that exists already, with its old ids, and is to be filled. */
+/** The import target, already mounted with its original IDs. */
 export interface ImportedMount {
   readonly data: VaultMountData;
   readonly options: Readonly<Record<string, string>>;
-  /** The Vault's second id of the mount, under which some engines keep their data. */
+  /** Vault's second mount ID, under which some engines store their data. */
   readonly backendUuid: string;
-  /** Writes to a path of the mount as a client with all rights would. A failure is reported, not thrown. */
+  /** Writes to a path of the mount with full permissions. A failure is reported, not thrown. */
   write(path: string, parameters: JsonObject): Promise<void>;
-  /** One bounded change of the mount's own storage. @param path that people know it by */
+  /** One bounded change to the mount's storage. @param path the API path shown to users */
   change<T>(work: (views: ImportViews) => T, path?: string): Promise<T>;
-  /** Counts what has come. @param kind in the plural, such as `secrets` */
+  /** Counts imported items. @param kind in the plural, such as `secrets` */
   came(kind: string, count?: number): void;
-  /** Counts what an earlier import has brought, and is deleted now. */
+  /** Counts previously imported items that are now deleted. */
   removed(kind: string, count?: number): void;
-  /** Whether requests can name this path, which can hold a backslash in a Vault. If not, it stays behind. */
+  /** Whether requests can address this path; Vault allows backslashes. If not, the item is skipped. */
   canName(path: string): boolean;
-  /** Something stays behind. @param what its kind and name, never a value */
+  /** Reports a skipped item. @param what its kind and name, never a value */
   left(what: string, reason: string): void;
 }
 
-/** A lease as this engine would have made it. */
+/** A lease as this engine would have issued it. */
 export interface ImportedLease {
   /** Name of the engine's `SecretKind`. */
   readonly secret: string;
   readonly internal: JsonObject;
-  /** The account on another server that ends with the lease. */
+  /** The external account that is revoked with the lease. */
   readonly server?: { readonly connection: string; readonly account: string };
 }
 
-/** What a Vault remembers of the login that made a token. */
+/** What Vault stores about the login that issued a token. */
 export interface VaultLogin {
   /** The name by which the method knows the caller. */
   readonly name: string;
   readonly policies: readonly string[];
   readonly metadata: Readonly<Record<string, string>>;
   readonly internal: VaultRecord;
-  /** Where the login was, below the mount. */
+  /** The mount-relative login path. */
   readonly path: string;
   readonly issuedAtMs: number;
-  /** All that the Vault keeps of it. */
+  /** Vault's complete record. */
   readonly stored: VaultRecord;
 }
 
-/** What a Vault remembers of the answer that gave a lease. */
+/** What Vault stores about the response that issued a lease. */
 export interface VaultLease {
   readonly id: string;
   /** Below the mount. */
@@ -96,8 +96,8 @@ export interface VaultLease {
 
 export interface VaultImport {
   /**
-   * `fill` asks for `changes` where much may lie, and deletes what is gone. Without this, a mount in which
-   * anything has changed since the last import is emptied and filled anew.
+   * `fill` uses `changes` for large prefixes and applies deletions. Otherwise a mount with any change since
+   * the last import is emptied and refilled.
    */
   readonly takesChanges?: true;
   /** With `takesChanges`: a full import keeps the imported records too, because new ones depend on them. */
@@ -109,8 +109,8 @@ export interface VaultImport {
   readonly sharedRecords?: RegExp;
   /** Fills the mount. What cannot be imported is reported. An error stops the whole import. */
   fill(mount: ImportedMount): Promise<void>;
-  /** @param type the Vault's name of the kind of secret; `undefined`: it cannot be ended here */
+  /** @param type Vault's name for the kind of secret; `undefined`: Coffer cannot revoke it */
   lease?(type: string, internal: VaultRecord, lease: VaultLease): ImportedLease | undefined;
-  /** What renewals of the token need; `undefined`: the token works to its end and cannot be renewed. */
+  /** The data for renewing the token; `undefined`: it works until it expires but cannot be renewed. */
   login?(login: VaultLogin): JsonObject | undefined;
 }

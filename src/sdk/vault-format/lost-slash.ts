@@ -1,8 +1,7 @@
-// Storages that treat keys as paths lose the slash at the end of a key. It belongs to the associated data of
-// the encrypted record.
+// Storage backends that treat keys as paths drop a trailing slash, but it is part of the record's AAD.
 const WITH_SLASH = /\/oidc_tokens\/config$/;
 
-/** The key as the Vault has it. */
+/** Restores the key that Vault used. */
 export function withLostSlash(key: string): string {
   return WITH_SLASH.test(key) ? `${key}/` : key;
 }

@@ -1,6 +1,6 @@
-// Unpacks Snappy's framing format (google/snappy, framing_format.txt): chunks of a type, a length in three
-// bytes, and the content, which begins with a checksum of four bytes. The barrier has authenticated the
-// record, so the checksum says nothing new.
+// Decodes Snappy's framing format (google/snappy, framing_format.txt): each chunk has a type, a 3-byte
+// length, and content that starts with a 4-byte checksum. The barrier has authenticated the record, so the
+// checksum is not verified.
 import { concatBytes, uint32At } from "#lib/base/bytes.ts";
 
 const COMPRESSED = 0x00;

@@ -7,10 +7,10 @@ import { Message } from "./message.ts";
 /** Shorter ids are the stored ones. */
 const MIN_SIGNED_LETTERS = 60;
 const PREFIX = utf8("hvs.");
-/** Of 200,000 random ids one begins like this too, so that the others need not be read. */
+/** Only 1 in 200,000 random IDs starts like this, so the others need not be parsed. */
 const SIGNED_PREFIX = utf8("hvs.CAE");
 
-/** The stored id in an id as clients hold it; `undefined`: it is no such id. */
+/** Extracts the stored ID from a client's token; `undefined`: not in this format. */
 export function vaultTokenId(shown: Uint8Array): Uint8Array | undefined {
   if (shown.length < MIN_SIGNED_LETTERS || !startsWith(shown, SIGNED_PREFIX)) return undefined;
   try {

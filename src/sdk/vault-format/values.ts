@@ -2,7 +2,7 @@
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 
-/** Durations are nanoseconds as numbers; in older records, and where people wrote them, texts. */
+/** Durations are numbers of nanoseconds, or strings in older or user-written records. */
 export function secondsOf(duration: unknown): number {
   if (typeof duration === "number") return Math.round(duration / 1e9);
   const seconds = typeof duration === "string" && duration !== "" ? parseDurationSeconds(duration) : 0;

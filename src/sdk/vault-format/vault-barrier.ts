@@ -13,7 +13,7 @@ interface StoredKeyring {
   readonly RotationConfig?: VaultRotation;
 }
 
-/** When the old server makes a new barrier key. */
+/** Vault's automatic barrier key rotation settings. */
 export interface VaultRotation {
   readonly Disabled?: boolean;
   readonly MaxOperations?: number;
@@ -30,7 +30,7 @@ export class VaultBarrier {
     this.rotation = rotation;
   }
 
-  /** `undefined`: the root key is another one. @param prefix of the namespace that is read, or "" */
+  /** `undefined`: wrong root key. @param prefix of the namespace that is read, or "" */
   static unlock(rootKey: Uint8Array, keyring: Uint8Array, prefix = ""): VaultBarrier | undefined {
     const text = decrypt(rootKey, prefix + KEYRING, keyring);
     if (!text) return undefined;
@@ -45,7 +45,7 @@ export class VaultBarrier {
     return new VaultBarrier(keys);
   }
 
-  /** By the number of their term. Wiped with the barrier. */
+  /** By key term. Wiped with the barrier. */
   get keys(): ReadonlyMap<number, Uint8Array> {
     return this.#keys;
   }
@@ -57,7 +57,7 @@ export class VaultBarrier {
     return secret && decrypt(secret, key, record);
   }
 
-  /** Keys go out of memory with the import. */
+  /** Call when the import finishes. */
   wipe(): void {
     for (const key of this.#keys.values()) key.fill(0);
   }

@@ -1,5 +1,5 @@
-// Programs in the Common Expression Language, with which OpenBao's users say who may have what: named
-// expressions, one after the other, and a last one that gives a message, a text that refuses, or false.
+// Common Expression Language (CEL) programs, as OpenBao uses them for roles: named expressions evaluated in
+// order, then a final one that yields a message, a rejection string or false.
 import { setImmediate } from "node:timers/promises";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -19,11 +19,9 @@ export const programField = {
   ),
 };
 
-/** Of all expressions together. */
+/** Total across all expressions. */
 const MAX_CHARACTERS = 65_536;
-/**
- * Of one expression, since parsing cannot be interrupted. Programs that are already stored are not checked.
- */
+/** Per expression, since parsing cannot be interrupted. Stored programs are not checked. */
 const MAX_TOKENS = 10_000;
 /**
  * A comment, raw string, string, word or symbol. An unclosed string ends with the text, so nothing
@@ -55,7 +53,7 @@ export async function checkedProgram(given: JsonObject | undefined): Promise<Cel
   return program;
 }
 
-/** In two steps: loaded at once, the library holds up a leader until the other nodes elect another one. */
+/** Loads in two steps: in one, the library blocks a leader long enough to trigger an election. */
 async function loadEvaluator() {
   await import("@bufbuild/protobuf/wkt");
   await setImmediate();
@@ -89,7 +87,7 @@ function partsOf({ variables, expression }: CelProgram): Part[] {
   ];
 }
 
-/** A program's answer: the message it made, or why it refuses ("" without a reason). */
+/** The message that a program produced, or its reason for rejecting ("" if it gave none). */
 export type CelVerdict = { readonly message: Message } | { readonly rejection: string };
 
 /** @throws VaultError invalid_request when an expression fails */

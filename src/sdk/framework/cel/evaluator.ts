@@ -50,7 +50,7 @@ export interface CelEnvironment {
   identity?(expression: string): string | undefined;
 }
 
-/** `undefined`: it can be read. */
+/** `undefined`: the syntax is valid. */
 export function faultInSyntax(expression: string): string | undefined {
   try {
     parse(expression);
@@ -60,7 +60,7 @@ export function faultInSyntax(expression: string): string | undefined {
   }
 }
 
-/** By the table that they were made of. */
+/** Cached by message table. */
 const registries = new WeakMap<MessageTypes, Registry>();
 
 export class Evaluator {
@@ -106,7 +106,7 @@ export class Evaluator {
     this.#variables[name] = value as CelInput;
   }
 
-  /** `undefined`: it is none. */
+  /** `undefined`: the value is not a message. */
   messageOf(value: unknown): Message | undefined {
     return isReflectMessage(value) ? plainMessage(value) : undefined;
   }

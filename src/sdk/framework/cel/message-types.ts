@@ -1,4 +1,4 @@
-// The message types that programs in CEL may make, from plain tables.
+// Builds the message types available to CEL programs from plain tables.
 import { create, createFileRegistry, type Registry } from "@bufbuild/protobuf";
 import {
   type DescriptorProto,
@@ -12,13 +12,13 @@ import {
   file_google_protobuf_timestamp,
 } from "@bufbuild/protobuf/wkt";
 
-/** Types of fields: a scalar, `timestamp`, `map` (of texts), a message or enum of the table; `[]`: a list. */
+/**
+ * Field types: a scalar, `timestamp`, `map` (of strings), or a message or enum of the table; `[]`: a list.
+ */
 export type MessageFields = Readonly<Record<string, string>>;
 
 export interface MessageTypes {
-  /**
-   * Package of the names below, which programs may leave out; "": none. `Outer.Inner` is one within another.
-   */
+  /** Package of the names below, optional in programs; "": none. `Outer.Inner` is a nested type. */
   readonly package: string;
   readonly messages: Readonly<Record<string, MessageFields>>;
   readonly enums?: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -54,7 +54,7 @@ export function registryOf(types: MessageTypes): Registry {
   );
 }
 
-/** @param path of the message in the table; one that only holds others does not stand there */
+/** @param path key in the table; a message that only contains nested types has no entry */
 function messageOf(types: MessageTypes, path: string, name: string): DescriptorProto {
   const fields = types.messages[path] ?? {};
   const maps = Object.entries(fields).filter(([, type]) => type === "map");

@@ -1,5 +1,4 @@
-// The password of `binddn`, as whom a mount works in its directory. It is changed by a request or
-// automatically, and then only Coffer knows it.
+// Rotates the password of the Bind DN, on request or automatically. Afterward only Coffer knows it.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -15,7 +14,7 @@ import { changeBindPassword, type PasswordSchema } from "./password.ts";
 import type { DirectorySettings } from "./settings.ts";
 
 const BIND = "bind";
-/** Work on the directory waits in one queue. */
+/** All LDAP work shares one queue. */
 export const DIRECTORY = "directory";
 
 export interface DirectoryMount {
@@ -25,7 +24,6 @@ export interface DirectoryMount {
 
 export interface DirectoryConfig {
   readonly directory: DirectorySettings & PasswordSchema;
-  /** When the password of `binddn` changes automatically. */
   readonly rotation: RotationSchedule;
 }
 
@@ -54,7 +52,7 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
   };
 }
 
-/** What the directory refuses has changed nothing. */
+/** A change that the directory rejects had no effect. */
 export async function orRejected<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
@@ -64,7 +62,7 @@ export async function orRejected<T>(work: Promise<T>): Promise<T> {
   }
 }
 
-/** @param missing what is said when there is no password to change */
+/** @param missing the error message when there is no password to rotate */
 export function rotateBindPath<M extends DirectoryMount>(
   credential: CredentialKind<M>,
   readConfig: ReadConfig,
@@ -91,7 +89,7 @@ export function rotateBindPath<M extends DirectoryMount>(
   });
 }
 
-/** After a change of the configuration. @param given the password that came with it */
+/** Call after a configuration change. @param given the password sent with it */
 export function keepBindPassword(
   { credentials }: Pick<WriteCall, "credentials">,
   { directory }: DirectoryConfig,
@@ -107,7 +105,7 @@ export function keepBindPassword(
   credentials.reschedule(BIND, BIND);
 }
 
-/** Those that may be in force: the last one, and while it changes the next one. */
+/** The passwords that may be valid: the current one and, during a rotation, the next. */
 export function bindPasswords(credentials: ReadCredentials, directory: DirectorySettings): string[] {
   return valuesOf(credentials.find(BIND, BIND), directory);
 }
@@ -115,8 +113,8 @@ export function bindPasswords(credentials: ReadCredentials, directory: Directory
 type Values = Pick<Credential, "current" | "next" | "previous">;
 
 /**
- * Until the first change has ended, the configuration has the value in force. A change that was broken off
- * may have come through.
+ * The configured password is current until the first rotation completes. An interrupted rotation may have
+ * taken effect.
  */
 function valuesOf(credential: Values | undefined, { bindpass }: DirectorySettings): string[] {
   const { current, next, previous } = credential ?? {};

@@ -1,4 +1,4 @@
-// Names in filters and distinguished names, where they stay names whatever they hold; their comparison.
+// Escapes and compares names in LDAP filters and distinguished names (DNs).
 
 /** RFC 4515 §3. */
 function escapeFilterValue(text: string): string {
@@ -19,7 +19,7 @@ export function escapeNameValue(text: string): string {
 
 const ACTION = /\{\{-?\s*\.?(\w+)\s*-?\}\}/g;
 
-/** Whether a filter asks for nothing but these values. */
+/** Whether a filter template uses only these variables. */
 export function isFilterTemplate(template: string, names: readonly string[]): boolean {
   const rest = template.replace(ACTION, (action, name) => (names.includes(name) ? "" : action));
   return !rest.includes("{{");
@@ -30,12 +30,12 @@ export function fillFilter(template: string, values: Readonly<Record<string, str
   return template.replace(ACTION, (_, name: string) => escapeFilterValue(values[name] ?? ""));
 }
 
-/** One letter, or the bytes of some in UTF-8 (RFC 4514 §2.4): OpenLDAP writes "Müller" as `M\C3\BCller`. */
+/** An escaped character or UTF-8 bytes (RFC 4514 §2.4): OpenLDAP writes "Müller" as `M\C3\BCller`. */
 const ESCAPED = /((?:\\[0-9a-f]{2})+)|\\(.)/gi;
 
 const COMMON_NAME = /(?:^|[,+])\s*cn\s*=\s*((?:\\.|[^,+\\])*)/i;
 
-/** The common name in a distinguished name; a text that has none is a group's name itself. */
+/** The common name in a DN; a string without one is itself the group name. */
 export function groupNameOf(text: string): string {
   const found = COMMON_NAME.exec(text)?.[1];
   if (found === undefined) return text;
@@ -57,13 +57,13 @@ export function sidText(hex: string): string | undefined {
   return ["S", bytes[0], bytes.readUIntBE(2, 6), ...parts].join("-");
 }
 
-/** Directories ignore how letters are encoded, and further blanks (RFC 4518 §2). */
+/** Directories ignore Unicode encoding differences and extra spaces (RFC 4518 §2). */
 export function comparable(name: string, isCaseSensitive: boolean): string {
   const text = name.normalize().trim().replace(/ +/g, " ");
   return isCaseSensitive ? text : text.toLowerCase();
 }
 
-/** A distinguished name is the same with other letters, escapes and blanks. */
+/** Normalizes the case, escapes and spaces of a DN. */
 export function comparableDn(name: string): string {
   return comparable(unescaped(name), false).replace(/ *([,=+]) */g, "$1");
 }

@@ -1,24 +1,23 @@
-// Changes of passwords, in the way of the directory.
+// Changes LDAP passwords according to the directory's schema.
 import { utf8 } from "#lib/base/bytes.ts";
 import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { nameOfPrincipal, withSomeServer } from "./server.ts";
 import { DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
 
 interface PasswordChange {
-  /** One of them is in force, the first one most likely. */
+  /** One of them is valid, most likely the first. */
   readonly passwords: readonly string[];
   readonly next: string;
   readonly timeMs: number;
 }
 
-/** How a directory keeps passwords. */
 export interface PasswordSchema {
   readonly schema: string;
-  /** Of RACF: a pass phrase has another attribute than a password. */
+  /** RACF stores pass phrases and passwords in different attributes. */
   readonly isPhrase?: boolean;
 }
 
-/** Of `binddn` itself. @throws EgressError, "refused" when the directory says no: nothing has changed */
+/** @throws EgressError, "refused" if the directory rejected it and nothing changed */
 export function changeBindPassword(
   egress: Egress,
   config: DirectorySettings & PasswordSchema,
@@ -33,14 +32,14 @@ export function changeBindPassword(
   });
 }
 
-/** The directory is not waited for longer than an act may take. */
+/** Limits the LDAP timeouts to the external call's deadline. */
 export function withinTime<S extends DirectorySettings>(config: S, timeMs: number): S {
   const most = config.request_timeout || DIRECTORY_DEFAULTS.request_timeout;
   const seconds = Math.max(1, Math.min(most, Math.floor(timeMs / 1000)));
   return { ...config, request_timeout: seconds };
 }
 
-/** @throws EgressError, "refused" when the directory says no and nothing has changed */
+/** @throws EgressError, "refused" if the directory rejected it and nothing changed */
 export async function setPassword(
   directory: Directory,
   name: string,
@@ -55,14 +54,14 @@ export async function setPassword(
     ({ operation: "replace", attribute, values: [utf8(value)] }) as const;
   const steps = [
     replaced(isPhrase ? "racfPassPhrase" : "racfPassword", next),
-    // Otherwise its user would have to choose another at once.
+    // Otherwise the user would have to change the password immediately.
     replaced("racfAttributes", "noexpired"),
   ];
   const outcome = await directory.change({ kind: "modify", name, steps });
   if (outcome !== "done") throw new EgressError("refused", `the directory has no entry ${name}`);
 }
 
-/** Binds with it. */
+/** Binds with each password until one is accepted. */
 async function firstAccepted(
   directory: Directory,
   name: string,
@@ -72,7 +71,7 @@ async function firstAccepted(
   return undefined;
 }
 
-/** Active Directory also takes `name@domain` at a bind, but changes only what a distinguished name names. */
+/** Active Directory accepts `name@domain` for a bind, but needs a DN for a change. */
 async function nameOfAccount(directory: Directory, config: DirectorySettings): Promise<string> {
   const { binddn, userdn } = config;
   if (binddn.includes("=")) return binddn;

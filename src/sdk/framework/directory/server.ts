@@ -1,4 +1,4 @@
-// Connections to the servers of a directory, and the login as its account `binddn`.
+// Connects to a directory's servers and binds as the Bind DN.
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { type Directory, type DirectoryServer, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { fillFilter } from "./names.ts";
@@ -6,12 +6,12 @@ import { addressesOf, DIRECTORY_DEFAULTS, type DirectorySettings } from "./setti
 
 const VERSIONS: Readonly<Record<string, "TLSv1.2" | "TLSv1.3">> = { tls12: "TLSv1.2", tls13: "TLSv1.3" };
 
-/** A directory, and the passwords of `binddn` that may be in force, the likeliest first. */
+/** A directory and the Bind DN passwords that may be valid, most likely first. */
 export interface SearchedDirectory extends DirectorySettings {
   readonly bindPasswords: readonly string[];
 }
 
-/** Works with the first server that can be reached. @throws EgressError */
+/** Uses the first reachable server. @throws EgressError */
 export async function withSomeServer<T>(
   egress: Egress,
   config: DirectorySettings,

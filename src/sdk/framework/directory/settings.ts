@@ -1,5 +1,4 @@
-// The settings of a directory (LDAP), which the login method and the secrets engine share: where it is, as
-// whom it is asked, and how people are found in it.
+// LDAP settings shared by the auth method and the secrets engine: servers, Bind DN and user search.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
@@ -70,7 +69,7 @@ export const DIRECTORY_DEFAULTS: DirectorySettings = firstValues(DIRECTORY_FIELD
   schema: "openldap",
 });
 
-/** Settings that the request lacks stay as they were. @param schemas those that are known here. */
+/** Omitted settings keep their values. @param schemas the supported schemas */
 export function withDirectoryFields(
   before: DirectorySettings,
   sent: FieldValues<typeof DIRECTORY_FIELDS>,
@@ -91,14 +90,13 @@ export function withDirectoryFields(
   return directory;
 }
 
-/** A blank means the default, where there are only a few values. */
+/** Enumerated settings, for which an empty string selects the default. */
 const CHOICES: readonly string[] = ["dereference_aliases", "schema", "tls_min_version", "tls_max_version"];
 
 function chosen(name: keyof DirectorySettings, sent: FieldValues<typeof DIRECTORY_FIELDS>): unknown {
   return sent[name] === "" && CHOICES.includes(name) ? DIRECTORY_DEFAULTS[name] : sent[name];
 }
 
-/** As answers show them. */
 export function describeDirectory(directory: DirectorySettings): JsonObject {
   return Object.fromEntries(Object.entries(directory).filter(([name]) => !SECRET_FIELDS.includes(name)));
 }
@@ -132,7 +130,7 @@ function requireUsable(config: DirectorySettings, schemas: readonly string[]): v
 
 function requireTls(config: DirectorySettings): void {
   const { certificate, client_tls_cert: own, client_tls_key: key } = config;
-  // A lower minimum comes along from older servers. The connection then uses TLS 1.2 at least.
+  // Imported settings may have a lower minimum. Connections still use at least TLS 1.2.
   const minimums = ["tls10", "tls11", "tls12", "tls13"];
   if (!minimums.includes(config.tls_min_version))
     throwInvalidRequest(`invalid 'tls_min_version': expected "tls12" or "tls13"`);

@@ -1,4 +1,4 @@
-// The settings of a directory as a Vault stores them, under the names that the API has.
+// Converts Vault's stored LDAP settings to API parameters.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";

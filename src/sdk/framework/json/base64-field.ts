@@ -1,4 +1,4 @@
-// A field for base64. It is decoded from the request's bytes; only texts with escapes become strings.
+// A base64 field, decoded from the request's bytes. Only input with escapes becomes a string.
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
@@ -25,7 +25,7 @@ function decodeParameter(parameter: Parameter): Uint8Array | undefined {
   return isPlain ? decodeBase64Bytes(bytes, 1, bytes.length - 1) : decodeText(parameter.parse());
 }
 
-/** Some serialisers escape "/" or "+", and Go's decoder ignores line breaks. */
+/** Some serializers escape "/" or "+", and Go's decoder ignores line breaks. */
 function decodeText(value: JsonValue): Uint8Array | undefined {
   if (value === null) return EMPTY_BYTES;
   return typeof value === "object" ? undefined : decodeBase64(String(value));

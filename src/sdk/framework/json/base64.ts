@@ -46,12 +46,11 @@ function quantum(text: Uint8Array, from: number, count: number): number {
   return ((a | b | c | d) & INVALID) !== 0 ? -1 : (a << 18) | (b << 12) | (c << 6) | d;
 }
 
-/** Length of the base64 text of `count` bytes. */
 export function base64Length(count: number): number {
   return Math.ceil(count / 3) * 4;
 }
 
-/** Writes the base64 text of `bytes` into `into`. @returns the offset behind it */
+/** @returns the offset after the written characters */
 export function encodeBase64Into(bytes: Uint8Array, into: Uint8Array, offset: number): number {
   let at = offset;
   const whole = bytes.length - (bytes.length % 3);

@@ -1,4 +1,4 @@
-// A request body as one JSON object that keeps the bytes of each value: it is returned as it came.
+// A request body as a JSON object that preserves each value's bytes, so reads return it unchanged.
 import type { ByteReader } from "#lib/base/byte-reader.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { JsonText } from "#lib/base/json/json-text.ts";
@@ -6,7 +6,7 @@ import { quotedName } from "#lib/base/json/quoted.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 
-/** Members keep their order. Texts from a form or query become JSON strings. */
+/** Members keep their order. Form and query values become JSON strings. */
 export function objectOf(parameters: ReadonlyMap<string, Parameter>): RawJson {
   const text = new JsonText();
   let separator = "{";

@@ -1,4 +1,4 @@
-// Writes JSON text directly as bytes, for thousands of small results, and secrets that become no strings.
+// Writes JSON directly as bytes, for large batches and for secrets that must not become strings.
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { base64Length, encodeBase64Into } from "./base64.ts";
 

@@ -1,5 +1,5 @@
-// The keys that a provider publishes (JWKS, RFC 7517). They are kept for some minutes, and asked for again
-// when none has signed a token: providers change keys at any time, and need not give them other names.
+// A provider's published keys (JWKS, RFC 7517). They are cached for a few minutes and refetched when none
+// verifies a token: providers rotate keys at any time and may reuse key IDs.
 import {
   compactVerify,
   createLocalJWKSet,
@@ -19,13 +19,13 @@ import { type PublicKey, readPublicKeys } from "#lib/crypto/public-key.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 
 const MAX_AGE_MS = 300_000;
-/** After a provider has not answered. */
+/** Delay after a failed fetch. */
 const RETRY_MS = 30_000;
 
 export interface KeySetPlace {
   readonly url: string;
   readonly caPem: string;
-  /** The configured address whose answer names `url`. Absent: the configuration itself does. */
+  /** The configured URL whose response supplied `url`. Absent: `url` is configured directly. */
   readonly namedBy?: string;
 }
 
@@ -43,7 +43,7 @@ export class KeySet {
   readonly #egress: Egress;
   readonly #logger: Logger;
   #kept: Kept | undefined;
-  /** All who need the keys now wait for the same answer. */
+  /** Concurrent callers share one fetch. */
   #fetching: { readonly place: string; readonly kept: Promise<Kept> } | undefined;
 
   constructor(egress: Egress, logger: Logger) {
@@ -52,9 +52,9 @@ export class KeySet {
   }
 
   /**
-   * The claims, if a published key has signed them.
-   * @param isRenewed whether the provider is asked for newer keys when those that are known do not fit
-   * @throws VaultError upstream_failed when there are no keys to be had
+   * Returns the claims if a published key signed them.
+   * @param isRenewed whether to refetch when no cached key matches
+   * @throws VaultError upstream_failed if no keys are available
    */
   async verify(
     token: string,
@@ -84,7 +84,7 @@ export class KeySet {
     }
   }
 
-  /** Keys that are too old serve on while the provider is unreachable, and few logins wait for him. */
+  /** Stale keys stay in use while the provider is unreachable, and few logins wait for it. */
   async #current(known: Kept | undefined, at: KeySetPlace): Promise<Kept> {
     if (known && performance.now() - known.fetchedAtMs < MAX_AGE_MS) return known;
     try {
@@ -128,7 +128,7 @@ export class KeySet {
   }
 }
 
-/** Many write members that a key lacks, as in `"use": null`, which jose takes for wrong values. */
+/** Many providers write absent members as `"use": null`, which jose rejects. */
 function withoutEmptyMembers(name: string, value: unknown): unknown {
   const isEmpty = value === null || value === "" || (Array.isArray(value) && value.length === 0);
   return isEmpty && name !== "keys" ? undefined : value;
@@ -177,7 +177,7 @@ export const SIGNATURE_ALGORITHMS: readonly string[] = [
   "EdDSA",
 ];
 
-/** A token that is longer is none: those with hundreds of groups have some kilobytes. */
+/** Even tokens with hundreds of groups have only a few kilobytes. */
 const MAX_TOKEN_LENGTH = 256 * 1024;
 
 /** @throws VaultError invalid_request that names the field */
@@ -192,8 +192,7 @@ export function parsePublicKeys(field: string, pems: readonly string[]): PublicK
 }
 
 /**
- * The claims, without a look at the signature; `undefined`: this is no JWT. One in which a claim stands twice
- * is none either: programs differ in which of the two counts.
+ * The unverified claims; `undefined`: not a JWT, or a claim occurs twice (parsers disagree on which wins).
  */
 export function claimsOf(token: string): JsonObject | undefined {
   if (token.length > MAX_TOKEN_LENGTH || !/^[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) return undefined;
@@ -206,10 +205,7 @@ export function claimsOf(token: string): JsonObject | undefined {
   }
 }
 
-/**
- * Signatures of JSON Web Tokens, which jose checks. Claims are judged by who asks. The claims, if one of
- * `keys` has signed them.
- */
+/** Returns the claims if one of `keys` signed them. The caller validates the claims. */
 export async function signedClaims(
   token: string,
   keys: readonly PublicKey[],

@@ -11,8 +11,8 @@ export class KeySets {
   }
 
   /**
-   * The claims, if a key of any provider has signed them. One that does not answer stops no others.
-   * @throws VaultError upstream_failed when only those that do not answer may have signed it
+   * Returns the claims if any provider's key signed them. An unreachable provider does not block others.
+   * @throws VaultError upstream_failed if only an unreachable provider could have signed it
    */
   async verify(
     token: string,
@@ -21,7 +21,7 @@ export class KeySets {
   ): Promise<JsonObject | undefined> {
     const sets = this.#setsAt(places);
     let failure: unknown;
-    // Providers are only asked for newer keys when the known ones of none fit.
+    // Refetch only if no provider's cached keys match.
     for (const isRenewed of [false, true]) {
       for (const [place, set] of sets) {
         try {

@@ -1,4 +1,4 @@
-// An issuer of tokens who publishes a document about himself and his keys (OpenID Connect Discovery 1.0, §4).
+// A token issuer that publishes a discovery document (OpenID Connect Discovery 1.0, §4).
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -6,7 +6,7 @@ import type { Egress } from "#sdk/logical/egress.ts";
 import { claimsOf, KeySet } from "./key-set.ts";
 
 const MAX_AGE_MS = 600_000;
-/** After he has not answered. */
+/** Delay after a failed fetch. */
 const RETRY_MS = 30_000;
 
 interface Published {
@@ -29,7 +29,7 @@ export class PublishedIssuer {
   }
 
   /**
-   * The claims, if he has signed and issued them. When the token is good, and for whom, is not checked.
+   * Returns the claims if this issuer signed and issued them. Does not check validity period or audience.
    * @param url of the document. @throws VaultError upstream_failed
    */
   async verify(url: string, token: string, algorithms: readonly string[]): Promise<JsonObject | undefined> {
@@ -39,7 +39,7 @@ export class PublishedIssuer {
     return claims?.iss === issuer ? claims : undefined;
   }
 
-  /** An old document serves on while he cannot be reached, and few logins wait for him. */
+  /** A stale document stays in use while the issuer is unreachable, and few logins wait for it. */
   async #read(url: string): Promise<Published> {
     const known = this.#published?.url === url ? this.#published : undefined;
     if (known && performance.now() - known.readAtMs < MAX_AGE_MS) return known;

@@ -1,8 +1,8 @@
-// When a JSON Web Token is good (RFC 7519 §4.1.4 to §4.1.6).
+// The validity period of a JWT (RFC 7519 §4.1.4 to §4.1.6).
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 
 export interface Leeways {
-  /** Seconds. 0: the standard; negative: none. */
+  /** Seconds. 0: the default; negative: none. */
   readonly expiration: number;
   readonly notBefore: number;
   readonly clockSkew: number;
@@ -18,7 +18,7 @@ export function skewOf({ clockSkew }: Leeways): number {
   return inForce(clockSkew, STANDARD_SKEW_SECONDS);
 }
 
-/** Why the token is not good now; `undefined`: it is. A token without an end is good for a short time. */
+/** Why the token is not valid now; `undefined`: it is. A token without `exp` is valid only briefly. */
 export function untimely(claims: JsonObject, leeways: Leeways, nowSeconds: number): string | undefined {
   const [issuedAt, notBefore, expiry] = ["iat", "nbf", "exp"].map((name) => {
     const value = claims[name];

@@ -1,6 +1,6 @@
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 
-/** The address without a slash at its end. `undefined`: `host` is none. */
+/** The address without a trailing slash. `undefined`: `host` is invalid. */
 export function apiAddress(host: string): string | undefined {
   const url = host.includes("://") ? host : `https://${host}`;
   if (!URL.canParse(url)) return undefined;

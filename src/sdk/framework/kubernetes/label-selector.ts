@@ -1,4 +1,4 @@
-// What people write for Kubernetes, as YAML or JSON, and label selectors: all conditions must hold.
+// Parses Kubernetes manifests (YAML or JSON) and label selectors, whose conditions must all hold.
 import { parseYamlDocuments } from "../parse-yaml.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -14,7 +14,7 @@ const OPERATORS: Readonly<Record<string, (key: string, values: readonly string[]
   DoesNotExist: (key) => (labels) => !Object.hasOwn(labels, key),
 };
 
-/** @param text JSON or YAML with `matchLabels`, `matchExpressions`. `undefined`: it selects by nothing */
+/** @param text JSON or YAML with `matchLabels`, `matchExpressions`. `undefined`: no valid conditions */
 export async function parseSelector(text: string): Promise<Condition | undefined> {
   const selector = membersOf(await parseManifest(text));
   if (!selector || Object.keys(selector).some((name) => !/^match(?:Labels|Expressions)$/.test(name)))
@@ -41,7 +41,7 @@ function conditionOf(expression: unknown): Condition | undefined {
   return needsValues === values.length > 0 ? OPERATORS[operator]?.(key, values) : undefined;
 }
 
-/** `undefined`: it is neither. */
+/** `undefined`: neither JSON nor YAML. */
 export async function parseManifest(text: string): Promise<unknown> {
   try {
     const parsed = await parseYamlDocuments(text);
@@ -60,7 +60,7 @@ export async function parseManifest(text: string): Promise<unknown> {
   }
 }
 
-/** `undefined`: the value is no object. */
+/** `undefined`: not an object. */
 export function membersOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   return isObject ? (value as Readonly<Record<string, unknown>>) : undefined;

@@ -1,18 +1,18 @@
-// Draws passwords so that each one that a policy allows is equally likely. Drawing characters until they
-// happen to keep the rules would do the same, but takes for ever when a policy demands what is rare.
+// Generates passwords uniformly among those that a policy allows. Rejection sampling would be uniform too,
+// but is too slow when the rules are rarely met by chance.
 import { assert } from "#lib/base/assert.ts";
 import type { Random } from "#lib/base/random.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CharsetRule, PasswordPolicy } from "./password-policy.ts";
 
-/** Characters that the same rules count. */
+/** Characters that count toward the same rules. */
 interface Group {
   readonly characters: readonly string[];
   /** Positions among the rules that have a minimum. */
   readonly rules: readonly number[];
 }
 
-/** The state after some groups have got their share of a password. Equal states are one object. */
+/** The state after some groups have received their share of a password. Equal states share one object. */
 interface State {
   /** The next group. */
   readonly group: number;
@@ -30,11 +30,11 @@ interface State {
 
 interface Rest {
   readonly state: State;
-  /** Characters without a group. */
+  /** Positions not yet assigned to a group. */
   readonly length: number;
 }
 
-/** Far more than policies have whose rules do not all overlap. */
+/** Only policies whose rules all overlap come close. */
 const MAX_RESTS = 5000;
 /** The count recurses once for each group. */
 const MAX_GROUPS = 1000;
@@ -49,7 +49,7 @@ export class PasswordMaker {
   readonly #whole: Rest;
   #rests = 0;
 
-  /** @throws VaultError invalid_request when no password keeps the rules */
+  /** @throws VaultError invalid_request if no password satisfies the rules */
   constructor({ length, rules }: PasswordPolicy) {
     const demanding = rules.filter(({ minimum }) => minimum > 0);
     const groups = groupsOf(rules, demanding);
@@ -160,7 +160,7 @@ function groupsOf(rules: readonly CharsetRule[], demanding: readonly CharsetRule
   return [...groups.values()];
 }
 
-/** Fisher and Yates. */
+/** Fisher-Yates. */
 function shuffle(items: string[], random: Random): void {
   for (let at = items.length - 1; at > 0; at--) {
     const other = drawIndex(at + 1, random);
@@ -179,7 +179,7 @@ function drawIndex(length: number, random: Random): number {
   assert(false, "the random source gives usable bytes");
 }
 
-/** 0 … limit - 1, each equally likely: what is too large is drawn again. */
+/** Uniform in [0, limit), by rejection sampling. */
 function drawBelow(limit: bigint, random: Random): bigint {
   const bits = (limit - 1n).toString(2).length;
   for (let draws = 0; draws < MAX_DRAWS; draws++) {

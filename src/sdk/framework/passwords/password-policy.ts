@@ -1,4 +1,4 @@
-// Vault's language for passwords: a length, and rules that each demand some characters of a set.
+// Vault's password policy language: a length, and rules that each require characters from a set.
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
@@ -10,15 +10,14 @@ const MAX_TEXT_LENGTH = 64 * 1024;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u;
 
 export interface CharsetRule {
-  /** Without doubles. */
+  /** Without duplicates. */
   readonly characters: readonly string[];
-  /** How many of them a password has at least. */
   readonly minimum: number;
 }
 
 export interface PasswordPolicy {
   readonly length: number;
-  /** Their characters together are those of which passwords are made. */
+  /** Passwords use the union of these character sets. */
   readonly rules: readonly CharsetRule[];
 }
 
@@ -33,12 +32,12 @@ export const DEFAULT_PASSWORD_POLICY: PasswordPolicy = {
   })),
 };
 
-/** @param text HCL or JSON. @throws VaultError invalid_request, also for rules that mean nothing */
+/** @param text HCL or JSON. @throws VaultError invalid_request, also for rules without effect */
 export function newPasswordPolicy(text: string): PasswordPolicy {
   return checked(readPolicy(text, rejectMeaningless));
 }
 
-/** A stored policy. Those of earlier releases may hold keys that nobody knows. */
+/** Parses a stored policy, which may contain unknown keys if an earlier release wrote it. */
 export function parsePasswordPolicy(text: string): PasswordPolicy {
   return checked(readPolicy(text, () => {}));
 }
@@ -47,7 +46,7 @@ function checked(policy: PasswordPolicy): PasswordPolicy {
   const faults = faultsOf(policy);
   if (faults.length > 0) {
     const count = faults.length === 1 ? "1 error" : `${faults.length} errors`;
-    // The form in which Go programs join errors: clients search it for the words.
+    // Go's multierror format, which clients match on.
     rejectText(`${count} occurred:\n${faults.map((fault) => `\t* ${fault}\n`).join("")}\n`);
   }
   if (policy.length < MIN_LENGTH || policy.length > MAX_LENGTH)
@@ -55,7 +54,7 @@ function checked(policy: PasswordPolicy): PasswordPolicy {
   return policy;
 }
 
-/** Looks at an object of the policy once all its known keys are read. */
+/** Inspects a policy object after its known keys are read. */
 type Inspect = (reader: HclReader) => void;
 
 function readPolicy(text: string, inspect: Inspect): PasswordPolicy {
@@ -71,7 +70,7 @@ function readPolicy(text: string, inspect: Inspect): PasswordPolicy {
   }
 }
 
-/** A misspelt `min-chars` would be no rule at all. */
+/** A misspelled `min-chars` would silently disable the rule. */
 function rejectMeaningless(reader: HclReader): void {
   const [unknown] = reader.unread();
   if (unknown) {

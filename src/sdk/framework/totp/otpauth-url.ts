@@ -4,7 +4,7 @@ import { encodeBase32 } from "#lib/base/base32.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CodeSettings } from "./one-time-code.ts";
 
-/** Texts as they stand in the URL; `undefined` where it says nothing. */
+/** Unparsed values from the URL; `undefined` if absent. */
 export interface OtpauthUrl {
   issuer: string | undefined;
   accountName: string;
@@ -36,7 +36,7 @@ function escaped(text: string): string {
   return encodeURIComponent(text).replaceAll("%40", "@");
 }
 
-/** "&" as the source of a page or a JSON text has it. */
+/** "&" as escaped in HTML or JSON. */
 const ESCAPED_AND = /&(?:amp|#38|#x26);|\\u0026/gi;
 
 /** @throws VaultError invalid_request when `text` is no URL of a time-based key */

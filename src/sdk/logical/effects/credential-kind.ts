@@ -1,4 +1,4 @@
-// The changes of passwords on other servers: by a request, or automatically when they are due.
+// Rotates passwords on external systems, on request or on schedule.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Fields } from "../fields/field.ts";
@@ -13,31 +13,30 @@ import type { CredentialChange } from "./intent.ts";
 export interface CredentialViews {
   readonly storage: ReadStorageView;
   readonly cachedStorage: ReadStorageView;
-  /** The clock on the wall. */
   readonly wallMs: number;
 }
 
-/** None of it may be secret. */
+/** Must contain no secrets. */
 export interface CredentialEvent {
   /** Such as `database/rotate`. */
   readonly type: string;
-  /** In the mount: the request that asks for such a change. */
+  /** The mount-relative path that requests this rotation. */
   readonly path: string;
-  /** In the mount: where the value is read. Policies are asked whether a subscriber may know of it. */
+  /** The mount-relative path that reads the value. Policies on it decide which subscribers get the event. */
   readonly dataPath: string;
 }
 
 export interface CredentialKind<E> {
   readonly name: string;
-  /** The engine logs in with it. After a restore it is not applied again, another value may be in force. */
+  /** The engine logs in with it. It is not reapplied after a restore, since another value may be current. */
   readonly isOwnLogin?: true;
   /** Clients get it under a lease. A recovered mount has no leases, so it does not apply it again. */
   readonly isLeased?: true;
   /**
-   * Makes `credential.next` the password. It runs again with the same value until it has succeeded once, so
-   * it must not matter whether that is the password already. @throws RejectedCallError
-   * @returns the value in force, where the server makes it, as clouds do with access keys: then
-   * `credential.next` only says what is wanted
+   * Sets the password to `credential.next`. Must be idempotent: it is retried with the same value until it
+   * succeeds. @throws RejectedCallError
+   * @returns the actual value if the server generates it, as with cloud access keys; `credential.next` then
+   * only describes the request
    */
   apply(
     engine: E,
@@ -47,15 +46,14 @@ export interface CredentialKind<E> {
   ): Promise<Secret | undefined> | Promise<void>;
   /** Paths in the mount that describe it. The rotation overview shows it to callers who may read one. */
   describedAt?(name: string): readonly string[];
-  /** The event that subscribers get when another value has come into force. Absent: none. */
+  /** The event to emit after a rotation. Absent: none. */
   event?(name: string): CredentialEvent;
-  /** The value for a change that begins automatically. Absent: none does. */
+  /** Generates the value for an automatic rotation. Absent: no automatic rotation. */
   makeNext?(engine: E, name: string, views: CredentialViews): MaybePromise<Secret>;
   /**
-   * When it is to change automatically, by the clock on the wall. Undefined: never. Asked again when that
-   * time has come: a later answer puts the change off, such as to the next window of a schedule.
-   * @param changedAtWallMs the last change
-   * @param current the value in force
+   * The wall-clock time of the next automatic rotation; undefined: never. Called again when that time comes,
+   * and may then postpone it, for example to a schedule's next window.
+   * @param changedAtWallMs the last rotation
    */
   nextChange?(
     engine: E,
@@ -71,17 +69,17 @@ export function defineCredential<E>(credential: CredentialKind<E>): CredentialKi
 
 export interface CredentialSteps<E, F extends Fields> {
   /**
-   * Decides, like any handler: it may run again, and touches nothing outside. Its writes are committed before
-   * the act. `undefined`: they are all, and no password changes.
+   * Like any handler, may be retried and has no external effects. Its writes commit before the external call.
+   * `undefined`: commit only the writes, without a rotation.
    */
   prepare(engine: E, call: WriteCall<F>): MaybePromise<CredentialChange | undefined>;
-  /** The answer, once the new value is in force. May run again. Absent: 204. */
+  /** Builds the response after the rotation. May be retried. Absent: 204. */
   commitOutcome?(engine: E, call: WriteCall<F>): MaybePromise<Response | undefined>;
-  /** Takes back the writes of `prepare`, when the new value has surely not come into force. */
+  /** Reverts the writes of `prepare` if the new value definitely did not take effect. */
   undo?(engine: E, call: WriteCall<F>): MaybePromise<void>;
 }
 
-/** An operation that changes a password on another server. */
+/** An operation that rotates a password on an external system. */
 export function changesCredential<E, F extends Fields>(
   kind: CredentialKind<E>,
   steps: CredentialSteps<E, F>,
@@ -98,7 +96,7 @@ export function changesCredential<E, F extends Fields>(
         intent: { kind: "credential", credential: kind.name, change },
         async execute(open, externalCall) {
           const credential = externalCall.credentials.find(kind.name, change.name);
-          // Absent: somebody has deleted it, or brought the change to its end.
+          // Absent: the credential was deleted, or its rotation has completed.
           return credential?.next && (await kind.apply(open as E, change.name, credential, externalCall));
         },
         commitOutcome: (open, _made, settled) =>

@@ -1,5 +1,5 @@
-// Requests that another program carries out as a whole. Only its answer tells what it has made, so a lease is
-// recorded with the answer, and what cannot be recorded is taken back.
+// Requests that a plugin executes entirely. Only its response shows what it created, so the lease is recorded
+// afterward, and anything that cannot be recorded is revoked.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Fields } from "../fields/field.ts";
 import type { OperationDeclaration, WriteCall } from "../path.ts";
@@ -8,11 +8,11 @@ import type { ExternalCall } from "./external-call.ts";
 import { defineExternalSecret, type ExtendedSecret, type ExternalSecret } from "./leased-secret.ts";
 
 export interface DelegatedSteps<E, F extends Fields, M> {
-  /** Sent once. @throws VaultError for what the program refuses */
+  /** Sent once. @throws VaultError if the plugin rejects the request */
   ask(engine: E, call: WriteCall<F>, externalCall: ExternalCall): Promise<M>;
-  /** Writes what follows from the answer. May run again. */
+  /** Stores the result. May be retried. */
   commitOutcome(engine: E, received: M, call: WriteCall<F>): MaybePromise<Response | undefined>;
-  /** The outcome cannot be committed: what the program has made for the request ends. */
+  /** Revokes what the plugin created if the outcome cannot be committed. */
   withdraw(engine: E, received: M, externalCall: ExternalCall): Promise<void>;
 }
 
@@ -34,7 +34,7 @@ export function delegates<E, F extends Fields, M>(
   };
 }
 
-/** The kind of the secrets that such a program makes: it alone knows what they are. */
+/** A kind of secret that is opaque to everything but the plugin. */
 export function defineDelegatedSecret<E>(
   secret: Pick<ExternalSecret<E>, "name" | "revoke"> & {
     extend(

@@ -1,18 +1,18 @@
-// Work on another server. A handler may run several times, and before it is proved that this node leads, so
-// it must not change anything outside. An act runs once, after a commit has recorded what it is about to do.
+// Work on an external system. A handler may be retried, and runs before leadership is confirmed, so it must
+// have no external effects. An external call runs once, after a commit has recorded its intent.
 import type { ReadStorageView } from "../storage-view.ts";
 import type { ReadCredentials } from "./credentials.ts";
 
-/** The surroundings of one act. */
+/** The context of one external call. */
 export interface ExternalCall {
   /**
-   * Aborts at the deadline, when the client is gone, when this node no longer leads, and when it is sealed.
-   * Close the connection then: whatever was sent may still be executed, and the core takes care of that.
+   * Aborts on deadline, client disconnect, loss of leadership or seal. Close the connection then; the core
+   * handles commands that may still execute.
    */
   readonly signal: AbortSignal;
-  /** Milliseconds until the deadline. Give it to the other server too, as `statement_timeout` or the like. */
+  /** Pass it to the external system too, for example as `statement_timeout`. */
   remainingMs(): number;
-  /** The mount's data as they are now. */
+  /** The mount's current data. */
   readonly storage: ReadStorageView;
   readonly cachedStorage: ReadStorageView;
   readonly credentials: ReadCredentials;
@@ -20,23 +20,22 @@ export interface ExternalCall {
 
 export type Rejection =
   /**
-   * The server says no, as for a missing privilege or a wrong statement, and nothing has changed there. After
-   * six refusals a lease is given up as irrevocable.
+   * The server rejected the call (missing privilege, invalid statement) and changed nothing. After six
+   * rejections a lease becomes irrevocable.
    */
   | "refused"
-  /** The same, after a part was executed. */
+  /** Rejected after partial execution. */
   | "half done"
-  /** An account of this name exists that is not the lease's own. Nothing is dropped. */
+  /** An account with this name exists but does not belong to the lease. Nothing is dropped. */
   | "taken"
-  /** It does not know the account, and may hear of it from its other servers: it is asked until then. */
+  /** The account may not have replicated to this server yet; the call is retried until it would have. */
   | "not yet known"
-  /** The account is dropped, but would be back after a restart of its server: it has to be dropped again. */
+  /** The account was dropped but would return after a server restart, so it must be dropped again. */
   | "not kept";
 
 /**
- * The other server's answer, in a sentence that is shown to clients and holds no secret. Anything else that
- * an act throws (an `EgressError`, an abort) means that no answer came: it is tried again without an end,
- * and the queue of the server pauses.
+ * The external system's rejection. Clients see the message, so it must hold no secret. Any other error (an
+ * `EgressError`, an abort) means no response: the call is retried indefinitely and the server's queue pauses.
  */
 export class RejectedCallError extends Error {
   readonly rejection: Rejection;

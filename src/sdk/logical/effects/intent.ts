@@ -1,5 +1,4 @@
-// The intent of an act on another server. It is committed before the act, so that anything a crash leaves
-// behind is found.
+// The intent of an external call. It is committed first, so that anything a crash leaves behind is found.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
 
@@ -7,15 +6,15 @@ import type { Secret } from "#lib/base/secret.ts";
 export interface Connection {
   /** Each connection has its own work queue. It is no secret, since it becomes part of a storage key. */
   readonly connection: string;
-  /** How many acts use the server at a time, on this node. Default: 4. */
+  /** Maximum concurrent external calls to the server, per node. Default: 4. */
   readonly width?: number | undefined;
 }
 
 /** The account that a request will create. */
 export interface NewAccount<I extends JsonObject = JsonObject> extends Connection {
-  /** Its name on the other server. Reserved until the lease ends, so that no two leases share an account. */
+  /** Its name on the external system. Reserved while the lease exists, so that no two leases share it. */
   readonly account: string;
-  /** Of the role; undefined or 0: the mount's. */
+  /** The role's TTL; undefined or 0: the mount's. */
   readonly ttlSeconds?: number | undefined;
   readonly maxTtlSeconds?: number | undefined;
   readonly renewable: boolean;
@@ -29,7 +28,7 @@ export interface CredentialChange extends Connection {
   readonly next: Secret;
 }
 
-/** When a secret expires by the clock of the other server, plus a few seconds. */
+/** When a secret expires by the external system's clock, plus a few seconds. */
 export interface Validity {
   readonly untilWallMs: number;
 }
@@ -37,7 +36,7 @@ export interface Validity {
 export type Intent =
   | { readonly kind: "secret"; readonly secret: string; readonly account: NewAccount }
   | { readonly kind: "credential"; readonly credential: string; readonly change: CredentialChange }
-  /** The act leaves nothing behind that would need a cleanup. */
+  /** The call leaves nothing to clean up. */
   | { readonly kind: "query" }
-  /** What the act creates is only known from its answer. */
+  /** Only the response shows what the call created. */
   | { readonly kind: "delegated" };

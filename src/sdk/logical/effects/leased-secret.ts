@@ -1,5 +1,4 @@
-// Secrets with a lease. Some live in the mount's own storage (one-time passwords, certificates); others are
-// accounts on another server.
+// Leased secrets: records in the mount's storage (one-time passwords, certificates) or external accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Fields } from "../fields/field.ts";
@@ -10,82 +9,80 @@ import type { Credentials } from "./credentials.ts";
 import type { ExternalCall } from "./external-call.ts";
 import type { NewAccount, Validity } from "./intent.ts";
 
-/** How long a secret may live. 0: as its mount says. */
+/** A secret's TTLs. 0: the mount's. */
 export interface LeaseTerms {
   readonly ttlSeconds: number;
   readonly maxTtlSeconds: number;
 }
 
 export interface RevocationViews extends MountViews {
-  /** For a password that was lent: `reschedule` has it changed when its `nextChange` says so. */
+  /** For a checked-out password: `reschedule` rotates it when its `nextChange` is due. */
   readonly credentials: Credentials;
 }
 
-/** A secret in the mount's storage. A handler grants one with `secret` in its reply. */
+/** A secret in the mount's storage. A handler grants one with `secret` in its response. */
 export interface StoredSecret<E> {
   /** Stored with each lease. */
   readonly name: string;
   readonly isExternal: false;
-  /** Idempotent. Also called for leases that have ended by time. */
+  /** Idempotent. Also called for expired leases. */
   revoke(engine: E, internal: JsonObject, views: RevocationViews): MaybePromise<void>;
-  /** Absent: nothing is to be done when a lease is renewed. */
+  /** Absent: renewal needs no work. */
   renew?(engine: E, internal: JsonObject, views: MountViews & { expiresAtMs: number }): MaybePromise<void>;
 }
 
-/** The terms that the other program gives now, and what it wants to be told the next time. */
+/** The plugin's new lease terms, and the data to pass to it next time. */
 export interface ExtendedSecret extends LeaseTerms {
   readonly renewable: boolean;
   readonly internal: JsonObject;
 }
 
-/** Databases with replicas, clusters and clouds: after this time each of their parts knows what is new. */
+/** The time allowed for a new account to reach all replicas of a database, cluster or cloud. */
 export const KNOWN_AFTER_MS = 90_000;
 
-/** For accounts that have lost their leases, as after the restore of an older snapshot. */
+/** Finds accounts that have lost their leases, for example after a snapshot restore. */
 export interface AccountListing<E> {
   /** The servers of the mount. */
   connections(cachedStorage: ReadStorageView): MaybePromise<readonly string[]>;
   /**
-   * Of accounts that this engine has made, as their form or a mark says. Leases know them by the same names.
-   * `undefined`: this server does not list them
+   * The accounts that this engine created, recognized by name format or marker and named as in leases.
+   * `undefined`: this server cannot list them.
    */
   names(engine: E, connection: string, externalCall: ExternalCall): Promise<readonly string[] | undefined>;
 }
 
 /**
- * An account on another server.
- *
- * `I` is stored with the lease. `P` is for `create` only, such as the new password. `M` is what that made.
+ * An account on an external system. `I` is stored with the lease, `P` is passed only to `create` (such as the
+ * new password), and `M` is the result of `create`.
  */
 export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknown, M = unknown> {
   readonly name: string;
   readonly isExternal: true;
-  /** The terms that a renewal follows, such as those that its role has now. Absent: those of its creation. */
+  /** The terms for a renewal, such as the role's current ones. Absent: the original terms. */
   terms?(engine: E, internal: I, cachedStorage: ReadStorageView): LeaseTerms | undefined;
   /** Called once for each lease. @throws RejectedCallError */
   create(engine: E, wanted: { internal: I; plan: P } & Validity, externalCall: ExternalCall): Promise<M>;
   /**
-   * Asked before a revocation that is not the first, when a creation may have failed, and to compare leases
-   * with accounts. "unknown": nobody can be asked, so it counts as there.
+   * Called before a revocation is retried, when a creation may have failed, and to reconcile leases with
+   * accounts. "unknown": it cannot be checked, and counts as existing.
    */
   exists(engine: E, internal: I, externalCall: ExternalCall): Promise<boolean | "unknown">;
-  /** Absent: the server does not list such accounts, or nothing tells them from others. */
+  /** Absent: the server cannot list these accounts, or they cannot be told from others. */
   readonly listing?: AccountListing<E>;
   /** @throws RejectedCallError. @returns "absent" if the server has no such account: a new one may appear later */
   revoke(engine: E, internal: I, externalCall: ExternalCall): Promise<void> | Promise<"absent" | undefined>;
-  /** How long some servers may not know a new account that others have. Default: `KNOWN_AFTER_MS` */
+  /** The replication delay of a new account. Default: `KNOWN_AFTER_MS`. */
   readonly knownAfterMs?: number;
-  /** Extends what the other server knows of the end. Absent: it knows nothing. @throws RejectedCallError */
+  /** Extends the expiration on the external system. Absent: it has none. @throws RejectedCallError */
   renew?(engine: E, internal: I, validity: Validity, externalCall: ExternalCall): Promise<void>;
-  /** In place of `renew` and `terms`, where the other program decides on the lifetime. @throws RejectedCallError */
+  /** Replaces `renew` and `terms` where a plugin decides the TTL. @throws RejectedCallError */
   extend?(engine: E, internal: I, wanted: Extension, externalCall: ExternalCall): Promise<ExtendedSecret>;
 }
 
-/** What a client asks for. */
+/** A client's renewal request. */
 export interface Extension {
-  /** 0: as long as usual. */
+  /** 0: the default TTL. */
   readonly incrementSeconds: number;
-  /** By the clock on the wall. */
   readonly issuedAtWallMs: number;
 }
 
@@ -105,15 +102,16 @@ export function defineExternalSecret<E>(): <I extends JsonObject, P, M>(
 
 export interface SecretSteps<E, F extends Fields, I extends JsonObject, P, M> {
   /**
-   * Decides, like any handler: it may run again, and touches nothing outside. `plan` goes to `create` and is
-   * not stored.
+   * Like any handler, may be retried and has no external effects. `plan` goes to `create` and is not stored.
    */
   prepare(engine: E, call: WriteCall<F>): MaybePromise<NewAccount<I> & { plan: P }>;
-  /** The answer, and records of the engine. May run again. Absent: what `create` made is the data. */
+  /**
+   * Builds the response and writes the engine's records. May be retried. Absent: returns `create`'s result.
+   */
   commitOutcome?(engine: E, made: M, call: WriteCall<F>): MaybePromise<Response>;
 }
 
-/** An operation that makes an account on another server and gives it to the client with a lease. */
+/** An operation that creates an external account and returns it with a lease. */
 export function makesSecret<E, F extends Fields, I extends JsonObject, P, M>(
   secret: ExternalSecret<E, I, P, M>,
   steps: SecretSteps<E, F, I, P, M>,

@@ -1,4 +1,4 @@
-// Operations that query another server before they write, for example to check whether a login works.
+// Operations that query an external system before they write, for example to verify a login.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Fields } from "../fields/field.ts";
 import type { OperationDeclaration, ReadCall, WriteCall } from "../path.ts";
@@ -6,13 +6,12 @@ import type { Response } from "../response.ts";
 import type { ExternalCall } from "./external-call.ts";
 
 export interface QuerySteps<E, F extends Fields, M> {
-  /** Must change nothing outside. */
+  /** Must have no external effects. */
   ask(engine: E, call: ReadCall<F>, externalCall: ExternalCall): Promise<M>;
-  /** Writes what follows from the answer. May run again. */
+  /** Stores the result. May be retried. */
   commitOutcome(engine: E, received: M, call: WriteCall<F>): MaybePromise<Response | undefined>;
 }
 
-/** An operation that asks another server before it writes. */
 export function queriesExternal<E, F extends Fields, M>(
   steps: QuerySteps<E, F, M>,
   options: { summary?: string } = {},

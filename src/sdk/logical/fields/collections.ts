@@ -8,22 +8,22 @@ import { fieldOf } from "./scalars.ts";
 const isText = (value: JsonValue): value is string | number | boolean =>
   typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 
-/** Between the items of a list that is one text. People keep lists in files, with one item on each line. */
+/** Includes line breaks, because lists are often read from files with one item per line. */
 const SEPARATOR = /[,\r\n]/;
 const SEPARATORS = [",", "\r", "\n"];
 
-/** The items of a list that is one text, without surrounding blanks and empty ones. */
+/** Splits a string into trimmed, nonempty items. */
 export function itemsIn(text: string): string[] {
   return trimmed(text.split(SEPARATOR));
 }
 
-/** A list of texts, or one text as `itemsIn` reads it. Surrounding blanks and empty texts are dropped. */
+/** A list of strings, or one string split by `itemsIn`. Items are trimmed and empty ones dropped. */
 export const textList = listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]/) });
 
-/** Descriptions of certificates have commas too. */
+/** Certificate descriptions contain commas too. */
 const BETWEEN_BLOCKS = /(?<=-----)\s*,\s*(?=-----BEGIN )/;
 
-/** A list of PEM texts or other keys that may have several lines, or one text with commas between them. */
+/** A list of PEM blocks or other multiline keys, or one comma-separated string. */
 export const pemList = listOf({
   ofText: (text) => text.split(text.includes("-----BEGIN ") ? BETWEEN_BLOCKS : ","),
   ofItem: (item) => [item],
@@ -61,10 +61,7 @@ function trimmed(texts: readonly string[]): string[] {
   return texts.map((text) => text.trim()).filter((text) => text !== "");
 }
 
-/**
- * Names without commas in them: a form or a command line may send `["a,b"]` where two are meant, and one name
- * "a,b" would mean nothing.
- */
+/** Also splits list items at commas: a form or CLI may send `["a,b"]` for two names. */
 export function nameList(description: string): Field<readonly string[]> {
   const list = textList(description);
   return {
@@ -76,22 +73,22 @@ export function nameList(description: string): Field<readonly string[]> {
   };
 }
 
-/** Policies that bound or ask something. Who gives them away declares `givenPolicies` or `anyPolicies`. */
+/** Policies used as a constraint or query. Fields that assign them use `givenPolicies` or `anyPolicies`. */
 export function policyNames(description: string): Field<readonly string[]> {
   return { ...nameList(description), isCaseless: true };
 }
 
-/** Policies of those whom the record lets in later (core/model/given-policies.ts). */
+/** Policies that the record assigns to later logins (core/model/given-policies.ts). */
 export function givenPolicies(description: string): Field<readonly string[]> {
   return { ...policyNames(description), givesRights: "own" };
 }
 
-/** The same in records that Vault has too: whoever may write them may give all policies but `root`. */
+/** The same for records that Vault also has: a writer may assign any policy except `root`. */
 export function anyPolicies(description: string): Field<readonly string[]> {
   return givesAnyRight(policyNames(description));
 }
 
-/** A list of texts, or one text, each kept as it is: statements hold commas and blanks. Empty ones go. */
+/** A list of strings or one string, never split or trimmed (as for SQL statements). Drops empty ones. */
 export const wholeTexts = fieldOf<readonly string[]>("array", "a list of strings", (value) => {
   const items = Array.isArray(value) ? value : value === null ? [] : [value];
   return items.every(isText) ? items.map(String).filter((text) => text.trim() !== "") : undefined;
@@ -115,7 +112,7 @@ function integerOf(value: JsonValue): number | undefined {
   return Number.isSafeInteger(number) ? number : undefined;
 }
 
-/** A map of texts, a list of `name=value`, or one such pair; a file may have one on each line. */
+/** A string map, a list of `name=value`, or one string with a pair on each line. */
 export const textMap = fieldOf<Readonly<Record<string, string>>>(
   "object",
   "a map of strings or a list of name=value pairs",
@@ -128,7 +125,7 @@ export const textMap = fieldOf<Readonly<Record<string, string>>>(
   },
 );
 
-/** A command line sends nothing but texts, so an object may be one: `extensions='{"permit-pty": ""}'`. */
+/** The CLI sends only strings, so an object may arrive as one: `extensions='{"permit-pty": ""}'`. */
 function unpacked(value: JsonValue, begins = /^\s*\{/): JsonValue {
   if (typeof value !== "string" || !begins.test(value)) return value;
   let parsed: JsonValue;
@@ -174,7 +171,6 @@ function mapOfMembers(members: JsonObject): Record<string, string> | undefined {
   return map;
 }
 
-/** A JSON object. */
 export const object = fieldOf("object", "an object", (sent) => {
   const value = unpacked(sent);
   // PHP encodes an empty map as an empty list.
@@ -186,7 +182,7 @@ function isObject(value: JsonValue): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof RawJson);
 }
 
-/** A list of JSON objects, or one of them. A command line sends the list as text. */
+/** A list of JSON objects, or a single one. The CLI sends the list as a string. */
 export const objects = fieldOf<readonly JsonObject[]>("array", "a list of objects", (sent) => {
   const value = unpacked(sent, /^\s*\[/);
   if (value === null || value === "") return [];

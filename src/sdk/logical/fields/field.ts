@@ -11,62 +11,60 @@ export interface Field<T> {
   parse(parameter: Parameter): T | undefined;
   /** Marked as secret in OpenAPI and never part of a message. */
   sensitive?: boolean;
-  /** Its texts are the same in upper and lower case. Policies compare them so. */
+  /** Policies compare its values case-insensitively. */
   isCaseless?: true;
   /**
-   * For a text that another system interprets, such as a URL path. Policies apply these in addition to their
-   * own comparison, with the values of `allowed_parameters` or `denied_parameters`.
+   * For a string that another system interprets, such as a URL path. Policies apply these to
+   * `allowed_parameters` and `denied_parameters` in addition to their own comparison.
    */
   interpretations?: {
     areAllAllowed(patterns: readonly string[], text: string): boolean;
     isAnyDenied(patterns: readonly string[], text: string): boolean;
   };
   /**
-   * Whoever the written record lets in later gets what this names: policies, or the rights of a group or an
-   * account. "own": the caller must have the policies too, or `sudo` on the path (core/model/given-policies.ts).
-   * "any": all but `root`, as in Vault, so that a right to write the path is a right to everything.
-   * docs/concepts/policies.md lists these paths. "path": others get what is read at this path, so the caller
-   * must be allowed to read there.
+   * The record grants what this field names (policies, or a group's or account's permissions) to later
+   * callers.
+   * - "own": the writer must have the policies too, or `sudo` on the path (core/model/given-policies.ts).
+   * - "any": anything but `root`, as in Vault, so write access allows privilege escalation.
+   *   docs/concepts/policies.md lists these paths.
+   * - "path": others get what is read at this path, so the writer must be allowed to read it.
    */
   givesRights?: "own" | "any" | "path";
-  /**
-   * It bounds what others may do, and for how long. test/security/bounds.md names the test of each such
-   * bound.
-   */
+  /** Constrains what others may do, or for how long. test/security/bounds.md names each constraint's test. */
   narrows?: true;
-  /** A list of what is allowed: an empty one allows nothing, where an empty bound holds nobody back. */
+  /** An empty allowlist allows nothing, whereas an empty constraint restricts nothing. */
   isAllowList?: true;
-  /** A text that names several things, with commas between them. Policies judge each of them. */
+  /** A comma-separated string. Policies check each item. */
   hasCommas?: true;
-  /** Vault has the parameter. Here it is dropped with a warning, which lets nobody do more. */
+  /** A Vault parameter that is dropped with a warning; ignoring it widens no access. */
   isIgnored?: true;
-  /** This is an old name of that parameter. What a policy says of either holds for both. */
+  /** Marks an alias of that parameter. A policy rule on either name applies to both. */
   currentName?: string;
-  /** Many leave out this beginning of its name. The rest means it too, where no field has that name. */
+  /** An optional prefix: the name also matches without it, unless another field has that name. */
   prefix?: "token_";
 }
 
-/** A parameter under the name that it had before. */
+/** A parameter's legacy name. */
 export function oldNameOf<T>(currentName: string, field: (description: string) => Field<T>): Field<T> {
   return { ...field(`Deprecated alias of ${currentName}.`), currentName };
 }
 
-/** Marks what gives any right, as in Vault. For paths that Vault does not have there is `givenPolicies`. */
+/** Marks a field that can grant any permission, as in Vault. Coffer-only paths use `givenPolicies`. */
 export function givesAnyRight<T>(field: Field<T>): Field<T> {
   return { ...field, givesRights: "any" };
 }
 
-/** Marks a setting that bounds what others may do (`narrows`). */
+/** Marks a constraint (`narrows`). */
 export function narrowing<T>(field: Field<T>): Field<T> {
   return { ...field, narrows: true };
 }
 
-/** Marks a list of what others may do (`isAllowList`). */
+/** Marks an allowlist (`isAllowList`). */
 export function allowing<T>(field: Field<T>): Field<T> {
   return { ...narrowing(field), isAllowList: true };
 }
 
-/** The declared name of what a parameter means. */
+/** Resolves a parameter name to its declared field. */
 export function declaredName(fields: Fields, given: string): string | undefined {
   if (Object.hasOwn(fields, given)) return given;
   const whole = `token_${given}`;

@@ -11,7 +11,7 @@ export function jsonOf(parameter: Parameter): JsonValue {
   return parameter instanceof RawJson ? parameter.parse() : parameter;
 }
 
-/** A kind of fields that is told by what their JSON value means. */
+/** Defines a field type by a function that parses its JSON value. */
 export function fieldOf<T>(
   type: Field<T>["type"],
   expected: string,
@@ -20,19 +20,19 @@ export function fieldOf<T>(
   return (description) => ({ type, description, expected, parse: (parameter) => read(jsonOf(parameter)) });
 }
 
-/** Text. Numbers and booleans are converted. */
+/** Numbers and booleans are converted. */
 export const text = fieldOf("string", "a string", (value) => {
   if (typeof value === "string") return value;
   if (typeof value === "number" || typeof value === "boolean") return String(value);
   return value === null ? "" : undefined;
 });
 
-/** A text that names several things, with commas between them, and is kept as it is. */
+/** A comma-separated string that is stored unsplit. */
 export function commaText(description: string): Field<string> {
   return { ...text(description), hasCommas: true };
 }
 
-/** Text that no message repeats. */
+/** A string that never appears in messages. */
 export function secretText(description: string): Field<string> {
   return { ...text(description), sensitive: true };
 }
@@ -45,7 +45,7 @@ export const integer = fieldOf("integer", "an integer", (value) => {
   return Number.isSafeInteger(whole) && typeof value !== "object" ? whole : undefined;
 });
 
-/** A decimal number, also as text. */
+/** A decimal number, or a numeric string. */
 export const number = fieldOf("number", "a number", (value) => {
   if (value === null || value === "") return 0;
   if (typeof value === "string" && !/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(value)) return undefined;
@@ -72,7 +72,7 @@ export const seconds = fieldOf("duration", 'a duration in seconds or like "1h30m
   return typeof parsed === "number" ? parsed : undefined;
 });
 
-/** A parameter of Vault that this server does without. @param what such as "Of licensed versions of Vault" */
+/** A Vault parameter that Coffer ignores. @param what starts its description */
 export function ignored(what: string): Field<undefined> {
   return {
     type: "any",
