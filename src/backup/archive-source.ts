@@ -1,5 +1,5 @@
-// The content of an archive: this node's state at one moment, without records that belong to the cluster and
-// not to its data, and with a ticket for the later restore.
+// An archive's content: this node's state at one point in time, without cluster-specific records, plus a
+// ticket for a later restore.
 
 import { LAST_TICKET_KEY, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";

@@ -1,5 +1,5 @@
-// Sends an archive's state to every node through the log, in pieces that are not read until the switch. A new
-// restore takes over from an earlier one, whose pieces are refused from then on.
+// Replicates an archive's state through the log, in pieces that are not read until the switch. A new restore
+// supersedes an earlier one, whose remaining pieces are rejected.
 
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
@@ -22,13 +22,12 @@ import { type ProposalNeeds, proposeConfirmed } from "./propose-confirmed.ts";
 
 type Needs = ProposalNeeds & {
   readonly store: CoreResources["store"];
-  /** The largest entry of the log. */
   readonly maxEntryBytes: number;
 };
 
-/** Some milliseconds of the consensus thread. With 1 MiB, heartbeats were half a second late. */
+/** A few milliseconds of work for the consensus thread. With 1 MiB, heartbeats were half a second late. */
 const MAX_PIECE_BYTES = 256 * 1024;
-/** For the key and the numbers of an entry. */
+/** Overhead of an entry's key and numbers. */
 const AROUND_PIECE_BYTES = 512;
 /** Number of pending pieces: enough to keep the log busy. */
 const WINDOW = 4;
@@ -78,7 +77,7 @@ export class ArchiveStaging {
     this.#requireWell();
   }
 
-  /** Makes what was added the data of the cluster, if the checks hold. @throws VaultError */
+  /** Switches the cluster to the staged data if the checks hold. @throws VaultError */
   async putInPlace(others: OtherData = "replaced", checks: readonly Check[] = []): Promise<void> {
     await this.flush();
     await this.#propose([switchWrite(this.#claim, others)], checks);

@@ -1,5 +1,4 @@
-// Proposes writes of a restore or an import, and waits while the log is overloaded: no client can repeat
-// them.
+// Proposes the writes of a restore or import, waiting out an overloaded log since no client can retry them.
 
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -7,7 +6,6 @@ import type { Proposal } from "#storage/consensus.ts";
 
 export type ProposalNeeds = Pick<CoreResources, "consensus" | "barrier" | "nextId" | "pause" | "monotonicMs">;
 
-/** How long it waits for an overloaded log. */
 const TIMEOUT_MS = 30_000;
 const PAUSE_MS = 20;
 

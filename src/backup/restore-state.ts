@@ -1,4 +1,4 @@
-// Builds the state after a restore in a directory of its own. The consensus thread then switches to it.
+// Builds the restored state in a separate directory, to which the consensus thread then switches.
 
 import { newStateDirectory } from "#storage/disk/state-directory.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";

@@ -1,4 +1,4 @@
-// Saves all data as one archive, and restores them from one.
+// Saves all data to an archive, and restores it from one.
 import { Readable } from "node:stream";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
@@ -81,7 +81,7 @@ export class SnapshotService implements SnapshotPort {
 
   async restore(archive: AsyncIterable<Uint8Array>, { isForced }: RestoreOptions): Promise<void> {
     const { data, thread, verifier, membership } = this.#options;
-    // Older members read no archives of this version, and would keep records that they do not know.
+    // Older members cannot read this archive version, and would keep records that they do not know.
     requireUpgraded(membership.withoutImports());
     // A restore writes new proofs for all member records, and must not prove forged ones.
     if (verifier.forgeries > 0) {
@@ -107,7 +107,9 @@ export class SnapshotService implements SnapshotPort {
       await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
   }
 
-  /** With the switch in the log, no node can do without the new state. Others' disks are mostly as large. */
+  /**
+   * Once the switch is logged, every node needs the new state. Assumes that all disks have a similar size.
+   */
   async #requireRoom(stateBytes: number): Promise<void> {
     const free = await freeBytesAt(this.#options.data.dataDirectory);
     const missing = stateBytes + SECOND_STATE_LEAVES_BYTES - free;

@@ -10,7 +10,7 @@ interface Options {
   readonly requireUseful: () => void;
 }
 
-/** Counted between two looks at the clock. */
+/** Items counted between two clock checks. */
 const LOOK_AFTER = 200;
 const WRITE_AFTER_MS = 500;
 
@@ -26,12 +26,11 @@ export class ImportProgress implements Disposable {
     this.#options = options;
   }
 
-  /** What has been counted so far in this step. */
   get done(): number {
     return this.#done;
   }
 
-  /** @param total 0: nobody knows it */
+  /** @param total 0: unknown */
   begin(step: ImportStep, total: number): void {
     this.#step = step;
     this.#total = total;

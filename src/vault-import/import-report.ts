@@ -8,10 +8,10 @@ interface LeftBehind {
   readonly reason: string;
 }
 
-/** More lines than anybody reads. */
+/** More lines than an operator would read. */
 const MAX_LEFT = 1000;
 
-/** Of all namespaces. */
+/** Totals across all namespaces. */
 interface Found {
   readonly came: Map<string, number>;
   readonly removed: Map<string, number>;
@@ -40,7 +40,7 @@ export class ImportReport {
     this.#place = place;
   }
 
-  /** Adds to the same report what belongs to a namespace. */
+  /** A view of the same report for one namespace. */
   in({ path }: Pick<NamespaceRecord, "path">): ImportReport {
     return new ImportReport(this.#found, ` in the namespace ${path}`);
   }

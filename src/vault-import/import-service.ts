@@ -1,5 +1,5 @@
-// Imports the data of a Vault in two steps. The first converts it next to the cluster's own data and returns
-// a plan. The second commits it on all nodes at once. A failure before that leaves the cluster unchanged.
+// Imports Vault data in two steps: `prepare` converts it alongside the live data and returns a plan, and
+// `finish` commits it atomically on all nodes. A failure before that leaves the cluster unchanged.
 import { mkdir } from "node:fs/promises";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
@@ -49,7 +49,7 @@ export interface ImportServiceOptions {
   readonly maxEntryBytes: number;
   readonly record: { readonly nodeId: string };
   readonly openSeal: OpenSeal;
-  /** Wires a core on other resources than the thread's own. */
+  /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
   /** Names of members whose version does not know namespaces, which an import may contain. */
   readonly outdatedMembers: () => readonly string[];
@@ -64,7 +64,7 @@ interface Remembered {
 
 type Caller = Pick<Request, "rawBody" | "remainingMs">;
 
-/** Steps of a commit that has failed, to be undone. */
+/** The steps to undo after a failed commit. */
 interface Undo {
   keep?: () => Promise<void>;
   distribute?: () => Promise<void>;
@@ -83,7 +83,7 @@ export class ImportService {
     this.#kept = new KeptSource(options.dataDirectory, options.record.nodeId);
   }
 
-  /** Converts the data in the body. @returns the plan, and the id for `finish` @throws VaultError */
+  /** Converts the data in the body. @returns the plan, and the ID for `finish` @throws VaultError */
   async prepare(request: Caller): Promise<JsonObject> {
     requireUpgraded(this.#options.outdatedMembers());
     await this.#plans.removeForgotten();
@@ -116,7 +116,7 @@ export class ImportService {
       const vault = earlier ? source.vault : source.vault.whole;
       const core = StagedCore.of({ thread, staged, assemble, earlier });
       await importVault({ core, vault, report }, source.choice);
-      // The report may hold failures that would not happen again, such as those of a node that lost the lead.
+      // The report may hold transient failures, such as those caused by losing leadership.
       progress.check();
       if (isWhole) await this.#remember(core, { id, vault, index: source.index, changed: earlier });
       await core.end();
@@ -153,7 +153,7 @@ export class ImportService {
     return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
   }
 
-  /** Commits the converted data. If that fails, they are deleted. @throws VaultError */
+  /** Commits the converted data, or deletes it on failure. @throws VaultError */
   async finish(id: string, request: Caller): Promise<void> {
     requireUpgraded(this.#options.outdatedMembers());
     const undo: Undo = {};
@@ -171,7 +171,7 @@ export class ImportService {
       throw error;
     }
     if (undo.keep) await this.#kept.removeOthers(id);
-    // Other plans say what differs from the state before.
+    // Other plans are based on the previous state.
     await this.#plans.discardAll();
     this.#options.thread.logger.warn("imported the data of another Vault");
   }
@@ -207,7 +207,7 @@ export class ImportService {
     await this.#plans.discard(id);
   }
 
-  /** Once this cluster works on other servers in place of the old one, no more changes come from there. */
+  /** Once this cluster manages the external systems, no more changes are imported from the old server. */
   watch(parts: CoreServices): void {
     const { barrier, cache, logger } = this.#options.thread;
     this.#mounts = parts.mounts;
@@ -239,7 +239,7 @@ export class ImportService {
           throw new VaultError("not_executed", "not imported: the client has disconnected");
         if (thread.status.openLeaderTerm !== term)
           throw new VaultError("not_executed", "not imported: another node became active; import again");
-        // Earlier than the disk is really full: the cluster's own writes need some room.
+        // Fails before the disk is full, since the cluster's own writes need room.
         if (thread.status.get("diskRoom") > 0) throw this.#diskFull();
       },
     });

@@ -77,7 +77,7 @@ async function importMounts(
   return came;
 }
 
-/** The people and programs of a namespace, with their tokens and leases. */
+/** Imports a namespace's identities, tokens and leases. */
 async function importCallers(part: ImportPart, came: readonly Came[]): Promise<void> {
   const { core } = part;
   const hasher = new TokenIdHasher(core.thread.cache);
@@ -105,7 +105,7 @@ async function importCallers(part: ImportPart, came: readonly Came[]): Promise<v
   await checkPolicyNames(common, came);
 }
 
-/** With `only`, the rest of the old server stays behind, except for what restricts the chosen mounts. */
+/** With `only`, everything else is skipped, except for what restricts the chosen mounts. */
 async function finishChosen(root: ImportPart, came: readonly Came[], choice: ImportChoice): Promise<void> {
   await checkSharedCredentials(root, came, choice);
   await checkLoginRestrictions(root, came);
@@ -114,7 +114,7 @@ async function finishChosen(root: ImportPart, came: readonly Came[], choice: Imp
   await importRateLimits(root, (path, namespace) => (namespace === "" ? renamedPath(came, path) : undefined));
 }
 
-/** What belongs to no namespace. */
+/** Imports cluster-wide data. */
 async function importCluster(
   root: ImportPart,
   came: CameByNamespace,

@@ -1,4 +1,4 @@
-// The folders of a node with converted data that an import has planned and not committed.
+// The directories that hold the converted data of uncommitted import plans.
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
@@ -8,7 +8,7 @@ const PLAN = "import-";
 const FOLDER = /^import-[0-9a-f]{16}$/;
 /** The store with the versions of the cluster's records that the plan is based on. */
 export const BASE = "base";
-/** How long they are kept for a plan that is neither confirmed nor refused. */
+/** Retention of a plan that is neither confirmed nor discarded. */
 const KEPT_MS = 24 * 60 * 60 * 1000;
 /** For clocks that were set back a little. */
 const MARGIN_MS = 60_000;
@@ -36,7 +36,7 @@ export class PlanFolders {
     for (const id of await this.#ids()) await this.discard(id);
   }
 
-  /** Deletes plans whose client has disconnected without an answer. */
+  /** Deletes plans whose client disconnected without deciding. */
   async removeForgotten(): Promise<void> {
     for (const id of await this.#ids()) {
       // Its files change as long as it is written. Another request may have just deleted it.
@@ -48,7 +48,7 @@ export class PlanFolders {
     }
   }
 
-  /** For a plan that was just made. */
+  /** Call for a new plan. */
   removeWhenForgotten(logger: Logger): void {
     const remove = (): void =>
       void this.removeForgotten().catch((error: unknown) => {

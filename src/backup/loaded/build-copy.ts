@@ -1,4 +1,4 @@
-// Writes the data of an archive into a store of their own, encrypted as they are.
+// Writes an archive's records, still encrypted, into a separate store.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { ROOT_KEY_UPGRADE_KEY } from "#core/barrier/root-key-upgrade.ts";
@@ -17,18 +17,18 @@ export interface BuildOptions {
 }
 
 const MIB = 1024 * 1024;
-/** The cluster's own data need the disk more. */
+/** Disk space reserved for the cluster's own data. */
 const LEAVES_BYTES = 128 * MIB;
-/** The keys of today open all that were encrypted before. An old keyring must never take their place. */
+/** The current keyring decrypts all older records, and must never be replaced by an old one. */
 const KEYS_OF_TODAY: readonly string[] = [KEYRING_KEY, ROOT_KEY_UPGRADE_KEY];
-/** Some of its records are plain: a sealed node reads them. */
+/** Contains plaintext records that a sealed node reads. */
 const WITH_PLAIN = "core/";
 
 export function isOfToday(key: string): boolean {
   return KEYS_OF_TODAY.includes(key);
 }
 
-/** @throws ArchiveError; VaultError disk_full; errors of the disk. Nothing is left behind then */
+/** Leaves nothing behind on failure. @throws ArchiveError, VaultError disk_full, or a disk error */
 export async function buildCopy(
   archive: AsyncIterable<Uint8Array>,
   { directory, freeBytes, barrier }: BuildOptions,
@@ -48,7 +48,7 @@ function withoutRoom(freeBytes: number): VaultError {
   return new VaultError("disk_full", `the snapshot was not loaded: ${room}`);
 }
 
-/** All are checked here, so that no read meets a record that cannot be opened. */
+/** Checked up front, so that no read finds a record that cannot be decrypted. */
 function requireOwnKey(barrier: BuildOptions["barrier"], { key, value }: ContentRecord): void {
   const opened = barrier.tryDecrypt(key, value);
   if (opened) opened.fill(0);

@@ -1,5 +1,4 @@
-// sys/storage/raft/snapshot-load: a snapshot beside the cluster's data, from which single things can be read
-// and brought back.
+// sys/storage/raft/snapshot-load: loads a snapshot alongside the live data, to read and recover single items.
 
 import { bodyOf } from "#cluster/membership/paths/snapshot-paths.ts";
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";

@@ -1,4 +1,4 @@
-// The snapshot that is loaded beside the cluster's data, if there is one.
+// The record of the loaded snapshot, if any.
 import { join } from "node:path";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -7,10 +7,10 @@ export interface LoadedSnapshot {
   readonly id: string;
   /** Name of the node that has the copy. */
   readonly node: string;
-  /** By wall clock: a node that starts must know without the log whether the copy's life is over. */
+  /** Wall-clock time, so that a starting node can tell without the log whether the copy has expired. */
   readonly createdMs: number;
   readonly expiresMs: number;
-  /** Where it came from: a schedule and the place in its storage. */
+  /** The schedule and storage location that it came from. */
   readonly source?: { readonly schedule: string; readonly url: string } | undefined;
 }
 

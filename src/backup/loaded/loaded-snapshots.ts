@@ -1,5 +1,5 @@
-// Loads a snapshot beside the cluster's data, and ends it after its time. The active node has the copy; each
-// of its threads opens it when it is asked.
+// Loads a snapshot alongside the live data and unloads it when it expires. The active node holds the copy,
+// and each of its threads opens it on demand.
 import { existsSync } from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ export interface LoadedSnapshotsOptions extends Omit<SnapshotReaderOptions, "id"
   readonly outdatedMembers: () => readonly string[];
   readonly dataDirectory: string;
   readonly record: { readonly nodeId: string };
-  /** Of the thread: the first one deletes what nobody needs. */
+  /** The thread's index. The first thread deletes unused copies. */
   readonly index: number;
 }
 
@@ -36,7 +36,7 @@ export class LoadedSnapshots {
   }
 
   /**
-   * @param source replaces what was loaded from the same schedule, once all of the new one is there
+   * @param source replaces the same schedule's snapshot once the new one is complete
    * @throws VaultError
    */
   async load(
@@ -64,7 +64,7 @@ export class LoadedSnapshots {
     try {
       const freeBytes = await freeBytesAt(dataDirectory);
       await buildCopy(archive, { directory: unfinished, freeBytes, barrier: thread.barrier });
-      // The record first: copies that it does not name are deleted.
+      // Write the record first: copies that it does not name are deleted.
       await thread.transactor.run(
         (transaction) => transaction.write(loadedRecord, LOADED_KEY, loaded),
         origin,
@@ -124,7 +124,7 @@ export class LoadedSnapshots {
     await this.sweep();
   }
 
-  /** Closes and deletes what is loaded no more. */
+  /** Closes and deletes copies that are no longer loaded. */
   async sweep(): Promise<void> {
     const { thread, dataDirectory, index } = this.#options;
     if (thread.barrier.isSealed) return;

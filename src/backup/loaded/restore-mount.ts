@@ -79,7 +79,7 @@ export async function restoreMount(
         ]
       : warnings;
   } catch (error) {
-    // Else the next leader does it.
+    // If this fails, the next leader cleans up.
     await transactor.run((transaction) => removal.giveUpReturn(transaction, entry)).catch(() => undefined);
     throw error;
   }

@@ -20,7 +20,7 @@ import { restoreMount } from "./restore-mount.ts";
 
 export interface SnapshotReaderOptions {
   readonly thread: CoreResources;
-  /** Wires a core on other resources than the thread's own. */
+  /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
   readonly id: string;
   readonly directory: string;
@@ -111,7 +111,7 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
   }
 }
 
-/** What stays today's in the copy. */
+/** The records that the copy takes from the live data. */
 function keysOf(live: KvReader): KvReader {
   return {
     get: (key) => (isOfToday(key) ? live.get(key) : undefined),

@@ -9,7 +9,7 @@ import { AZURE_ENVIRONMENTS, blobService } from "#physical/objects/azure-setting
 import { bucketAddress } from "#physical/objects/s3-settings.ts";
 import type { Schedule, StorageType, StorageValues } from "./schedule-record.ts";
 
-/** The operator's list of further endpoints for the server's own credentials: URLs, separated by commas. */
+/** Comma-separated URLs of additional endpoints that may receive the server's credentials. */
 const TRUSTED_VARIABLE = "COFFER_SNAPSHOT_ENDPOINTS";
 
 export interface BucketDestination {

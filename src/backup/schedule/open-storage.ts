@@ -26,7 +26,7 @@ import { SnapshotBucket, SnapshotFolder, type SnapshotStorage } from "./snapshot
 
 export interface ServerCloudAccess {
   readonly context: CloudContext;
-  /** Used by schedules that have no credentials of their own. */
+  /** For schedules without configured credentials. */
   readonly identity: OwnCloudIdentity;
 }
 
@@ -38,7 +38,7 @@ interface Access
 const AZURE = "https://storage.azure.com";
 const GOOGLE_SCOPE = "https://www.googleapis.com/auth/devstorage.read_write";
 
-/** @param workFolder where snapshots for buckets are made @throws Error with the wrong setting */
+/** @param workFolder holds snapshots before upload @throws Error naming the invalid setting */
 export async function openStorage(
   schedule: Schedule,
   workFolder: string,
@@ -52,9 +52,7 @@ export async function openStorage(
   return new SnapshotBucket({ calls, address, workFolder, schedule });
 }
 
-/**
- * @returns opens a snapshot that a schedule has kept, by the URL that its status shows. @throws VaultError
- */
+/** @returns a function that opens a stored snapshot by the URL in its status. @throws VaultError */
 export function openScheduled(workFolder: string, cloud: ServerCloudAccess) {
   return async (
     { transaction }: SystemReadCall,

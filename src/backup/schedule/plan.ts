@@ -26,7 +26,7 @@ export interface Series {
 }
 
 export interface SeriesOwner {
-  /** Of the cluster's lineage. After a failover, the old primary may still write to the same location. */
+  /** The cluster epoch. After a failover, the old primary may still write to the same location. */
   readonly lineageId: string;
   /** Changes with each restore, because earlier snapshots are the only copy of the data that it replaced. */
   readonly generation: number;

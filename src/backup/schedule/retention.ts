@@ -3,7 +3,6 @@ import { isOwn, outdated, type Series, unmanaged } from "./plan.ts";
 import type { Schedule } from "./schedule-record.ts";
 import { requireIntact, SnapshotFolder, type SnapshotStorage } from "./snapshot-storage.ts";
 
-/** One run of a schedule. */
 export interface Run {
   readonly storage: SnapshotStorage;
   readonly schedule: Schedule;

@@ -37,7 +37,7 @@ const FIELDS = { ...NAME, ...COMMON_FIELDS, ...ALL_STORAGES } as typeof NAME & t
 type WriteCall = SystemWriteCall<typeof FIELDS>;
 
 const LEAST_SECONDS = 60;
-/** Without them there is no place. */
+/** The fields that identify the destination. */
 const REQUIRED: Readonly<Record<StorageType, readonly string[]>> = {
   local: ["local_max_space"],
   "aws-s3": ["aws_s3_bucket", "aws_s3_region"],

@@ -1,4 +1,4 @@
-// Scheduled snapshots as they are stored: what was configured, and how it went.
+// The stored configuration and status of snapshot schedules.
 
 import type { Transaction } from "#core/state/transaction.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
@@ -24,7 +24,7 @@ export const COMMON_FIELDS = {
   ),
 } satisfies Fields;
 
-/** By the type of the storage that has them. */
+/** By storage type. */
 export const STORAGE_FIELDS = {
   local: {
     local_max_space: integer("Maximum total size of this schedule's snapshots, in bytes."),
@@ -70,15 +70,15 @@ export interface Schedule {
   readonly path_prefix: string;
   readonly file_prefix: string;
   readonly storage_type: StorageType;
-  /** Absent: nobody said it. */
+  /** Absent: never set. */
   readonly autoload_enabled?: boolean;
-  /** Of the type of the storage. */
+  /** The fields of its storage type. */
   readonly storage: Readonly<Record<string, string | number | boolean>>;
 }
 
 /** All times are log time. 0: never. */
 export interface ScheduleStatus {
-  /** The attempt that was begun last. */
+  /** Start of the latest attempt. */
   readonly startedMs: number;
   readonly url: string;
   /** The newest snapshot that was kept. */
@@ -87,7 +87,7 @@ export interface ScheduleStatus {
     readonly endedMs: number;
     readonly url: string;
     readonly bytes: number;
-    /** That all snapshots take in a folder; 0: unknown. */
+    /** Total size of the snapshots in a local directory; 0: unknown. */
     readonly allBytes: number;
     /** Problems that did not fail the run, such as a denied deletion; "": none. */
     readonly warning: string;
@@ -120,7 +120,7 @@ export interface NamedSchedule {
 
 const DAY_SECONDS = 86_400;
 
-/** The schedule that a cluster begins with. */
+/** A new cluster's default schedule. */
 export function firstSchedule(folder: string): Schedule {
   const storage = { local_max_space: 5 * 1024 ** 3 };
   const when = { interval: DAY_SECONDS, retain: 7, max_age: 0 };
@@ -130,7 +130,7 @@ export function firstSchedule(folder: string): Schedule {
 export const scheduleRecord = jsonRecord<Schedule>("snapshot-schedule", 1);
 export const statusRecord = jsonRecord<ScheduleStatus>("snapshot-status", 1);
 
-/** Exists once a cluster had its first schedule, which people may have deleted since. */
+/** Marks that the default schedule was created, so that it stays deleted if an operator removes it. */
 export const BEGUN_KEY = clusterKey("core", "snapshots-begun");
 export const begunRecord = jsonRecord<Record<string, never>>("snapshots-begun", 1);
 

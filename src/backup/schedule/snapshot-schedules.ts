@@ -32,12 +32,11 @@ import {
 import type { SnapshotStorage } from "./snapshot-storage.ts";
 import { type TakeOptions, takeSnapshot } from "./take-snapshot.ts";
 
-/** What metrics are told. */
 export interface ScheduleMeter {
   saved(name: string, tookMs: number): void;
   failed(name: string): void;
   rotated(name: string, tookMs: number): void;
-  /** Called often, with what is known of all schedules. */
+  /** Called frequently, with the status of all schedules. */
   show(schedules: readonly NamedSchedule[]): void;
 }
 
@@ -107,7 +106,7 @@ export class SnapshotSchedules {
     });
   }
 
-  /** Makes the first schedule, once for each cluster. */
+  /** Creates the default schedule, once per cluster. */
   async begin(): Promise<void> {
     const { thread, snapshotFolder } = this.#options;
     if (snapshotFolder === undefined) return;
@@ -119,7 +118,7 @@ export class SnapshotSchedules {
     });
   }
 
-  /** One after the other: each reads the whole state. */
+  /** Runs schedules sequentially, since each reads the whole state. */
   async takeDue(signal: AbortSignal): Promise<void> {
     for (const { name } of await this.#all()) {
       // Read again: it may have changed while the previous schedule ran.

@@ -13,12 +13,12 @@ import { readArchive } from "#storage/snapshot/read-archive.ts";
 import type { Schedule } from "./schedule-record.ts";
 
 export interface SnapshotStorage {
-  /** A snapshot is written into this folder, and checked there, before it is kept. */
+  /** Snapshots are written and verified in this directory before they are stored. */
   readonly workFolder: string;
   urlOf(name: string): string;
-  /** Takes over the file. @returns why it could not be checked there; "": it was @throws Error */
+  /** Takes ownership of the file. @returns why the stored copy is unverified, or "" @throws Error */
   keep(file: string, name: string): Promise<string>;
-  /** Opened once it is read, so that nothing stays open that nobody reads. */
+  /** Opens lazily, so that an unread snapshot holds no resources. */
   open(name: string): AsyncIterable<Uint8Array>;
   names(): Promise<readonly string[]>;
   has(name: string): Promise<boolean>;
@@ -26,7 +26,7 @@ export interface SnapshotStorage {
   close(): void;
 }
 
-/** A folder of the node that leads. */
+/** A local directory on the leader. */
 export class SnapshotFolder implements SnapshotStorage {
   readonly workFolder: string;
 
@@ -111,7 +111,7 @@ export class SnapshotBucket implements SnapshotStorage {
     return `${this.#address}/${this.#folder}${name}`;
   }
 
-  /** Read back, unless the account may only write: Vault's needs no more. */
+  /** Reads the upload back, unless the account is write-only, which suffices for Vault. */
   async keep(file: string, name: string): Promise<string> {
     const { size } = await stat(file);
     const sent = { length: size, open: (range?: object) => createReadStream(file, range) };

@@ -55,7 +55,7 @@ async function writeArchive(options: TakeOptions, path: string): Promise<number>
   await using file = await open(path, "w", 0o600);
   let written = 0;
   let checkAt = 0;
-  // Requested last: an archive that nobody reads would pin the state and block one of the node's few slots.
+  // Requested last: an unread archive would pin the state and block one of the node's few slots.
   for await (const part of await snapshots.save(await snapshots.ticket())) {
     signal.throwIfAborted();
     written += part.length;

@@ -1,4 +1,4 @@
-// Takes writes in place of the staged store, and tells how this cluster has changed the records they are for.
+// Receives writes instead of the staged store, and reports how this cluster changed the affected records.
 import type { StoredValue, Write } from "#storage/kv-store.ts";
 
 const OF_MOUNTS = ["logical/", "settings/"];

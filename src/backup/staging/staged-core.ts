@@ -1,5 +1,5 @@
-// A second core that works on the state after the import. So the usual code writes the records, and nobody
-// sees them before the import is complete.
+// A second core that runs on the staged state, so that the regular code writes the imported records and no
+// client sees them until the import commits.
 
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { type CoreResources, createCoreResources } from "#core/pipeline/core-resources.ts";
@@ -21,13 +21,13 @@ import { WithoutEarlierImport } from "./without-earlier-import.ts";
 
 export interface StagedCoreOptions {
   readonly thread: CoreResources;
-  /** Gets what the import writes. */
+  /** Receives the import's writes. */
   readonly staged: LevelStore;
-  /** Wires a core on other resources than the thread's own. */
+  /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
   /** The record versions that earlier imports of the same server wrote. */
   readonly earlier: { readonly versions: ReadonlySet<number> } | undefined;
-  /** What lies below the staged records. Default: the data of the cluster. */
+  /** The data beneath the staged records. Default: the live data. */
   readonly live?: KvReader;
 }
 
@@ -35,7 +35,7 @@ export interface StagedCoreOptions {
 const VERSIONS_AHEAD = 2 ** 40;
 const NO_HEADERS = { get: () => undefined, names: () => [] };
 
-/** The same for all namespaces. */
+/** Shared by all namespaces. */
 interface Wiring {
   readonly thread: CoreResources;
   readonly parts: CoreServices;
@@ -46,7 +46,7 @@ interface Wiring {
 }
 
 export class StagedCore {
-  /** Id of the namespace that is filled. */
+  /** ID of the target namespace. */
   readonly namespace: string;
   /** With trailing slash; "": the root. */
   readonly namespacePath: string;
@@ -58,7 +58,7 @@ export class StagedCore {
     this.namespacePath = path;
   }
 
-  /** Fills the root namespace. */
+  /** Creates a core for the root namespace. */
   static of({
     thread,
     staged,
@@ -89,7 +89,7 @@ export class StagedCore {
     return new StagedCore(wiring, { id: ROOT_NAMESPACE, path: "" });
   }
 
-  /** The same core, which fills another namespace. */
+  /** The same core, targeting another namespace. */
   in(namespace: Pick<NamespaceRecord, "id" | "path">): StagedCore {
     return new StagedCore(this.#wiring, namespace);
   }
@@ -122,13 +122,13 @@ export class StagedCore {
     this.#wiring.earlier?.discard(keys);
   }
 
-  /** To be called after all requests. */
+  /** Call after all requests. */
   async end(): Promise<void> {
     await this.#wiring.store.flush();
     for await (const keys of this.#wiring.visible.hidden()) await this.#wiring.store.deleteOthers(keys);
   }
 
-  /** Replaces an earlier import's data below these prefixes: what is not written again goes at the end. */
+  /** Replaces an earlier import's data below these prefixes: `end` deletes what is not rewritten. */
   replace(...prefixes: readonly string[]): void {
     this.#wiring.earlier?.hide(...prefixes);
     // Records that were read while they were visible must not be served from the cache.

@@ -1,4 +1,4 @@
-// The state after an import: what it has written so far, on top of the cluster's present data.
+// The state after an import: its writes so far, layered over the live data.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { AUTOPILOT_KEY } from "#cluster/membership/autopilot/autopilot-config.ts";
 import { HEADERS_KEY } from "#core/audit/audited-headers.ts";
@@ -17,28 +17,28 @@ import { decodeStored, ELEMENT_BYTES, encodeStored } from "#storage/state/stored
 import { DryRun } from "./dry-run.ts";
 
 const NO_ELEMENT = new Uint8Array(ELEMENT_BYTES);
-/** Written at once: enough to make the way to the disk cheap. */
+/** Large enough to amortize the cost of a disk write. */
 const BATCH_RECORDS = 250;
 const BATCH_BYTES = 1024 * 1024;
 
 /**
- * The thread that converts may be the only one that serves requests. After this much work it looks for
- * others: a leader whose threads answer nobody for a second hands over, and the import would be lost.
+ * The converting thread may be the only request thread, so it yields after this much work. A leader that
+ * serves no requests for a second transfers leadership, which would abort the import.
  */
 const TURN_MS = 10;
 
 type Batch = Map<string, Uint8Array | undefined>;
 
 export interface StagedStoreOptions {
-  /** Gets what the import writes. A record without content deletes one of `live`. */
+  /** Receives the import's writes. An empty record deletes one in `live`. */
   readonly staged: LevelStore;
   readonly live: KvReader;
-  /** Tells the caches of the import what has changed. */
+  /** Invalidates the import's caches. */
   readonly changes: ChangeRingWriter;
   readonly monotonicMs: () => number;
   /** Higher than all versions of `live`. */
   readonly firstVersion: number;
-  /** Whether somebody has made or changed the record since an earlier import of everything. */
+  /** Whether this cluster created or changed the record since an earlier full import. */
   readonly isMadeHere?: ((key: string) => boolean) | undefined;
   /** Whether the cluster has the record, even if `live` hides it. */
   readonly exists?: ((key: string) => boolean) | undefined;
@@ -61,24 +61,24 @@ const LISTED = [
 /** Before the first import, each of these was created in this cluster. */
 const NAMED_SETTING = /^(?:token-role\/|policy\/[^/]+\/password\/)/;
 
-/** A token's children and leases each rewrite a guard in these areas, which is absent while it has none. */
+/** Each child token or lease rewrites a generation key in these areas, which is absent until the first. */
 const TOKEN_GENERATION_KEYS = /^(?:token-parent|lease-index)\//;
 
 const AUTHENTICATOR = /^factor\/[^/]+\/authenticator\//;
 
-/** After an earlier import, the old server still owns the accounts elsewhere. That blocks no later import. */
+/** After an earlier import, the old server still owns the external accounts. That blocks no later import. */
 const UNSEEN = OWNER_KEY;
 
-/** Nobody else writes to it, so a proposal is committed as soon as it is written. */
+/** The import is the only writer, so a proposal is committed as soon as it is written. */
 export class StagedStore implements KvStore, Consensus {
   /**
-   * Tokens that were read and not written, such as the parent of a new token, and guards that were absent,
-   * such as those of a deleted token. The plan holds only while they stay that way.
+   * Tokens that were only read, such as a new token's parent, and absent generation keys, such as a deleted
+   * token's. The plan is valid only while they are unchanged.
    */
   readonly dependencies = new Set<string>();
   readonly #options: StagedStoreOptions;
   readonly #deleted = new Set<string>();
-  /** Proposed, and not yet on their way to the disk. */
+  /** Proposed, but not yet being written. */
   #waiting: Batch = new Map();
   #waitingBytes = 0;
   #writing: Batch = new Map();
@@ -142,7 +142,7 @@ export class StagedStore implements KvStore, Consensus {
     return overwritten || (wasImported && created && !existing);
   }
 
-  /** Writes what waits. To be called at the end. */
+  /** Writes pending records. Call at the end. */
   flush(): Promise<void> {
     this.#written = this.#written.then(async () => {
       this.#writing = this.#waiting;
@@ -185,7 +185,7 @@ export class StagedStore implements KvStore, Consensus {
     };
   }
 
-  /** Deletes records of the cluster that the import has not written. To be called at the end. */
+  /** Deletes live records that the import has not written. Call at the end. */
   async deleteOthers(keys: readonly string[]): Promise<void> {
     const { staged } = this.#options;
     const value = encodeStored(this.#version, NO_ELEMENT, EMPTY_BYTES);
@@ -250,7 +250,7 @@ export class StagedStore implements KvStore, Consensus {
     return true;
   }
 
-  /** Both stores list in the order of the keys' bytes, and what the import wrote wins. */
+  /** Both stores list keys in byte order; the import's writes win. */
   async #merged<T>(
     range: KeyRange,
     read: (store: KvReader, range: KeyRange) => Promise<T[]>,
@@ -258,7 +258,7 @@ export class StagedStore implements KvStore, Consensus {
   ): Promise<T[]> {
     await this.flush();
     const { staged, live } = this.#options;
-    // Deleted ones among the first must not make the list look like the last page.
+    // Deleted keys must not shorten the page so that it looks like the last one.
     const wider = { ...range, limit: range.limit + this.#deleted.size };
     const found = new Map<string, T>();
     for (const one of await read(live, wider)) found.set(keyOf(one), one);

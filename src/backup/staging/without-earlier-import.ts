@@ -5,12 +5,11 @@ const PAGE = 500;
 
 interface Reading<T> {
   readonly read: (range: KeyRange) => Promise<T[]>;
-  /** By which the next page is asked for. */
+  /** The cursor for the next page. */
   readonly nameOf: (found: T) => string;
   readonly isVisible: (found: T) => boolean;
 }
 
-/** The present data of the cluster without the imported records that are replaced. */
 export class WithoutEarlierImport implements KvReader {
   readonly #live: KvReader;
   readonly #versions: ReadonlySet<number>;
@@ -23,7 +22,7 @@ export class WithoutEarlierImport implements KvReader {
     this.#versions = versions;
   }
 
-  /** From now on, what was imported below these prefixes is not there. */
+  /** Hides the imported records below these prefixes. */
   hide(...prefixes: readonly string[]): void {
     this.#prefixes.push(...prefixes);
   }
@@ -39,7 +38,7 @@ export class WithoutEarlierImport implements KvReader {
     for (const key of keys) this.#discarded.add(key);
   }
 
-  /** Whether the record is there, and was made or changed by somebody since the imports. */
+  /** Whether the record exists and was created or changed in this cluster since the imports. */
   isMadeHere(key: string): boolean {
     const found = this.#live.get(key);
     return found !== undefined && !this.#versions.has(found.version);
@@ -92,7 +91,7 @@ export class WithoutEarlierImport implements KvReader {
   }
 }
 
-/** As many as the range allows, however many of those between them are hidden. */
+/** Fills the range's limit with visible items, skipping hidden ones. */
 async function visible<T>(range: KeyRange, { read, nameOf, isVisible }: Reading<T>): Promise<T[]> {
   const found: T[] = [];
   let { after } = range;

@@ -18,7 +18,7 @@ export interface LogStorage {
    * least one. `undefined` when `low` is compacted. Never asked beyond `lastIndex() + 1`. The core keeps it.
    */
   entries(low: number, high: number, maxBytes: number): readonly Entry[] | undefined;
-  /** The newest snapshot; `undefined` when none is at hand now (the core asks again later). */
+  /** The newest snapshot; `undefined` if none is available yet (the core retries). */
   snapshot(): Snapshot | undefined;
 }
 
@@ -41,7 +41,7 @@ export function sameHardState(a: HardState, b: HardState): boolean {
   return a.term === b.term && a.vote === b.vote && a.commit === b.commit;
 }
 
-// A snapshot as Raft sees it: the prefix of the log that it replaces. Its content travels apart.
+// A snapshot as Raft sees it: the log prefix that it replaces. Its content is transferred separately.
 export interface Snapshot {
   /** The last entry that the snapshot covers. */
   readonly index: number;

@@ -1,6 +1,6 @@
 // All messages between nodes. Mapped one to one onto proto/raft.proto. A message may be lost, repeated,
 // delayed and reordered. `term` is the sender's term, except where noted; the receiver of a higher term
-// adopts it. Ids are never 0.
+// adopts it. IDs are never 0.
 import type { Entry, ProposedEntry } from "./entry.ts";
 import type { Snapshot } from "./log-storage.ts";
 
@@ -24,7 +24,7 @@ interface AppendRequest extends TermedEnvelope {
   readonly commit: number;
 }
 
-/** Answers an append or a snapshot; sent only once the acknowledged state is durable. */
+/** Responds to an append or a snapshot; sent only once the acknowledged state is durable. */
 interface AppendResponse extends TermedEnvelope {
   readonly kind: "append-response";
   /** Accepted: the log agrees with the leader's up to here. Rejected: the `previousIndex` without a match. */
@@ -71,7 +71,7 @@ interface HeartbeatResponse extends TermedEnvelope {
 }
 
 /**
- * Leader to member: the member's log ends before the leader's begins; it must pull this snapshot
+ * Leader to member: the entries that the member needs are compacted, so it must pull this snapshot
  * (InstallSnapshot, Raft paper §7).
  */
 interface InstallSnapshot extends TermedEnvelope {

@@ -48,7 +48,7 @@ export function majorityVote(voters: readonly number[], votes: ReadonlyMap<numbe
 
 /**
  * Decisions under joint consensus (Raft paper §6): both majorities must agree. Outside a membership change
- * the outgoing half is empty and agrees to everything. Two sets of voters, each in ascending order of id.
+ * the outgoing half is empty and agrees to everything. Two sets of voters, each in ascending order of ID.
  */
 export interface JointVoters {
   readonly voters: readonly number[];

@@ -171,7 +171,7 @@ export class RaftLog {
     return entriesBytes(rest) > left ? stable : [...stable, ...rest];
   }
 
-  /** The newest snapshot, one not yet installed included; `undefined` when none is at hand now. */
+  /** The newest snapshot, one not yet installed included; `undefined` when none is available now. */
   snapshot(): Snapshot | undefined {
     return this.unstable.snapshot ?? this.#storage.snapshot();
   }

@@ -5,7 +5,7 @@ import type { LogStorage } from "./log-storage.ts";
 
 /** Options without a default. */
 interface Given {
-  /** This node's id: a safe integer above 0, never used by another node or by an earlier life of this one. */
+  /** This node's Raft ID: a safe integer above 0, never used by another node or an earlier incarnation. */
   readonly id: number;
   readonly storage: LogStorage;
   /** A number in [0, bound), for bounds up to 2^48. Spreads election timeouts and starts read contexts. */
@@ -20,46 +20,46 @@ const DEFAULTS = {
   /** A follower campaigns after this many ticks, up to twice as many, without a word from a leader. */
   electionTicks: 50,
   heartbeatTicks: 5,
-  /** `Ready` carries storage work as messages to be answered later, instead of waiting for `advance`. */
+  /** `Ready` carries storage work that is acknowledged later, instead of waiting for `advance`. */
   asyncStorageWrites: false,
   /** Votes are requested once the term and the log they rest on are durable (`outbox.ts` explains why). */
   durableCampaigns: true,
   /** Ask before campaigning, so that a node that was cut off does not disturb the others when it returns. */
   preVote: true,
-  /** A leader that hears no quorum steps down, and followers that hear a leader refuse votes. */
+  /** A leader that hears no quorum steps down, and followers that hear a leader reject votes. */
   checkQuorum: true,
-  /** Members hear of commits at once, if need be by an empty append, or with the next append or heartbeat. */
+  /** Members learn of commits immediately, by an empty append if needed; otherwise with the next message. */
   promptCommits: true,
   /**
-   * While a member's log is probed, its entries are sent again with every heartbeat that it answers; or an
-   * append without entries asks about them. Useful where a heartbeat can overtake entries.
+   * While a member is probed, its entries are resent after each heartbeat response; otherwise an empty append
+   * checks on them, which helps where a heartbeat can overtake entries.
    */
   repeatsProbes: true,
   /** A leader that applies its own removal or demotion stops leading. */
   stepDownOnRemoval: true,
   /** Followers forward proposals to the leader, and leaders accept them. Nothing reports their outcome. */
   proposalForwarding: false,
-  /** Refuse configuration changes that cannot be applied to the present membership. */
+  /** Reject configuration changes that cannot be applied to the present membership. */
   validateConfChanges: true,
-  /** `lease`: a leader answers reads alone while a quorum promises not to elect another. Trusts clocks. */
+  /** `lease`: a leader serves reads alone while a quorum promises not to elect another. Trusts clocks. */
   readMode: "safe" as "safe" | "lease",
   /** It campaigns only once it has applied this entry: before, it may know none of the present voters. */
   leadsFrom: 0,
   /** Most bytes of entries in one append; a larger single entry still goes, alone. */
   maxMessageBytes: MIB,
-  /** A larger proposal (its data) is refused. */
+  /** A larger proposal (its data) is rejected. */
   maxEntryBytes: MIB,
   /** Most bytes of entries handed out to be applied and not applied yet. */
   maxApplyingBytes: MIB,
-  /** Proposals are refused while this much data is appended and not committed. */
+  /** Proposals are rejected while this much data is appended and not committed. */
   maxUncommittedBytes: 64 * MIB,
-  /** Most appends under way to one member. */
+  /** Most appends in flight to one member. */
   maxInflightMessages: 256,
-  /** Most bytes of data under way to one member; 0 for no limit. */
+  /** Most bytes of data in flight to one member; 0 for no limit. */
   maxInflightBytes: 16 * MIB,
   /** Most reads that wait for a quorum or for the term's first commit. */
   maxPendingReads: 10_000,
-  /** A message whose term is further ahead than this is refused: an attacker or a damaged disk sent it. */
+  /** A message whose term is further ahead than this is rejected: an attacker or a damaged disk sent it. */
   maxTermJump: 1_000_000,
 };
 

@@ -1,5 +1,5 @@
-// One node's Raft: inputs go in through methods, all resulting work comes out of `ready`. It does nothing by
-// itself and never waits; the same inputs in the same order give the same outputs, to the last byte.
+// One node's Raft: inputs go in through methods, and all resulting work comes out of `ready`. It is passive
+// and never waits; the same inputs in the same order give byte-identical outputs.
 import { assert } from "#lib/base/assert.ts";
 import type { ConfChange } from "./confchange/conf-change.ts";
 import { encodeConfChange } from "./confchange/conf-change-codec.ts";
@@ -24,7 +24,7 @@ import { ReadyBuilder } from "./state/ready-builder.ts";
 import { type Status, statusOf } from "./status.ts";
 import type { AppendAcknowledgement, ApplyAcknowledgement } from "./storage-work.ts";
 
-/** `pending`: the answer is a `ReadState` with this context, or never if leader or term changes first. */
+/** `pending`: a `ReadState` with this context follows, unless the leader or term changes first. */
 export type ReadOutcome =
   | { readonly kind: "pending"; readonly context: number }
   | { readonly kind: "dropped"; readonly reason: "no-leader" | "too-many-reads" };
@@ -47,7 +47,7 @@ export class RawNode {
 
   /**
    * This many ticks have passed, and a message waits: work that is due because of them waits for the next
-   * `tick`, and may not be due any more by then.
+   * `tick`, and may not be due anymore by then.
    */
   elapse(ticks: number): void {
     elapse(this.#state, ticks);
@@ -74,7 +74,7 @@ export class RawNode {
     );
   }
 
-  /** Refused changes leave an empty entry behind in the log. */
+  /** Rejected changes leave an empty entry behind in the log. */
   proposeConfChange(change: ConfChange): ProposalOutcome {
     const outcome = propose(this.#state, [{ kind: "conf-change", data: encodeConfChange(change) }]);
     if (outcome.kind !== "appended" || outcome.rejectedChange === undefined) return outcome;
@@ -95,7 +95,7 @@ export class RawNode {
     } else if (state.role !== "follower" || !forwardRead(state, read)) {
       return { kind: "dropped", reason: "no-leader" };
     }
-    // Never used again, not even after a failure: a late answer must not match another request.
+    // Never used again, not even after a failure: a late response must not match another request.
     state.nextReadContext++;
     return { kind: "pending", context: read.context };
   }
@@ -105,7 +105,7 @@ export class RawNode {
     return tryCampaign(this.#state, this.#state.options.preVote ? "pre-vote" : "vote");
   }
 
-  /** Transfers leadership. Refuses proposals until it leads or an election timeout passes. */
+  /** Transfers leadership. Rejects proposals until it leads or an election timeout passes. */
   transferLeader(transferee: number): TransferOutcome {
     const state = this.#state;
     if (state.role === "leader") return startTransfer(state, transferee);
@@ -114,17 +114,14 @@ export class RawNode {
   }
 
   /**
-   * Follower: the leader's process is known to be gone (its connection broke and dialling is refused).
-   * Returns whether a leader was forgotten. Never with `readMode: "lease"`.
+   * Follower: the leader's process is known to be gone (its connection broke and dialing is refused). Returns
+   * whether a leader was forgotten. Never with `readMode: "lease"`.
    */
   forgetLeader(): boolean {
     return forgetLeader(this.#state);
   }
 
-  /**
-   * Leader: steps down without a successor, as a leader does that no quorum answers; for instance because its
-   * disk stalls.
-   */
+  /** Leader: steps down without a successor, for example because its disk stalls. */
   stepDown(): void {
     if (this.#state.role === "leader") becomeFollower(this.#state, this.#state.term, 0);
   }
@@ -147,7 +144,7 @@ export class RawNode {
     if (progress?.state !== "snapshot") return;
     if (!succeeded) progress.pendingSnapshot = 0;
     progress.becomeProbe();
-    // Its answer to the snapshot, or to the next heartbeat, tells where to continue.
+    // Its response to the snapshot, or to the next heartbeat, tells where to continue.
     progress.flowPaused = true;
   }
 
@@ -173,7 +170,9 @@ export class RawNode {
     randomizeElection(this.#state);
   }
 
-  /** Changes how often a leader sends heartbeats; a quorum must answer several in an election timeout. */
+  /**
+   * Changes how often a leader sends heartbeats; a quorum must acknowledge several in an election timeout.
+   */
   setHeartbeatTicks(ticks: number): void {
     const { electionTicks } = this.#state.options;
     assert(

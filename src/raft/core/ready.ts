@@ -22,9 +22,9 @@ export interface Ready {
    */
   readonly committedEntries: readonly Entry[];
   /**
-   * To be sent, in order as far as the transport can. With asynchronous writes at once: messages that must
-   * wait are in `append.responses`. Without them, once everything above is durable. A peer that is sent a
-   * `snapshot` gets nothing more until it acknowledges it or `RawNode.reportSnapshot` is called.
+   * To be sent, in order as far as the transport can. With asynchronous writes, send immediately: messages
+   * that must wait are in `append.responses`. Without them, once everything above is durable. A peer that is
+   * sent a `snapshot` gets nothing more until it acknowledges it or `RawNode.reportSnapshot` is called.
    */
   readonly messages: readonly Message[];
   /** Reads that may continue once their index is applied. */
@@ -44,7 +44,7 @@ export interface SoftState {
   readonly role: Role;
 }
 
-// The answer to a read: once `index` is applied, the state machine is as new as the request.
+// The result of a read request: once `index` is applied, the state machine is as new as the request.
 export interface ReadState {
   /** The return value of `RawNode.readIndex`. */
   readonly context: number;

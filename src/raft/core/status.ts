@@ -22,7 +22,7 @@ export function statusOf(state: RaftState) {
     applied: log.applied,
     uncommittedBytes: state.uncommittedBytes,
     membership: tracker.membership,
-    /** Ascending by id; empty unless this node leads. */
+    /** Ascending by ID; empty unless this node leads. */
     members: state.role === "leader" ? membersOf(state) : [],
   };
 }

@@ -1,6 +1,6 @@
-// Storage work as values, for embeddings that write on threads of their own (`asyncStorageWrites`). Work of
-// one kind is done in order and never dropped; the two kinds need not wait for each other. Several pieces may
-// be under way at once, and one write may cover many.
+// Storage work as values, for embeddings that write on separate threads (`asyncStorageWrites`). Work of one
+// kind is done in order and never dropped; the two kinds are independent. Several pieces may be in progress
+// concurrently, and one write may cover many.
 import type { Entry } from "./entry.ts";
 import type { HardState, Snapshot } from "./log-storage.ts";
 import type { Message } from "./message.ts";

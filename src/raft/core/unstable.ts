@@ -80,7 +80,7 @@ export class Unstable {
 
   /**
    * Everything up to `id` is durable and is forgotten here. Ignored when another entry has taken that index;
-   * the write that replaces it is under way and will be acknowledged itself.
+   * the write that replaces it is in progress and will be acknowledged itself.
    */
   stableTo(id: EntryId): void {
     if (id.index < this.#offset || this.term(id.index) !== id.term) return;

@@ -2,7 +2,6 @@
 // itself (a configuration change is entry data) and must know how large entries will be on the wire.
 import { assert } from "#lib/base/assert.ts";
 
-/** How many bytes `value` takes. */
 export function varintLength(value: number): number {
   if (value < 2 ** 7) return 1;
   if (value < 2 ** 14) return 2;
@@ -13,7 +12,6 @@ export function varintLength(value: number): number {
   return value < 2 ** 49 ? 7 : 8;
 }
 
-/** Appends `value` to `bytes`. */
 export function pushVarint(bytes: number[], value: number): void {
   assert(Number.isSafeInteger(value) && value >= 0, "a varint must be a safe non-negative integer");
   let rest = value;

@@ -1,9 +1,11 @@
-// Intervals and long pauses of a thread end at the same moments: an idle thread wakes once for all of them,
-// and a wakeup costs far more than the little that each has to do.
+// Aligns a thread's intervals and long delays, so that an idle thread wakes once for all of them: a wakeup
+// costs far more than their work.
 import { performance } from "node:perf_hooks";
 
 const WAKEUP_MS = 250;
-/** Work that begins at a wakeup and takes whole intervals ends with another one, even if it began late. */
+/**
+ * Work that starts at a wakeup and lasts whole intervals finishes at another one, even if it started late.
+ */
 const LATE_MS = 20;
 
 interface Interval {
@@ -13,10 +15,10 @@ interface Interval {
 
 const intervals = new Set<Interval>();
 let timer: NodeJS.Timeout | undefined;
-/** How many are due since the thread began. */
+/** Wakeups due since the thread started. */
 let elapsed = 0;
 
-/** @returns about `ms`, or up to an interval more, so that it ends with a wakeup. Short pauses stay. */
+/** @returns `ms` extended to the next wakeup; short delays are unchanged */
 export function alignedDelayMs(ms: number): number {
   if (ms < WAKEUP_MS) return ms;
   const nowMs = performance.now();
@@ -27,15 +29,15 @@ function wakeUp(): void {
   const before = elapsed;
   elapsed = Math.round(performance.now() / WAKEUP_MS);
   timer = setTimeout(wakeUp, alignedDelayMs(WAKEUP_MS)).unref();
-  // On a busy thread some are left out.
+  // A busy thread skips some wakeups.
   for (const { wakeups, run } of [...intervals]) {
     if (Math.floor(elapsed / wakeups) > Math.floor(before / wakeups)) run();
   }
 }
 
 /**
- * As `setInterval`, but keeps no thread alive, and the first time may come sooner.
- * @returns ends it
+ * Like `setInterval`, but does not keep the thread alive and may first fire early.
+ * @returns a function that stops it
  */
 export function alignedInterval(ms: number, run: () => void): () => void {
   if (ms % WAKEUP_MS !== 0) {

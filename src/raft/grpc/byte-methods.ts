@@ -1,5 +1,4 @@
-// Methods of the gRPC services between members. Their messages are bytes, which the code that uses them
-// encodes and decodes.
+// gRPC methods between members whose messages are raw bytes, encoded and decoded by their users.
 import type { EventEmitter } from "node:events";
 import type { MethodDefinition, StatusObject, status } from "@grpc/grpc-js";
 
@@ -21,7 +20,7 @@ export function byteMethod(
   };
 }
 
-/** Ends a call that streams. */
+/** Fails a streaming call. */
 export function rejectCall(call: EventEmitter, code: status, details: string): void {
   call.emit("error", { code, details } satisfies Partial<StatusObject>);
 }

@@ -8,7 +8,7 @@ const CALLER = "coffer-caller";
 export interface Caller {
   /** Lower-case hexadecimal SHA-256 of the certificate. */
   readonly pin: string;
-  /** The member's incarnation; `undefined` for a stranger. */
+  /** The member's Raft ID; `undefined` for a non-member. */
   readonly member: number | undefined;
 }
 

@@ -1,5 +1,5 @@
-// Tells a peer that has restarted from a second process on a copy of its data: both call under one name, but
-// only in the second case does the process that this node called before keep answering.
+// Tells a restarted peer from a second process on a copy of its data. Both use the same Raft ID, but only in
+// the second case does the previously connected process keep responding.
 import type { Clock } from "#lib/base/clock.ts";
 import type { Responding } from "./peer-link.ts";
 
@@ -13,7 +13,7 @@ export interface Caller {
   readonly hasMoved: boolean;
 }
 
-/** How many pings a process with a new address waits: that at the old address may only start later. */
+/** Pings that a process with a new address waits, since the one at the old address may start later. */
 const PINGS_AFTER_MOVE = 5;
 
 export class DuplicateProcesses {
@@ -21,13 +21,13 @@ export class DuplicateProcesses {
   readonly #pingMs: number;
   #newcomer = { process: 0, sinceMs: 0 };
 
-  /** @param pingMs how often a connected process is asked for a sign of life */
+  /** @param pingMs the ping interval */
   constructor(clock: Pick<Clock, "monotonicMs">, pingMs: number) {
     this.#clock = clock;
     this.#pingMs = pingMs;
   }
 
-  /** @param answering the process that answers this node's own calls to the peer */
+  /** @param responding the process that responds to this node's own calls to the peer */
   evaluate({ process, hasMoved }: Caller, responding: readonly (Responding | undefined)[]): CallerVerdict {
     const rivals = responding.filter((one) => one && one.process !== 0 && one.process !== process);
     if (process === 0 || (rivals.length === 0 && !hasMoved)) return "welcome";
@@ -36,7 +36,7 @@ export class DuplicateProcesses {
     if (rivals.length === 0) {
       return nowMs - this.#newcomer.sinceMs < PINGS_AFTER_MOVE * this.#pingMs ? "unclear" : "welcome";
     }
-    // An answer that was under way when the new process called proves nothing; the next one does.
+    // A response that was in flight when the new process called proves nothing; the next one does.
     const provenAtMs = this.#newcomer.sinceMs + this.#pingMs;
     return rivals.some((one) => one && one.heardAtMs > provenAtMs) ? "impostor" : "unclear";
   }

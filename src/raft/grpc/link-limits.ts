@@ -7,7 +7,7 @@ export interface LinkLimits {
   readonly pingMs: number;
   /** A connection silent for this long is closed. Longer than the worst known stall of an event loop. */
   readonly silenceMs: number;
-  /** Messages that would make more than this wait are dropped: Raft sends them again. */
+  /** Messages beyond this backlog are dropped; Raft resends them. */
   readonly maxBufferedBytes: number;
   /** Messages of one turn are put into frames of about this size. */
   readonly frameBytes: number;

@@ -2,8 +2,8 @@
 import type { Duplex } from "node:stream";
 
 /**
- * `refused`: no process listens there; `unreachable`: no answer, or none in time; `not-trusted`: the
- * answering process is not that peer; `unknown-peer`: its address is not known.
+ * `refused`: no process listens there; `unreachable`: no response in time; `not-trusted`: the responding
+ * process is not that peer; `unknown-peer`: its address is not known.
  */
 export type DialFailure = "refused" | "unreachable" | "not-trusted" | "unknown-peer";
 

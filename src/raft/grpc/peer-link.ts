@@ -1,5 +1,5 @@
-// One stream to one peer, over a connection of its own, kept up for as long as the peer is a member: dials,
-// sends the greeting and then messages, pings, and starts again when the connection breaks.
+// One stream to one peer over a dedicated connection, kept up while the peer is a member: dials, sends the
+// greeting and then messages, pings, and redials when the connection breaks.
 import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "./aligned-interval.ts";
@@ -18,10 +18,7 @@ import {
 
 const MIN_DELAY_MS = 20;
 const SHORT_DELAY_MS = 50;
-/**
- * This many attempts wait about `SHORT_DELAY_MS`. The others elect a leader at that moment, and each attempt takes
- * time from that.
- */
+/** Attempts that wait about `SHORT_DELAY_MS`. Redialing faster would slow the concurrent election. */
 const SHORT_ATTEMPTS = 6;
 const MAX_DELAY_MS = 1000;
 
@@ -50,9 +47,9 @@ export class BackOff {
   }
 }
 
-/** Sites that vote together are nearer. */
+/** Sites that share a quorum are closer than this. */
 const FAR_MS = 10;
-/** One a second. While a machine is busy, several are slow. */
+/** One per second. Several in a row can be slow on a busy machine. */
 const MIN_PINGS = 10;
 
 /** Uses only the fastest ping: others are slow when a machine is busy, and compression would add load. */
@@ -73,7 +70,7 @@ export class Distance {
 
 export type LinkFailure =
   | DialFailure
-  /** The peer answers, but does not accept this node as a member of its cluster. */
+  /** The peer responds, but does not accept this node as a member of its cluster. */
   | "not-admitted"
   /** The peer is connected to another process that claims to be this member. */
   | "duplicate"
@@ -83,9 +80,9 @@ export type LinkFailure =
 export interface LinkEvents {
   /** The peer has accepted the stream. */
   up(lane: Lane, facts: PeerDescription | undefined): void;
-  /** Another connection has taken over: what was on its way over the former one may be lost. */
+  /** Another connection has replaced this one, so messages in flight may be lost. */
   replaced(): void;
-  /** @param wasUp whether an accepted stream ended, rather than an attempt */
+  /** @param wasUp whether an accepted stream closed, rather than an attempt failed */
   down(lane: Lane, failure: LinkFailure, detail: { readonly reason: string; readonly wasUp: boolean }): void;
   roundTrip(ms: number): void;
 }
@@ -113,16 +110,16 @@ interface Connection {
   process: number;
 }
 
-/** A process that answers at the other end. */
+/** The process at the other end. */
 export type Responding = Readonly<Pick<Connection, "process" | "heardAtMs">>;
 
 export class PeerLink {
   readonly #options: PeerLinkOptions;
   readonly #backOff: BackOff;
   #connection: Connection | undefined;
-  /** Opened beside a connection in use, and takes over once the peer has accepted it. */
+  /** Replaces the connection in use once the peer has accepted it. */
   #successor: Connection | undefined;
-  /** Whether the last event said so. */
+  /** Whether the last event reported the link as up. */
   #isSaidToBeUp = false;
   #timer: NodeJS.Timeout | undefined;
   #isDialling = false;
@@ -157,7 +154,7 @@ export class PeerLink {
     if (this.isUp) this.#connection?.call?.send(encodeFacts(this.#options.facts()));
   }
 
-  /** The peer has just shown that it runs: end the back-off. */
+  /** The peer is known to be running: skips the backoff. */
   hurry(): void {
     if (this.#connection !== undefined || this.#isDialling || this.#isClosed) return;
     this.#backOff.reset();
@@ -165,13 +162,13 @@ export class PeerLink {
     this.#dial();
   }
 
-  /** This node's certificate has changed: connects anew, and uses the old connection until then. */
+  /** This node's certificate has changed: reconnects, and uses the old connection until then. */
   renew(): void {
     if (this.isUp) this.#dial();
     else this.restart();
   }
 
-  /** The peer's address has changed, or this node's lineage: connects again. */
+  /** Reconnects after a change of the peer's address or this node's cluster epoch. */
   restart(): void {
     this.#backOff.reset();
     this.#successor?.session.destroy();
@@ -271,7 +268,7 @@ export class PeerLink {
     events.up(lane, facts);
   }
 
-  /** @returns whether to try again: not where another connection is in its place, or about to be */
+  /** @returns whether to redial: false if another connection replaces this one */
   #forget(connection: Connection): boolean {
     const successor = this.#successor;
     if (connection !== this.#connection && connection !== successor) return false;
@@ -307,8 +304,7 @@ export class PeerLink {
       this.#isSaidToBeUp = false;
       this.#options.events.down(this.#options.lane, failure, { reason, wasUp });
     }
-    // A killed process refuses connections at once, which is how the others notice, so the first attempt does
-    // not wait.
+    // Peers detect a killed process by a refused connection, so the first attempt does not wait.
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#dial(), wasUp ? 0 : this.#backOff.nextMs());
   }

@@ -3,9 +3,9 @@ import type { LogPlace } from "#raft/core/entry.ts";
 
 /** Facts that a node tells its peers about itself, at the start of each stream and whenever they change. */
 export interface PeerDescription {
-  /** The operator's name of the node. */
+  /** The configured `node_id`. */
   readonly nodeId: string;
-  /** "": it belongs to none, or its version knows none. */
+  /** Its DR site; "": none, or its version has no sites. */
   readonly site: string;
   /** The address that clients are sent to. */
   readonly apiAddr: string;
@@ -25,14 +25,14 @@ export interface PeerDescription {
   readonly isFailoverPending?: boolean;
 }
 
-/** Members as one node knows them: a node that was away for long may know none of the present leaders. */
+/** The members as one node knows them. After a long outage it may know none of the current voters. */
 export interface KnownMembers {
   /** The index of the entry that this describes. */
   readonly index: number;
   readonly members: readonly MemberContact[];
 }
 
-/** How to reach a member, and how to recognise it when it calls. */
+/** How to reach a member, and how to recognize it when it calls. */
 export interface MemberContact {
   readonly incarnation: number;
   readonly clusterAddr: string;
@@ -41,15 +41,14 @@ export interface MemberContact {
   readonly pins: readonly string[];
 }
 
-/** A lineage that another one has replaced: from its fork on, its log counts no more. */
+/** A superseded cluster epoch, whose log is void after the fork. */
 export interface ReplacedLineage {
   readonly id: string;
   /** Its last entry that the successor has. */
   readonly forkIndex: number;
   /**
-   * Of the log up to there: the last entry that was known to be committed, which all nodes have, and the
-   * first entry of each later term. Whoever has an entry of the same term at an index has the same entries
-   * before it.
+   * Describes the log up to the fork: the last entry known to be committed, which all nodes have, and the
+   * first entry of each later term. Logs with the same term at an index agree before it.
    */
   readonly terms: readonly LogPlace[];
   /** Wall time. */
@@ -58,18 +57,18 @@ export interface ReplacedLineage {
   readonly by: string;
 }
 
-/** One history of a cluster's data. Index and term name an entry within a lineage only. */
+/** A cluster epoch: one history of the cluster's data. Index and term identify an entry only within it. */
 export interface Lineage {
   readonly clusterId: string;
-  /** Changes when a cluster goes on without most of its voters: nodes of the old lineage are refused. */
+  /** Changes when a cluster continues without most of its voters; nodes of the old epoch are rejected. */
   readonly lineageId: string;
-  /** Oldest first. Absent: none, or an operator recovered the cluster by hand. */
+  /** Oldest first. Absent: none, or an operator recovered the cluster manually. */
   readonly replaced?: readonly ReplacedLineage[] | undefined;
-  /** Shows that a holder of the root key began this lineage: a stolen certificate alone stops no site. */
+  /** Proves that the root key was used to start this epoch, so a stolen certificate cannot stop a site. */
   readonly proof?: string | undefined;
   /** Like `proof`, but still verifiable after a key change. Absent: version 0.1.0 began or relayed it. */
   readonly signature?: string | undefined;
-  /** Lineages that `operator raft recover` turned into this one. Known only to the recovered node. */
+  /** Epochs that `operator raft recover` turned into this one. Known only to the recovered node. */
   readonly recoveredFrom?: readonly string[] | undefined;
 }
 
@@ -79,16 +78,16 @@ export interface Introduction {
   readonly members: KnownMembers | undefined;
 }
 
-/** The greeting that starts a stream: sender, receiver, and the lineage that both believe to belong to. */
+/** The greeting that starts a stream: sender, receiver, and their expected cluster epoch. */
 export interface Greeting extends Lineage {
-  /** Incarnations. */
+  /** Raft IDs. */
   readonly from: number;
   readonly to: number;
   /** A random number of the sender's process; 0: its version sends none. */
   readonly process: number;
 }
 
-/** Version of the frame format; a stream of another version is refused. */
+/** Version of the frame format; a stream of another version is rejected. */
 export const FRAME_FORMAT = 1;
 
 /** This node's observations of a peer. */

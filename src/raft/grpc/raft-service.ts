@@ -1,5 +1,5 @@
-// The receiving end of peers' streams: a gRPC service for members. A stream begins with a greeting; one that
-// does not fit the connection's certificate or this cluster is ended.
+// The gRPC service that receives peers' streams. A stream starts with a greeting, and is closed if that does
+// not match the connection's certificate or this cluster.
 import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
 import type { PeerBatch } from "#raft/node/ports.ts";
 import { byteMethod, rejectCall } from "./byte-methods.ts";
@@ -10,7 +10,7 @@ import { LANE_PATHS, LANES, type Lane } from "./lanes.ts";
 import type { Greeting, PeerDescription } from "./peer-protocol.ts";
 import { FrameError } from "./wire/message-splitter.ts";
 
-/** Begins the refusal of a second process on a copy of a member's data; the first one's address follows. */
+/** Starts the error for a second process on a copy of a member's data; the first one's address follows. */
 export const RUNS_AT = "another process is this member, and runs at ";
 
 type PeerStream = ServerDuplexStream<Buffer, Buffer>;
@@ -20,18 +20,18 @@ export interface RaftServiceOptions {
   readonly helloTo: (peer: number) => Greeting | undefined;
   readonly facts: () => PeerDescription;
   readonly evaluateCaller: (peer: number, process: number, clusterAddr: string) => CallerVerdict;
-  /** Called for each greeting of a member, also before it is refused. */
+  /** Called for each greeting of a member, also before it is rejected. */
   readonly greeted: (peer: number, theirs: Greeting) => void;
   /** Where the process runs that is connected as this peer. */
   readonly addressOf: (peer: number) => string;
-  /** A process was refused, since another one is connected as this peer. */
+  /** A process was rejected, since another one is connected as this peer. */
   readonly impostor: (peer: number, facts: PeerDescription | undefined) => void;
   /** A stream of this peer was accepted. */
   readonly opened: (peer: number) => void;
   readonly received: (peer: number, batch: PeerBatch) => void;
   readonly learned: (peer: number, facts: PeerDescription) => void;
   readonly malformed: (peer: number, reason: string) => void;
-  /** A stream without a greeting after this time is ended. */
+  /** A stream without a greeting is closed after this time. */
   readonly helloMs: number;
 }
 

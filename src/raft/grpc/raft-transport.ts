@@ -9,11 +9,11 @@ import { RaftService } from "./raft-service.ts";
 import type { TransportEvents } from "./transport-events.ts";
 
 export interface RaftTransportOptions extends Pick<PeerLinkOptions, "facts" | "dialer" | "clock" | "random"> {
-  /** This node's incarnation. */
+  /** This node's Raft ID. */
   readonly self: number;
   /** `undefined` while this node knows of no cluster. */
   readonly cluster: () => Lineage | undefined;
-  /** `host:port` where the peer takes in other members, as far as this node knows. */
+  /** The `host:port` at which the peer accepts other members, as far as this node knows. */
   readonly addressOf: (peer: number) => string | undefined;
   readonly events: TransportEvents;
   readonly limits?: Partial<LinkLimits>;
@@ -62,7 +62,7 @@ export class RaftTransport implements Transport {
     }).addTo(server);
   }
 
-  /** Sets the members beside this node. */
+  /** Sets the other members. */
   setPeers(peers: Iterable<number>): void {
     const wanted = new Set(peers);
     wanted.delete(this.#options.self);
@@ -92,7 +92,7 @@ export class RaftTransport implements Transport {
     for (const peer of this.#peers.values()) peer.announce();
   }
 
-  /** The peer's address has changed, or this node's lineage. */
+  /** Call when the peer's address or this node's cluster epoch has changed. */
   restart(peer: number): void {
     this.#peers.get(peer)?.restart();
   }

@@ -3,8 +3,8 @@ import type { PeerBatch } from "#raft/node/ports.ts";
 import type { Lineage, PeerDescription } from "./peer-protocol.ts";
 
 /**
- * Events of the transport for its owner. They come in turns of their own: the owner records them and acts at
- * the end of its turn.
+ * Transport events arrive in separate event loop turns; the owner records them and acts at the end of its
+ * turn.
  */
 export interface TransportEvents {
   received(from: number, batch: PeerBatch): void;
@@ -12,16 +12,16 @@ export interface TransportEvents {
   lost(peer: number): void;
   /** Something sent to the peer may not arrive. */
   unreachable(peer: number): void;
-  /** The peer has named its lineage, which may be another one than this node's. */
+  /** The peer has reported its cluster epoch, which may differ from this node's. */
   greeted(peer: number, theirs: Lineage): void;
   facts(peer: number, facts: PeerDescription): void;
-  /** The peer answers, but does not accept this node as a member: it may have been removed. */
+  /** The peer responds, but does not accept this node as a member: it may have been removed. */
   notAdmitted(peer: number): void;
-  /** The peer is connected to another process that is this member too, and has refused this one for good. */
+  /** The peer is connected to another process with this Raft ID, and has permanently rejected this one. */
   duplicate(peer: number, reason: string): void;
-  /** A second process called as the same peer while the first still answers, and was refused. */
+  /** A second process called as the same peer while the first still responds, and was rejected. */
   impostor(peer: number, facts: PeerDescription | undefined): void;
-  /** A member sent a message that no correct member sends; its stream was ended. */
+  /** A member sent a message that no correct member sends; its stream was closed. */
   malformed(peer: number, reason: string): void;
   /** For the server's log: the state of the connection to a peer changed. */
   linkChanged(peer: number, change: LinkChange): void;

@@ -1,6 +1,5 @@
-// How far each member has acknowledged its leaders' logs, as this node knows it. Leaders tell it with their
-// heartbeats, and each node keeps it with its checkpoints. A member that finds less in its own data has lost
-// what a majority may have counted on.
+// How far each member has acknowledged its leaders' logs. Leaders send this with heartbeats, and each node
+// stores it with its checkpoints. A member whose data is behind it has lost entries that a quorum relied on.
 import type { MemberStatus, Status } from "#raft/core/status.ts";
 
 /**
@@ -34,12 +33,12 @@ export class AcknowledgedLogs {
     return this.#all;
   }
 
-  /** What this node's leader knows. It names all members; leaders of older versions name none. */
+  /** Adopts the leader's list, which names all members (or none, from older versions). */
   heard(all: readonly Acknowledgement[]): void {
     if (all.length > 0) this.#all = all.map((told) => this.#latest(told));
   }
 
-  /** What this node has heard itself since it leads. */
+  /** Records the acknowledgements that this node has received as leader. */
   lead({ term, members }: Pick<Status, "term" | "members">): void {
     const placeOf = ({ match }: MemberStatus): Place => (match > 0 ? { term, index: match } : NOTHING);
     this.heard(members.map((member) => ({ member: member.id, ...placeOf(member) })));

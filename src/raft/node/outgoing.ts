@@ -4,7 +4,7 @@ import type { Message } from "#raft/core/message.ts";
 import type { Acknowledgement } from "./acknowledged-logs.ts";
 import type { PeerNote, Transport } from "./ports.ts";
 
-/** Sent with every write: the list of acknowledgements is left out beside these. */
+/** Sent with every write, so their batches omit the list of acknowledgements. */
 export function isReplication({ kind }: Message): boolean {
   return kind === "append" || kind === "append-response";
 }

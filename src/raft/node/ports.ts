@@ -1,5 +1,4 @@
-// The durable log as the node sees it: it requests writes and is told later that they are durable; it reads
-// at once.
+// The ports of a Raft node. Log writes are asynchronous; reads are synchronous.
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { HardState, Snapshot } from "#raft/core/log-storage.ts";
@@ -7,7 +6,7 @@ import type { Message } from "#raft/core/message.ts";
 import type { ReadState, Role } from "#raft/core/ready.ts";
 import type { Acknowledgement } from "./acknowledged-logs.ts";
 
-/** The prefix of the log that a snapshot or checkpoint replaces, with data that the node keeps beside it. */
+/** The log prefix that a snapshot or checkpoint replaces, with data that the node stores alongside it. */
 export interface LogMark {
   readonly index: number;
   readonly term: number;
@@ -25,7 +24,7 @@ export interface LogWork {
   /** The state store is durable up to here. */
   readonly snapshot?: LogMark;
   readonly checkpoint?: number;
-  /** Entries up to here are not needed any more. */
+  /** Entries up to here are not needed anymore. */
   readonly compactTo?: { readonly index: number; readonly term: number };
 }
 
@@ -70,7 +69,7 @@ export interface SnapshotPort {
    */
   pull(from: number, atLeast: number, done: (staged: StagedSnapshot | undefined) => void): void;
 
-  /** Cancels the pull under way; its `done` is still called. */
+  /** Cancels the pull in progress; its `done` is still called. */
   cancel(): void;
 }
 
@@ -82,13 +81,13 @@ export interface StateMachinePort {
    */
   apply(entries: readonly Entry[], done: () => void): void;
 
-  /** Replaces the state with a staged snapshot, durably and at once. Earlier work is finished first. */
+  /** Replaces the state with a staged snapshot, durably and atomically, after earlier work has finished. */
   install(staged: StagedSnapshot, done: () => void): void;
 
-  /** The state may be sent to others: it is whole, and no replay is under way. */
+  /** The state may be sent to others: it is whole, and no replay is in progress. */
   readonly isWhole: boolean;
 
-  /** Data that the log keeps beside a snapshot that replaces it. */
+  /** Data that the log stores with a snapshot that replaces it. */
   markData(snapshot: Snapshot): Uint8Array;
 }
 
@@ -128,11 +127,11 @@ export interface NodeObserver {
   readReady(read: ReadState): void;
   noteHeard(from: number, note: PeerNote): void;
   alarm(alarm: NodeAlarm): void;
-  /** It steps down: for `stillMs` no entry was acknowledged, while writes wait and members answer. */
+  /** It steps down: for `stillMs` no entry was acknowledged, while writes wait and members respond. */
   stuck(stillMs: number): void;
 }
 
-// Facts that nodes send beside Raft's messages, with every batch; only the newest ones count.
+// Status that nodes send with every batch of Raft messages; only the newest counts.
 export interface PeerNote {
   /** The election timeout that this node's own disk and event loop require. */
   readonly electionWishMs: number;
@@ -145,10 +144,10 @@ export interface PeerNote {
   /** False while it only knows the log time of its own state at the start of the process. */
   readonly isLogTimeWarm: boolean;
   readonly wallMs: number;
-  /** 0: its disk has space. 1: it is nearly full. 2: it accepts no entries any more. */
+  /** 0: its disk has space. 1: it is nearly full. 2: it accepts no entries anymore. */
   readonly diskRoom: number;
-  /** Members without a vote still need the log after this index. Followers keep what their leader says. */
+  /** Non-voters still need the log after this index. Followers keep what their leader says. */
   readonly neededAfter?: number;
-  /** How far each member has acknowledged the log. Absent beside messages that only replicate entries. */
+  /** How far each member has acknowledged the log. Absent from batches that only replicate entries. */
   readonly acknowledged?: readonly Acknowledgement[];
 }

@@ -29,9 +29,9 @@ export const DEFAULT_TIMING: NodeTiming = {
 };
 
 /**
- * Under load the next append carries the commit index, and a heartbeat does at the latest: sending it at once
- * would cost every single write as many messages again. And heartbeats, which have their own stream, overtake
- * a megabyte of entries.
+ * Under load the next append carries the commit index, and a heartbeat does at the latest: sending it
+ * immediately would cost every single write as many messages again. And heartbeats, which have their own
+ * stream, overtake a megabyte of entries.
  */
 export const CORE_DEFAULTS = {
   asyncStorageWrites: true,

@@ -1,10 +1,10 @@
-// One Raft node without threads: an input comes in by a method, and `work` carries out everything that
-// follows from the inputs of a turn. Time, random numbers, disk and network are ports, so the simulator runs
-// this very class.
+// One Raft node without threads: inputs arrive through methods, and `work` carries out everything that
+// follows from a turn's inputs. Time, randomness, disk and network are ports, so the simulator runs this same
+// class.
 //
 // Safety rests on this order: messages that the core holds back for the disk are sent only when it is durable
-// (`AppendQueue`); all others are sent at once, so a leader's followers write while it does (thesis §10.2.1).
-// A broken invariant throws through to the owner, which ends the process.
+// (`AppendQueue`); all others are sent immediately, so a leader's followers write while it does (thesis
+// §10.2.1). A broken invariant throws through to the owner, which exits the process.
 import { assert } from "#lib/base/assert.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
@@ -139,8 +139,8 @@ export class RaftNode {
   }
 
   /**
-   * To be called about every `nextTickMs`, and never before messages that already wait are received: after a
-   * pause the inbox knows better than the clock whether the leader is alive.
+   * Call about every `nextTickMs`, and never before messages that already wait are received: after a pause
+   * the inbox knows better than the clock whether the leader is alive.
    */
   tick(): void {
     const nowMs = this.#time.nowMs;
@@ -182,7 +182,7 @@ export class RaftNode {
     return this.#raw.proposeConfChange(change);
   }
 
-  /** The answer comes through `observer.readReady`, or never if the role changes first. */
+  /** The result arrives through `observer.readReady`, or never if the role changes first. */
   readIndex(): ReadOutcome {
     this.#countLeaseTime();
     this.#time.wake();
@@ -202,7 +202,7 @@ export class RaftNode {
     this.#readiness.setReluctant(isReluctant);
   }
 
-  /** The threads that serve requests do not run, or cannot answer any. */
+  /** The request threads are stalled or cannot serve any request. */
   setRequestsStalled(isStalled: boolean): void {
     this.#readiness.requestsAreStalled(isStalled);
   }
@@ -238,7 +238,7 @@ export class RaftNode {
     return { ...NO_NEEDS, far: this.#readiness.neededAfter };
   }
 
-  /** Does all that follows from the inputs since the last call. To be called at the end of every turn. */
+  /** Does all that follows from the inputs since the last call. Call at the end of every turn. */
   work(): void {
     assert(!this.#isWorking, "a port called back from within");
     this.#isWorking = true;
@@ -248,7 +248,7 @@ export class RaftNode {
     this.#isWorking = false;
   }
 
-  /** A lease ends by the clock: before it answers a read, time that no tick counted must be counted. */
+  /** A lease expires by the clock, so time that no tick counted must be counted before serving a read. */
   #countLeaseTime(): void {
     const isLeased = this.#options.limits?.readMode === "lease" && this.#role.role === "leader";
     if (isLeased) this.#time.count(this.#time.nowMs);

@@ -92,7 +92,7 @@ export interface Caller {
   expiresAtMs: number;
   /** The token has a use limit. */
   hasCountedUses: boolean;
-  /** Id of the token's cubbyhole; undefined for a batch token. */
+  /** ID of the token's cubbyhole; undefined for a batch token. */
   cubbyholeId: string | undefined;
   /**
    * Evaluates a template expression, such as `identity.entity.name`; `undefined`: no value. Users can choose

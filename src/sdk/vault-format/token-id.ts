@@ -1,10 +1,10 @@
-// The ids that Vault 1.10 and later give out contain the stored one: `hvs.`, then in base64url a signed
-// message of version (1), HMAC (2) and content (3), whose first field is the id. The HMAC need not be
-// checked, since the id alone is the secret.
+// The IDs that Vault 1.10 and later give out contain the stored one: `hvs.`, then in base64url a signed
+// message of version (1), HMAC (2) and content (3), whose first field is the ID. The HMAC need not be
+// checked, since the ID alone is the secret.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { Message } from "./message.ts";
 
-/** Shorter ids are the stored ones. */
+/** Shorter IDs are the stored ones. */
 const MIN_SIGNED_LETTERS = 60;
 const PREFIX = utf8("hvs.");
 /** Only 1 in 200,000 random IDs starts like this, so the others need not be parsed. */
@@ -18,7 +18,7 @@ export function vaultTokenId(shown: Uint8Array): Uint8Array | undefined {
     const id = signed.number(1) === 1 ? signed.message(3)?.bytes(1) : undefined;
     return id && startsWith(id, PREFIX) ? id : undefined;
   } catch {
-    // Random letters, as Coffer's own ids have them.
+    // Random letters, as Coffer's own IDs have them.
     return undefined;
   }
 }

@@ -20,7 +20,7 @@ export interface Came {
   readonly presentData?: "replace" | "keep" | undefined;
 }
 
-/** Each cluster has them from the beginning. */
+/** Mounts that every cluster has from initialization. */
 export const BUILT_IN = new Set(["system", "identity", "cubbyhole", "token"]);
 
 /** Engines that do the same here but have different paths, so they cannot take over the mount. */

@@ -1,4 +1,4 @@
-// The namespaces of an OpenBao. They keep their ids, with which names of tokens and leases in them end.
+// Imports OpenBao namespaces. They keep their IDs, which are suffixes of their token and lease IDs.
 
 import { writeNewNamespace } from "#core/mounts/namespaces/new-namespace.ts";
 import { writeDefaultPolicy } from "#core/policies/policy-store.ts";
@@ -17,12 +17,12 @@ import { vaultMounts } from "./imported-mounts.ts";
 const RECORDS = "core/namespaces/";
 const FOLDERS = "namespaces/";
 
-/** Where the data of a namespace lies in the old storage, however deep the namespace is. */
+/** A namespace's prefix in the old storage, regardless of its depth. */
 export function folderOf({ uuid }: NamespaceRecord): string {
   return `${FOLDERS}${uuid}/`;
 }
 
-/** @returns those that came. Namespaces precede those below them. */
+/** @returns the imported namespaces, parents first */
 export async function copyNamespaces(root: ImportPart): Promise<NamespaceRecord[]> {
   const { vault, report } = root;
   const former = vault.before ? await storedNamespaces(vault.before) : [];

@@ -1,11 +1,11 @@
-// An import never widens access. These rules tell which parts of a mount may be left behind, and find
+// An import never widens access. These rules decide which parts of a mount may be skipped, and find
 // restrictions in stored records that an engine's importer does not know.
 
 import { isEmpty, mayRestrict } from "#core/model/unknown-parameter.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 
-/** Each of these only grants: without it, nobody can use it. */
+/** Roles only grant access, so skipping one is safe. */
 const ROLES = /^(?:static-)?roles?\//;
 
 /** Further paths whose absence denies more, by kind and type of mount. Any other failure stops the import. */

@@ -13,7 +13,7 @@ import { LocalChanges } from "./local-changes.ts";
 import { changeStorage, mountData } from "./mount-access.ts";
 import { reportLostWrites } from "./replaced-mounts.ts";
 
-/** What the mount is to be filled with; `undefined`: nothing has changed since the last import. */
+/** The data to import; `undefined`: nothing has changed since the last import. */
 async function sourceFor(
   part: ImportPart,
   { old, entry, presentData }: Came,
@@ -83,7 +83,7 @@ function importedMount(
   source: StoredVault,
   local: LocalChanges,
 ): ImportedMount {
-  /** Path of the last write, if it stays behind: it is not counted. */
+  /** Path of the last write if it was skipped, so that it is not counted. */
   let rejected: string | undefined;
   /** Whether the last write failed: then nothing of its record was imported. */
   let hasFailed = false;

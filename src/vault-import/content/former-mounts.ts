@@ -31,7 +31,7 @@ export class FormerMounts {
     return this.isIncremental && JSON.stringify(this.get(entry)) === JSON.stringify(entry);
   }
 
-  /** Whether its data have the same form, so that single entries can be compared. */
+  /** Whether its data has the same format, so that single entries can be compared. */
   isSame({ entry, backendUuid }: VaultMount): boolean {
     const former = this.#mounts.get(entry.uuid);
     return former?.backendUuid === backendUuid && former.entry.options?.version === entry.options?.version;

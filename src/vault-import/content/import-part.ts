@@ -1,4 +1,4 @@
-// What all kinds of data are imported with, and how one thing is set here through the API.
+// The context shared by all importers, and helpers that write one item through the API.
 
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -27,7 +27,7 @@ export interface WantedSetting {
   readonly wasImported?: boolean | undefined;
 }
 
-/** @param finish what else belongs to it */
+/** @param finish additional work for the same item */
 export async function setByRequest(
   { core, report }: Pick<ImportPart, "core" | "report">,
   { what, kind = "settings", path, parameters, restricts, wasImported }: WantedSetting,
@@ -60,7 +60,7 @@ export function withLastRenewal<T extends Renewable>(present: Renewable, importe
 const FATAL = new Set<ErrorCode>(["disk_full", "not_executed", "outcome_unknown", "sealed"]);
 
 /**
- * Reports a part that cannot be imported and goes on. @param advice is added to the reason
+ * Reports a part that cannot be imported and continues. @param advice is added to the reason
  * @returns whether it was imported @throws errors that affect all parts
  */
 export async function attempt(

@@ -1,4 +1,4 @@
-// The OIDC provider of the old server. Clients keep their ids and secrets, so users can still log in to them.
+// The OIDC provider of the old server. Clients keep their IDs and secrets, so users can still log in to them.
 
 import {
   ALLOW_ALL,

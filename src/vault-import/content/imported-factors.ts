@@ -121,7 +121,7 @@ export async function storedEnforcements(vault: StoredVault): Promise<Enforcemen
   return stored.map(([, value]) => enforcementOf(new Message(value)));
 }
 
-/** People's authenticators lie in their own namespace, the methods there or above. */
+/** A user's TOTP secrets are in the user's namespace; the methods are there or in an ancestor. */
 async function importAuthenticators({ core, vault, report }: ImportPart): Promise<void> {
   for await (const { name, value: stored, isGone } of vault.changedEntries(AUTHENTICATORS)) {
     const [methodId = "", entityId = ""] = name.split("/");

@@ -152,7 +152,7 @@ async function importEntities(
             `the entity ${other.name} has the same alias, ignoring case`,
           );
       }
-      // Names in different cases are one name here.
+      // Names are case-insensitive here.
       const owner = records.entityByName(entity.name);
       const isTaken = owner !== undefined && owner.id !== entity.id;
       const name = isTaken ? `${entity.name}_${entity.id.slice(0, 8)}` : entity.name;
@@ -210,7 +210,7 @@ export async function* storedIdentities(options: IdentityImportOptions): AsyncGe
     yield entityOf(options, message, localOf.get(message.text(2)) ?? []);
 }
 
-/** There may be more entities than fit into memory, so each kind is read by itself. */
+/** The entities may not fit into memory, so each kind is read separately. */
 async function* storedOf(vault: StoredVault, prefix: string, wanted: string): AsyncGenerator<Message> {
   for await (const [, bucket] of vault.entries(prefix))
     for (const { type, message } of itemsOf(new Message(bucket))) if (type === wanted) yield message;

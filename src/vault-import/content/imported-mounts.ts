@@ -1,4 +1,4 @@
-// The mounts of a Vault. They keep their ids, which policies, aliases and quotas refer to.
+// The mounts of a Vault. They keep their IDs, which policies, aliases and quotas refer to.
 
 import { pathAndAbove } from "#core/mounts/mount-names.ts";
 import { bumpMountsGeneration, writeMountAccessor } from "#core/mounts/write-mount.ts";
@@ -25,13 +25,13 @@ export interface VaultMount {
 }
 
 const TABLES = ["core/mounts", "core/local-mounts", "core/auth", "core/local-auth"];
-/** Built-in engines have it before their type in namespaces. */
+/** Prefix of built-in mount types inside namespaces. */
 const OF_NAMESPACES = /^ns_/;
 /** 20 years, the longest time that a mount can set. */
 const MAX_TTL_SECONDS = 175_680 * 3600;
 const VISIBILITIES = ["unauth", "hidden"] as const;
 
-/** Vault keeps a table in one record, OpenBao each mount in its own. */
+/** Vault stores a mount table in one record, OpenBao one record per mount. */
 export async function vaultMounts(vault: StoredVault, namespace?: NamespaceRecord): Promise<VaultMount[]> {
   const place = namespace && { namespace: namespace.id, namespacePath: namespace.path };
   const mounts: VaultMount[] = [];
@@ -96,7 +96,7 @@ function configOf(config: StoredJson): MountConfig {
   };
 }
 
-/** Why the path of a mount is taken; `undefined`: it is free, or an earlier import brought this mount. */
+/** Why a mount's path is taken; `undefined`: it is free, or an earlier import added this mount. */
 export async function pathConflict(transaction: Transaction, entry: MountEntry): Promise<string | undefined> {
   const { path, uuid, namespacePath = "" } = entry;
   const { namespace } = storedAt(entry);

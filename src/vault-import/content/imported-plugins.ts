@@ -1,4 +1,4 @@
-// The catalog of plugins of a Vault. Their files must lie in each node's plugin directory, unchanged.
+// Imports Vault's plugin catalog. The unchanged binaries must be in each node's plugin directory.
 import { isDeepStrictEqual } from "node:util";
 import type { MountedPlugin } from "#core/state/mounted-plugin.ts";
 import {
@@ -33,7 +33,7 @@ export async function importPlugins({ core, vault, report }: ImportPart): Promis
   }
 }
 
-/** @param name `<type>/<name>`, with a version behind it if it has one */
+/** @param name `<type>/<name>`, followed by a version if it has one */
 function registeredOf(name: string, stored: StoredJson | undefined): RegisteredPlugin | undefined {
   const type = TYPES.find((one) => name.startsWith(`${one}/`));
   const sha256 = decodeBase64(String(stored?.sha256 ?? ""));
@@ -49,13 +49,13 @@ function registeredOf(name: string, stored: StoredJson | undefined): RegisteredP
   };
 }
 
-/** `undefined`: an engine of the Vault itself served the mount. */
+/** `undefined`: a built-in engine served the mount. */
 export function mountedPluginOf(stored: StoredJson): MountedPlugin | undefined {
   if (!stored.running_sha256) return undefined;
   return {
     version: stored.plugin_version ?? "",
     running: { version: stored.running_plugin_version ?? "", sha256: stored.running_sha256 },
-    // The plugin says them with its first start.
+    // The plugin reports them when it first starts.
     paths: { open: [], sudo: [] },
     backendUuid: stored.backend_aware_uuid ?? "",
   };

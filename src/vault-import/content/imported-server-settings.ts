@@ -62,7 +62,7 @@ const RECORDS: Readonly<Record<string, (stored: StoredJson) => readonly WantedSe
   ],
 };
 
-/** Newer servers write 1 for yes and 2 for no beside the former member. */
+/** Newer servers write 1 (yes) or 2 (no) in addition to the legacy field. */
 function cleansUp({ cleanup_dead_servers_value: value, cleanup_dead_servers: former }: StoredJson): boolean {
   return value ? value === 1 : former === true;
 }

@@ -9,10 +9,10 @@ import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.
 import { attemptRestriction, type ImportPart, setByRequest } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
 
-/** An old record for each setting. */
+/** A kind of setting that Vault stores as one record per item. */
 interface SettingKind {
   readonly folder: string;
-  /** Where they lie in the API. */
+  /** Their API path. */
   readonly path: string;
   readonly one: string;
   /** For the report. Default: settings. */
@@ -25,7 +25,7 @@ interface SettingKind {
   readonly isMerged?: true;
   /** Whether this cluster has changed or deleted what the last import wrote with these parameters. */
   readonly isChangedHere?: (part: ImportPart, name: string, last: JsonObject) => boolean;
-  /** They belong to the server itself. */
+  /** Names of built-in items. */
   readonly builtIn?: ReadonlySet<string>;
 }
 
@@ -131,8 +131,8 @@ export function importTokenRoles(part: ImportPart): Promise<void> {
 }
 
 /**
- * Those of all namespaces, which must be there already.
- * @param renamed the new path of what an old one names in a namespace; `undefined`: that was not imported
+ * Imports the limits of all namespaces, which must already exist.
+ * @param renamed maps an old path in a namespace to the new one; `undefined`: not imported
  */
 export async function importRateLimits(
   part: ImportPart,

@@ -99,7 +99,7 @@ async function adoptPairs(core: StagedCore, name: string, { stored, publicKey }:
   });
 }
 
-/** The numbers of the key have more digits than JSON's have in JavaScript. */
+/** These numbers exceed the precision of JavaScript's JSON numbers. */
 const NUMBERS = ["x", "y", "d"] as const;
 const P521_BYTES = 66;
 

@@ -1,4 +1,4 @@
-// Tokens keep working: the old records contain their ids, and the tokens' leases their expiry times.
+// Tokens keep working: the old records contain their IDs, and the tokens' leases their expiry times.
 
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
@@ -25,7 +25,7 @@ export interface TokenImportOptions extends ImportPart {
   readonly nameOf: (id: Uint8Array) => string;
   /** The new path of a login, by which its tokens are revoked. */
   readonly renamed: (path: string) => string | undefined;
-  /** Where cubbyholes lie in the old storage. */
+  /** The cubbyholes' location in the old storage. */
   readonly cubbyholes: { readonly prefix: string; readonly uuid: string } | undefined;
 }
 
@@ -125,7 +125,7 @@ async function dropWithoutParent(
   report.left(`${dropped.length} child token(s)`, "their parent token was not imported");
 }
 
-/** OpenBao adds the id of a namespace to the names of leases in it. */
+/** OpenBao adds the ID of a namespace to the names of leases in it. */
 function suffixIn({ namespace }: StagedCore): string {
   return namespace === ROOT_NAMESPACE ? "" : `.${namespace}`;
 }
@@ -145,7 +145,7 @@ async function* changedTokens(vault: StoredVault, suffix: string): AsyncGenerato
   yield* names;
 }
 
-/** Why a token is not imported; "" for tokens that nobody can use any more. */
+/** Why a token is not imported; "" for tokens that are no longer usable. */
 function problemOf(token: StoredJson, lease: StoredJson | undefined, namespace: string): string | undefined {
   const uses = token.num_uses || token.NumUses || 0;
   if (uses < 0) return "";
@@ -194,7 +194,7 @@ function entryOf(options: TokenImportOptions, token: StoredJson, { name, lease }
   };
 }
 
-/** A mount that got another path has one segment less or more only in rare cases. */
+/** A renamed mount rarely has a different number of segments. */
 function belowMount(path: string, mount: string): string {
   if (path.startsWith(mount)) return path.slice(mount.length);
   return path
@@ -203,7 +203,7 @@ function belowMount(path: string, mount: string): string {
     .join("/");
 }
 
-/** `undefined`: no login made the token, or its method cannot renew it. */
+/** `undefined`: the token is not from a login, or its auth method cannot renew it. */
 function loginOf(
   { mounts, engineOf }: TokenImportOptions,
   lease: StoredJson | undefined,
@@ -223,7 +223,7 @@ function loginOf(
   return mount && internal && { mountAccessor: mount.accessor, mountUuid: mount.uuid, internal };
 }
 
-/** Cubbyholes of tokens, those of wrapped answers among them. */
+/** Includes the cubbyholes of wrapped responses. */
 async function importCubbyholes({ core, vault, report, cubbyholes }: TokenImportOptions): Promise<void> {
   const mount = core.parts.mounts.at(core.namespace, "cubbyhole/");
   if (!mount || !cubbyholes) return;
@@ -235,7 +235,7 @@ async function importCubbyholes({ core, vault, report, cubbyholes }: TokenImport
       if (!value) return;
       storage.write(cubbyholeRecord, path, new RawJson(value));
       storage.write(cubbyholeRecord, path.slice(0, path.indexOf("/")), new RawJson(utf8("{}")));
-      // Of a wrapped answer, which old servers always kept as JSON.
+      // A wrapped response, which old servers always stored as JSON.
       if (path.endsWith("/response"))
         storage.write(cubbyholeRecord, path.replace(/response$/, "details"), new RawJson(WRAPPED_DETAILS));
     });

@@ -1,5 +1,5 @@
-// An auth method that is imported alone comes without policies, the identity store and the MFA enforcements.
-// The import stops if these restrict its logins on the old server.
+// An auth method that is imported alone has no policies, identities or MFA enforcements. The import stops if
+// these restrict its logins on the old server.
 import type { Came } from "./copy-mounts.ts";
 import type { StoredGroup } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";

@@ -27,7 +27,7 @@ export async function checkPolicyNames(options: Options, came: readonly Came[]):
   const { core, vault, report } = options;
   const own = new Set(await ownPolicies(options));
   const named = await namedAmong(own, options, came);
-  // A name that the last import already brought was given its policy here on purpose.
+  // If the last import already had the name, its policy was created here deliberately.
   const known = vault.before ? await namedAmong(named, { ...options, vault: vault.before }, came) : new Set();
   for (const name of named.difference(known))
     report.obstacle(

@@ -12,7 +12,7 @@ export interface ChangedEntry {
 
 type Entry = readonly [key: string, value: Uint8Array];
 
-/** New, changed and gone entries below `prefix`, in pages, some empty. @param onRead gets the count read */
+/** New, changed and deleted entries below `prefix`; pages may be empty. @param onRead gets the count read */
 export async function* changedEntries(
   { now, before }: { readonly now: EntryStore; readonly before: EntryStore },
   prefix: string,
@@ -33,7 +33,7 @@ export async function* changedEntries(
   }
 }
 
-/** Goes on until one of the two needs its next page. */
+/** Continues until either side needs its next page. */
 function compared(present: Walk, former: Walk): ChangedEntry[] {
   const changed: ChangedEntry[] = [];
   while (present.isReady && former.isReady) {
@@ -54,7 +54,7 @@ function compared(present: Walk, former: Walk): ChangedEntry[] {
   return changed;
 }
 
-/** By the bytes of the keys, as the stores have them. */
+/** Byte order, as in the stores. */
 function isBefore([one]: Entry, [other]: Entry): boolean {
   return Buffer.compare(Buffer.from(one), Buffer.from(other)) < 0;
 }

@@ -1,4 +1,4 @@
-// The root key of a stopped or copied Vault: from its unseal keys, or by who can open what its seal wrapped.
+// Recovers the root key of a stopped or copied Vault, from its unseal keys or through its seal.
 import { concatBytes, decodeBase64, EMPTY_BYTES, uint32At, utf8Text } from "#lib/base/bytes.ts";
 import { open } from "#lib/crypto/aes-gcm.ts";
 import { combineShares } from "#lib/crypto/shamir/combine-shares.ts";
@@ -9,7 +9,7 @@ export const WRAPPED_ROOT_KEY = "core/hsm/barrier-unseal-keys";
 
 /** What a seal has encrypted (go-kms-wrapping's BlobInfo). */
 export interface WrappedKey {
-  /** A nonce of 12 bytes, then the ciphertext and its tag; at some services their encryption's answer. */
+  /** A 12-byte nonce, the ciphertext and its tag; for some KMSs, their encryption response. */
   readonly ciphertext: Uint8Array;
   /** The service's name for its key. */
   readonly keyId: string;
@@ -26,7 +26,7 @@ export interface SealConfig {
 
 export type ReadEntry = (key: string) => Uint8Array | undefined;
 
-/** @throws TypeError when it is no Vault */
+/** @throws TypeError if the data is not Vault's */
 export function sealConfigOf(read: ReadEntry): SealConfig | undefined {
   const stored = read(SEAL_CONFIG);
   if (!stored) return undefined;

@@ -55,7 +55,7 @@ function entryOf(bytes: Uint8Array): VaultEntry {
   }
 }
 
-/** As `Message` reads it, which is slower: there may be millions of them. */
+/** A faster equivalent of `Message`, since there may be millions of entries. */
 function readEntry(reader: protobuf.Reader): VaultEntry {
   let [key, value] = [EMPTY_BYTES, EMPTY_BYTES];
   while (reader.pos < reader.len) {

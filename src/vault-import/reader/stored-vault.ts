@@ -19,13 +19,13 @@ export interface ChangedName {
 }
 
 export interface StoredVaultOptions {
-  /** Is called for each entry that is read; what it throws ends the reading. */
+  /** Called for each entry read; throwing aborts the read. */
   readonly onRead?: (count: number) => void;
   /** The same Vault's entries at an earlier time: `changes` tells what differs. */
   readonly before?: EntryStore | undefined;
   /** With `before`: every entry counts as changed, and `changes` adds those that are gone. */
   readonly isAllChanged?: boolean;
-  /** What the keys of `entries` lack at their beginning. */
+  /** The prefix stripped from the keys of `entries`. */
   readonly prefix?: string;
 }
 
@@ -64,7 +64,7 @@ export class StoredVault {
     return new StoredVault(entriesBelow(this.#entries, prefix), this.#barrier, options);
   }
 
-  /** @throws Error for a record that does not open */
+  /** @throws Error if the record cannot be decrypted */
   bytes(key: string): Uint8Array | undefined {
     const stored = this.#entries.getRaw(key);
     return stored && this.#open(key, stored);
@@ -79,7 +79,7 @@ export class StoredVault {
     return this.#barrier.keys;
   }
 
-  /** When the old server changes its barrier key. */
+  /** The old server's barrier key rotation settings. */
   get rotation(): VaultRotation {
     return this.#barrier.rotation;
   }

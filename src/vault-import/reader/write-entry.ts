@@ -1,5 +1,4 @@
-// Writes entries as a Vault's snapshot holds them: a length, then a message of key and value. Coffer's own
-// have the same form.
+// Encodes entries in the snapshot format of Vault and Coffer: a length, then a key-value message.
 import { frameOf } from "#storage/snapshot/state-content.ts";
 import type { VaultEntry } from "./snapshot-entries.ts";
 

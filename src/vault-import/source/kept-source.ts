@@ -57,7 +57,7 @@ export class KeptSource {
     );
   }
 
-  /** Before the import is committed: the record that it writes names them. @returns undoes it */
+  /** Call before the commit, whose record refers to them. @returns a function that undoes it */
   async keep(id: string, source: string): Promise<() => Promise<void>> {
     const folder = this.#folder(id);
     await rename(source, folder);

@@ -1,4 +1,4 @@
-// The root key of an old server that unsealed itself, from the same key service or the same key.
+// Decrypts the root key of an auto-unsealed server with the same KMS or key.
 
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import { readSealsOfText } from "#config/seal-text.ts";
@@ -39,7 +39,7 @@ function sealIn(text: string, type: string): NamedSeal {
   const { seals, problem } = readSealsOfText(text, process.env);
   const found = seals.find(({ options }) => options.type === type);
   if (found) return found;
-  // Units of systemd often keep the token of the seal apart from its block.
+  // systemd units often keep the seal's token outside its block.
   const advice =
     "if the old server has this setting in its environment, such as vault.env, write it into the block";
   return throwInvalidRequest(
@@ -77,7 +77,7 @@ async function opened(
   }
 }
 
-/** AWS and Google give bytes, the others text. */
+/** AWS and Google return bytes, the others strings. */
 async function dataKey(
   seal: EnvelopeSeal<unknown>,
   { encryptedKey, keyId }: WrappedKey,

@@ -1,4 +1,4 @@
-// Reads what a client sends for an import: a length, keys as JSON, and the data, which stay encrypted.
+// Reads an import's request body: a length, the keys as JSON, and the still encrypted data.
 import { concatBytes, decodeBase64, decodeHex, EMPTY_BYTES, uint32At, utf8Text } from "#lib/base/bytes.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -18,13 +18,13 @@ import { type GivenChoice, type ImportChoice, readChoice } from "../import-choic
 import type { ImportProgress } from "../import-progress.ts";
 import { type OpenSeal, rootKeyOfSeal } from "./old-seal.ts";
 
-/** The JSON before the data. A query would not do, since those of writes are ignored. */
+/** The JSON before the data. It cannot be in the query, which writes ignore. */
 export interface ImportKeys extends GivenChoice {
-  /** Of the import, by which its progress can be asked for: 16 hexadecimal digits. Default: random ones. */
+  /** The import's ID, for progress requests: 16 hex digits. Default: random. */
   readonly id?: string;
   /** Unseal keys in base64 or hexadecimal. */
   readonly shares?: readonly string[];
-  /** The `seal` block of the old server's configuration, if it unseals itself. */
+  /** The `seal` block of the old server's configuration, if it uses auto-unseal. */
   readonly seal?: string;
   /** `snapshot` is an archive, `entries` its content alone. Default: snapshot. */
   readonly format?: "snapshot" | "entries";
@@ -47,7 +47,7 @@ export interface ReceivedVault extends AsyncDisposable {
 
 export interface ImportRequest {
   readonly keys: ImportKeys;
-  /** What follows them. */
+  /** The rest of the body. */
   readonly data: AsyncIterable<Uint8Array>;
 }
 
@@ -58,9 +58,9 @@ export async function readImportRequest(body: AsyncIterable<Uint8Array>): Promis
 }
 
 interface Place {
-  /** Gets the entries. */
+  /** Receives the entries. */
   readonly directory: string;
-  /** Has those of the last import, if this node has kept them. */
+  /** The directory with the last import's entries, if this node has it. */
   readonly before: string | undefined;
   readonly openSeal: OpenSeal;
   readonly progress: ImportProgress;

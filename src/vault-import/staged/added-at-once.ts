@@ -10,7 +10,7 @@ import { UNANNOUNCED } from "#storage/shared/event-ring.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import type { CheckedCommit } from "./plan-base.ts";
 
-/** For the numbers beside each record, and around all of them. */
+/** Encoding overhead per record and per entry. */
 const AROUND_RECORD_BYTES = 32;
 const AROUND_ENTRY_BYTES = 4096;
 /** For the list of lost writes, which recognizes a large import by its entry. */
@@ -33,7 +33,7 @@ export async function addedAtOnce(
   for await (const page of staged.rawPages("")) {
     for (const [key, stored] of page) {
       const { value } = decodeStored(stored);
-      // A record without content deletes one of the cluster.
+      // An empty record is a deletion.
       writes.push({ key, value: value.length === 0 ? undefined : value });
       room -= Buffer.byteLength(key) + value.length + AROUND_RECORD_BYTES;
     }

@@ -17,7 +17,7 @@ interface Options {
   readonly base: KvReader;
 }
 
-/** More lines than anybody reads. */
+/** More lines than an operator would read. */
 const MAX_NAMES = 1000;
 
 /** @returns paths and names, sorted */
@@ -68,7 +68,7 @@ export async function* sharedKeys(one: KvReader, other: KvReader, prefix: string
     const [, start = ""] = pages.map(([first = ""]) => first).sort(byBytes);
     const [end = ""] = pages.map((page) => page.at(-1) ?? "").sort(byBytes);
     if (byBytes(end, start) < 0) {
-      // One of them has nothing before `start`, so what the other one has there is passed over.
+      // One store has nothing before `start`, so the other's keys there are skipped.
       if (one.get(start) && other.get(start)) yield start;
       after = start;
     } else {

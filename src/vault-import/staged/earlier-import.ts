@@ -1,6 +1,6 @@
-// Records from earlier imports of the same Vault that nobody has changed since. All records of an import have
-// one version: that of the log entry that committed it. A later import does not see the records that it
-// replaces, so it works like a first import, and records that the old server no longer has are deleted.
+// Unchanged records from earlier imports of the same Vault. All records of an import have one version: that
+// of the log entry that committed it. A later import does not see the records that it replaces, so it works
+// like a first import, and records that the old server no longer has are deleted.
 
 import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
@@ -10,7 +10,7 @@ import { clusterKey } from "#storage/key-areas.ts";
 
 interface ImportedVault {
   readonly clusterId: string;
-  /** Id of the import. The node that did it has kept the old server's entries under this name. */
+  /** ID of the import. The node that did it has kept the old server's entries under this name. */
   readonly id?: string;
   /** The `node_id` of that node. */
   readonly node?: string;
@@ -27,11 +27,11 @@ export const importedRecord = jsonRecord<ImportedVault>("imported-vault", 1);
 export const IMPORTED_KEY = clusterKey("core", "imported-vault");
 
 export interface EarlierImport extends ImportedVault {
-  /** Records with these were imported, and not changed since. */
+  /** Records with these versions were imported and not changed since. */
   readonly versions: ReadonlySet<number>;
 }
 
-/** @param clusterId of the old server @returns the last import of everything from that server */
+/** @param clusterId of the old server @returns the last full import from that server */
 export function earlierImport(cache: StateCache, clusterId: string): EarlierImport | undefined {
   const { value, version } = cache.read(importedRecord, IMPORTED_KEY);
   if (value?.clusterId !== clusterId) return undefined;

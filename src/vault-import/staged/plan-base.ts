@@ -1,4 +1,4 @@
-// A plan is valid only for the state that it was made from. Its base holds the versions of the cluster's
+// A plan is valid only for the state that it was built from. Its base holds the versions of the cluster's
 // records that it depends on, and the commit is rejected if one of them was created, changed or deleted
 // since.
 
@@ -42,7 +42,7 @@ const TIMED = /^(?:expiry|lockout)\//;
 const CONFIRMED = /^(?:logical|settings|identity)\//;
 /** Except for AppRole secret IDs, whose only change is a spent use. */
 const SECRET_ID = /^logical\/[^/]+\/[^/]+\/secret-id\/[\da-f]{32}\//;
-/** Indexes, and guards that each new child token or lease rewrites. */
+/** Indexes, and generation keys that each new child token or lease rewrites. */
 const DERIVED = /^(?:token-(?:accessor|parent|login)|lease-index)\//;
 
 /** The plan's checks of paths and access read all mounts, and those of a full import all policies. */

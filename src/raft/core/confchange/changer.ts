@@ -1,5 +1,5 @@
 // Membership arithmetic: computes the membership that a configuration change leads to (Raft paper §6, thesis
-// §4). Pure: an impossible change is returned as a refusal, and an accepted one keeps the invariants of
+// §4). Pure: an impossible change is returned as a rejection, and an accepted one keeps the invariants of
 // `brokenInvariant`.
 import { type ConfChange, type ConfChangeStep, transitionOf } from "./conf-change.ts";
 import { isJoint, type Membership, MembershipDraft } from "./membership.ts";
@@ -61,7 +61,7 @@ export function leaveJoint(current: Membership): ChangeOutcome {
   return finish(draft);
 }
 
-/** Why `membership` cannot stand, or `undefined` when it can. */
+/** Why `membership` is invalid, or `undefined`. */
 export function brokenInvariant(membership: Membership): string | undefined {
   const { voters, votersOutgoing, learners, learnersNext, autoLeave } = membership;
   for (const id of learnersNext) {
@@ -88,7 +88,7 @@ function reject(rejection: string): ChangeOutcome {
   return { ok: false, rejection };
 }
 
-/** How many ids are in one list but not the other. */
+/** How many IDs are in one list but not the other. */
 function differences(left: readonly number[], right: readonly number[]): number {
   const missing = left.filter((id) => !right.includes(id));
   const added = right.filter((id) => !left.includes(id));

@@ -1,4 +1,4 @@
-// A configuration change as it stands in the log, and which of the three kinds of transition it asks for.
+// A configuration change as stored in the log, and its three kinds of transition.
 
 export interface ConfChangeStep {
   /** `update` changes no quorum: it lets the state machine learn a member's new address. */
@@ -18,7 +18,6 @@ export interface ConfChange {
   readonly context: Uint8Array;
 }
 
-/** The effect of a change on the configuration. */
 export type TransitionKind = "simple" | "enter-joint" | "enter-joint-auto-leave" | "leave-joint";
 
 export function transitionOf(change: ConfChange): TransitionKind {

@@ -1,5 +1,5 @@
 // The members of a cluster as a plain value: snapshots carry it, configuration changes transform it, and
-// quorums are counted over it. Every list is in ascending order of id, so the result does not depend on
+// quorums are counted over it. Every list is in ascending order of ID, so the result does not depend on
 // insertion order.
 import type { ConfChangeStep } from "./conf-change.ts";
 
@@ -39,7 +39,7 @@ export function allMembers(membership: Membership): number[] {
   return ascending([...voters, ...votersOutgoing, ...learners, ...learnersNext]);
 }
 
-/** Distinct ids in ascending order. */
+/** Distinct IDs in ascending order. */
 export function ascending(ids: Iterable<number>): number[] {
   return [...new Set(ids)].sort((a, b) => a - b);
 }
@@ -64,7 +64,7 @@ export class MembershipDraft {
     this.autoLeave = current.autoLeave;
   }
 
-  /** False when no voter would be left. Id 0 names no node: an embedding uses it to void a step. */
+  /** False when no voter would be left. ID 0 names no node: an embedding uses it to void a step. */
   apply(steps: readonly ConfChangeStep[]): boolean {
     for (const { action, nodeId } of steps) {
       if (nodeId === 0) continue;

@@ -7,9 +7,9 @@ import type { AppendAcknowledgement, ApplyAcknowledgement } from "../storage-wor
 
 /**
  * Everything handed out up to this work is durable. The unstable tail forgets it only if the term is still
- * the one in which the work was handed out. Otherwise a later write, still under way, may replace those very
- * entries, even by equal-looking ones (A, then B, then A again), and storage would show the middle version in
- * between.
+ * the one in which the work was handed out. Otherwise a later write, still in progress, may replace those
+ * very entries, even by equal-looking ones (A, then B, then A again), and storage would show the middle
+ * version in between.
  */
 export function handleAppended(state: RaftState, { term, last, snapshot }: AppendAcknowledgement): void {
   if (last !== undefined && term === state.term) state.log.unstable.stableTo(last);

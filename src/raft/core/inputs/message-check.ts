@@ -1,11 +1,11 @@
 // Checks whether a message is plausible. Peers are members, but a member may be damaged or compromised: a
-// message that no correct node would send is refused here, before it can break an invariant.
+// message that no correct node would send is rejected here, before it can break an invariant.
 import { brokenInvariant } from "../confchange/changer.ts";
 import { allMembers, type Membership } from "../confchange/membership.ts";
 import type { Entry } from "../entry.ts";
 import type { Message, MessageOf } from "../message.ts";
 
-/** The reason why `message` is refused, or `undefined`. */
+/** The reason why `message` is rejected, or `undefined`. */
 export function malformation(message: Message): string | undefined {
   if (!isId(message.from) || !isId(message.to)) return "a node id is no positive safe integer";
   if ("term" in message && !isId(message.term)) return "the term is no positive safe integer";

@@ -17,7 +17,7 @@ export function applyConfChange(state: RaftState, entry: Entry): Membership {
   const change = decodeConfChange(entry.data);
   assert(change !== undefined, "a committed configuration change cannot be decoded");
   const outcome = applyChange(state.appliedMembership, change);
-  // Every node decides alike here, so a refused change would stop them all: it must not enter the log.
+  // Every node decides alike here, so a rejected change would stop them all: it must not enter the log.
   if (!outcome.ok) assert(false, `a committed configuration change cannot be applied: ${outcome.rejection}`);
   state.appliedMembership = outcome.membership;
   // A snapshot received meanwhile has put a later membership into force.

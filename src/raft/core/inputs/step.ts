@@ -12,7 +12,7 @@ import { malformation } from "./message-check.ts";
 
 /**
  * Why a message had no effect at all. `malformed` and `term-jump` deserve an alarm: no correct member sends
- * such. `unknown-peer`: an answer from a node that is not, or no longer, a member. `dropped`: a proposal.
+ * such. `unknown-peer`: a response from a node that is not, or no longer, a member. `dropped`: a proposal.
  */
 export type StepRejection =
   | { readonly kind: "malformed"; readonly detail: string }
@@ -51,7 +51,8 @@ function admitTerm(state: RaftState, message: TermedMessage): boolean {
       // A pre-vote request changes no term.
       return message.transfer || !protectsLeader(state);
     case "pre-vote-response":
-      // A granted pre-vote repeats the future term of this node's own request; a refusal carries a real term.
+      // A granted pre-vote repeats the future term of this node's own request; a rejection carries a real
+      // term.
       if (message.rejected) becomeFollower(state, message.term, 0);
       return true;
     case "vote":
@@ -69,15 +70,15 @@ function admitTerm(state: RaftState, message: TermedMessage): boolean {
   }
 }
 
-/** The sender is behind. It is answered only where it could not find out otherwise. */
+/** The sender is behind. It gets a response only if it could not find that out otherwise. */
 function respondStale(state: RaftState, message: TermedMessage): void {
   const envelope = { from: state.id, to: message.from, term: state.term };
   const { checkQuorum, preVote } = state.options;
   switch (message.kind) {
     case "append":
     case "heartbeat":
-      // This node may have raised its term while it was cut off; the leader's followers now refuse its votes,
-      // and it refuses the leader's messages. An answer with the higher term makes the leader step down,
+      // This node may have raised its term while it was cut off; the leader's followers now reject its votes,
+      // and it rejects the leader's messages. A response with the higher term makes the leader step down,
       // which resolves this.
       if (!checkQuorum && !preVote) return;
       send(state, {
@@ -90,7 +91,7 @@ function respondStale(state: RaftState, message: TermedMessage): void {
       });
       return;
     case "pre-vote":
-      // Without an answer, a candidate with a worse log but a higher term could wait forever.
+      // Without a response, a candidate with a worse log but a higher term could wait forever.
       send(state, { ...envelope, kind: "pre-vote-response", rejected: true });
       return;
     default:

@@ -1,4 +1,4 @@
-// Handles members' answers to appends: how far their logs agree, what that commits, and what is sent next.
+// Handles members' responses to appends: how far their logs agree, what that commits, and what is sent next.
 import type { MessageOf } from "../message.ts";
 import type { RaftState } from "../state/raft-state.ts";
 import type { Progress } from "../tracker/progress.ts";
@@ -27,7 +27,7 @@ export function handleHeartbeatResponse(
   handleReadRound(state, response.from, response.round);
 }
 
-/** Appends to it may have been lost: an answer to this one, even empty, shows where it stands. */
+/** Appends to the member may have been lost: the response to this one, even if empty, shows its position. */
 function askHowFar(state: RaftState, progress: Progress, member: number): void {
   const isProbed = progress.state === "probe";
   if (isProbed && progress.flowPaused && !state.options.repeatsProbes) {

@@ -1,4 +1,4 @@
-// Accepts or refuses proposals. No proposal is dropped without an answer.
+// Accepts or rejects proposals. None is dropped silently.
 import { assert } from "#lib/base/assert.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { applyChange } from "../confchange/changer.ts";
@@ -75,7 +75,8 @@ function rejectChange(state: RaftState, data: Uint8Array, pendingConfIndex: numb
   const leaves = change.steps.length === 0;
   if (joint && !leaves) return "the joint configuration must be left first";
   if (!joint && leaves) return "there is no joint configuration to leave";
-  // With no other change pending it will be applied to this very membership, where a refusal stops all nodes.
+  // With no other change pending it will be applied to this very membership, where a rejection stops all
+  // nodes.
   const outcome = applyChange(state.tracker.membership, change);
   return outcome.ok ? undefined : outcome.rejection;
 }
@@ -99,8 +100,8 @@ export type DropReason =
   | "change-refused";
 
 /**
- * The outcome of a proposal at the moment it was made. `appended` is no promise: only its index in
- * `Ready.committedEntries`, with the same term, proves that it was committed.
+ * The immediate outcome of a proposal. `appended` is no promise: only its index in `Ready.committedEntries`,
+ * with the same term, proves that it was committed.
  */
 export type ProposalOutcome =
   | {

@@ -21,7 +21,7 @@ export function releasePostponedReads(state: RaftState): void {
   for (const request of state.reads.takePostponed()) serveRead(state, request);
 }
 
-/** Leader: counts a member's answer to a round of heartbeats. */
+/** Leader: counts a member's response to a round of heartbeats. */
 export function handleReadRound(state: RaftState, from: number, round: number): void {
   const leased = state.options.readMode === "lease";
   state.reads.acknowledge(from, round);

@@ -1,5 +1,5 @@
 // Messages from a leader to its members: appends, snapshots for members that are too far behind, heartbeats.
-// Members are always visited in ascending order of id.
+// Members are always visited in ascending order of ID.
 import { assert } from "#lib/base/assert.ts";
 import { type Entry, payloadBytes } from "../entry.ts";
 import type { MessageOf } from "../message.ts";
@@ -19,7 +19,7 @@ export function sendAppend(state: RaftState, to: number, evenIfEmpty: boolean): 
   const previousIndex = progress.next - 1;
   const previousTerm = state.log.term(previousIndex);
   if (previousTerm === undefined) return sendSnapshot(state, to, progress);
-  // With a full window only an empty append goes out: should all in flight be lost, its answer shows it.
+  // With a full window only an empty append goes out: should all in flight be lost, its response shows it.
   const full = progress.state === "replicate" && progress.inflights.full;
   const entries = full ? NO_ENTRIES : state.log.entriesFrom(progress.next, state.options.maxMessageBytes);
   if (entries === undefined) return evenIfEmpty && sendSnapshot(state, to, progress);
@@ -28,7 +28,7 @@ export function sendAppend(state: RaftState, to: number, evenIfEmpty: boolean): 
   return true;
 }
 
-/** Asks a member without an answer to its probe how far its log goes; the probe may still be under way. */
+/** Asks a member that has not responded to its probe how far its log goes; the probe may be in flight. */
 export function sendReminder(state: RaftState, to: number, progress: Progress): void {
   const previousIndex = progress.next - 1;
   const previousTerm = state.log.term(previousIndex);
@@ -54,7 +54,7 @@ export function broadcastAppend(state: RaftState): void {
 
 /**
  * After a commit. A member that is being removed may get no further heartbeat, so a configuration change is
- * told to all at once.
+ * announced to all immediately.
  */
 export function broadcastCommit(state: RaftState): void {
   const isChanging = state.pendingConfIndex > state.log.applied;
@@ -84,7 +84,7 @@ export function broadcastHeartbeat(state: RaftState): number {
 }
 
 function sendSnapshot(state: RaftState, to: number, progress: Progress): boolean {
-  // Waiting for a member that does not answer would only delay compaction.
+  // Waiting for a member that does not respond would only delay compaction.
   if (!progress.recentlyActive) return false;
   const snapshot = state.log.snapshot();
   if (snapshot === undefined) return false;

@@ -1,5 +1,6 @@
-// Leadership transfer (thesis §3.10): bring the chosen voter up to date, then tell it to campaign at once. No
-// proposal is accepted meanwhile, so an attempt lasts one election timeout at most (`tickLeader`).
+// Leadership transfer (thesis §3.10): bring the chosen voter up to date, then tell it to campaign
+// immediately. No proposal is accepted meanwhile, so an attempt lasts one election timeout at most
+// (`tickLeader`).
 import { send } from "../state/outbox.ts";
 import type { RaftState } from "../state/raft-state.ts";
 import { sendAppend } from "./replication.ts";

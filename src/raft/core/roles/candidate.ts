@@ -21,7 +21,8 @@ export function stepCandidate(state: RaftState, message: Message): void {
       if (state.role === "pre-candidate") countVote(state, message);
       return;
     default:
-      // Answers to an earlier leadership, a late request to campaign, requests that only a leader can serve.
+      // Responses to an earlier leadership, a late request to campaign, requests that only a leader can
+      // serve.
       return;
   }
 }

@@ -31,7 +31,7 @@ export function isPromotable({ id, tracker, log, options }: RaftState): boolean 
   return votes && log.applied >= options.leadsFrom && log.unstable.snapshot === undefined;
 }
 
-/** Answers a vote or pre-vote of a term that is not below this node's. */
+/** Responds to a vote or pre-vote request whose term is not below this node's. */
 export function handleVoteRequest(state: RaftState, request: MessageOf<"vote" | "pre-vote">): void {
   const theirs: EntryId = { term: request.lastTerm, index: request.lastIndex };
   // A learner votes too: it may have been promoted by a change that it has not received yet.
@@ -40,7 +40,7 @@ export function handleVoteRequest(state: RaftState, request: MessageOf<"vote" | 
     kind: request.kind === "vote" ? "vote-response" : "pre-vote-response",
     from: state.id,
     to: request.from,
-    // A granted pre-vote answers for the term it was asked about, which this node has not adopted.
+    // A granted pre-vote carries the requested term, which this node has not adopted.
     term: granted ? request.term : state.term,
     rejected: !granted,
   });
@@ -50,7 +50,7 @@ export function handleVoteRequest(state: RaftState, request: MessageOf<"vote" | 
   }
 }
 
-/** Counts an answer to this node's own campaign. */
+/** Counts a response to this node's own campaign. */
 export function countVote(
   state: RaftState,
   response: MessageOf<"vote-response" | "pre-vote-response">,

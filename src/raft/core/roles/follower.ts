@@ -25,7 +25,7 @@ export function stepFollower(state: RaftState, message: Message): void {
       state.readStates.push({ context: message.context, index: message.index });
       return;
     default:
-      // Answers to an earlier leadership or candidacy.
+      // Responses to an earlier leadership or candidacy.
       return;
   }
 }
@@ -57,7 +57,7 @@ export function forwardRead(state: RaftState, read: { from: number; context: num
   return true;
 }
 
-/** Stops waiting for the leader: its connection broke. The node no longer refuses votes on its behalf. */
+/** Stops waiting for the leader: its connection broke. The node no longer rejects votes on its behalf. */
 export function forgetLeader(state: RaftState): boolean {
   // A lease rests on followers that keep to their leader in every case.
   if (state.role !== "follower" || state.options.readMode === "lease" || state.leader === 0) return false;

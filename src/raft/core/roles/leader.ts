@@ -1,4 +1,4 @@
-// A leader: handles answers to its messages, and requests that only a leader can serve.
+// A leader: handles responses to its messages, and requests that only a leader can serve.
 import { handleAppendResponse, handleHeartbeatResponse } from "../leading/append-response.ts";
 import { acceptRead } from "../leading/read-index.ts";
 import { startTransfer } from "../leading/transfer.ts";

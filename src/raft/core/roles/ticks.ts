@@ -1,5 +1,5 @@
 // Time, as ticks that the embedding counts. Ticks it could not count (a pause, a stall) are reported as a gap
-// and never made up for: they prove nothing about the other nodes.
+// and never replayed: they prove nothing about the other nodes.
 import { broadcastHeartbeat } from "../leading/replication.ts";
 import { abandonTransfer, handOverIfReluctant } from "../leading/transfer.ts";
 import type { RaftState } from "../state/raft-state.ts";
@@ -21,7 +21,7 @@ export function elapse(state: RaftState, ticks: number): void {
 
 /**
  * Time passed that was not counted. A follower waits a whole timeout again before it campaigns, but does not
- * claim to have heard its leader lately. A leader must prove itself anew before its lease answers reads.
+ * claim to have heard its leader lately. A leader must prove itself again before its lease serves reads.
  */
 export function tickGap(state: RaftState): void {
   state.electionElapsed = 0;
@@ -54,7 +54,7 @@ function tickLeader(state: RaftState): void {
   handOverIfReluctant(state);
 }
 
-/** A leader that no quorum answers steps down: another may lead already (thesis §6.2). */
+/** A leader without an active quorum steps down: another may lead already (thesis §6.2). */
 function checkQuorum(state: RaftState): void {
   if (!state.tracker.quorumActive()) becomeFollower(state, state.term, 0);
   state.tracker.forgetActivity(state.id);

@@ -27,7 +27,7 @@ export function becomePreCandidate(state: RaftState): void {
 
 export function becomeLeader(state: RaftState): void {
   assert(state.role === "candidate", "only a candidate can win an election");
-  // Answers to its first heartbeats take as long as the votes did: the quorum is checked after that.
+  // Responses to its first heartbeats take as long as the votes did: the quorum is checked after that.
   const votesTookTicks = state.electionElapsed;
   reset(state, state.term);
   state.electionElapsed = -votesTookTicks;

@@ -1,6 +1,6 @@
-// How long a leader may answer reads alone (thesis §6.4.1): from the start of the last heartbeat round that a
-// quorum answered, for as long as those followers refuse to vote. Only `readMode: "lease"` uses it; it relies
-// on clocks.
+// How long a leader may serve reads alone (thesis §6.4.1): from the start of the last heartbeat round that a
+// quorum acknowledged, for as long as those followers withhold their votes. Only `readMode: "lease"` uses it;
+// it relies on clocks.
 
 /** Margin for clocks that run at different speeds, and for the two ticks that rounding can take. */
 function usableTicks(electionTicks: number): number {
@@ -15,11 +15,11 @@ export class Lease {
   /** A round of heartbeats goes out at `tick`. Rounds too old to give a lease are forgotten. */
   beginRound(round: number, tick: number, electionTicks: number): void {
     while ((this.#rounds[0]?.tick ?? tick) <= tick - electionTicks) this.#rounds.shift();
-    // The first of several rounds within a tick stands for all: any answer to a later one covers it.
+    // The first of several rounds within a tick stands for all: any response to a later one covers it.
     if (this.#rounds.at(-1)?.tick !== tick) this.#rounds.push({ round, tick });
   }
 
-  /** A quorum has answered `round`. */
+  /** A quorum has acknowledged `round`. */
   confirm(round: number): void {
     while (this.#rounds[0] !== undefined && this.#rounds[0].round <= round) {
       this.#start = this.#rounds.shift()?.tick;

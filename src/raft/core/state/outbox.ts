@@ -1,15 +1,15 @@
-// Queues for outgoing messages: some are sent at once, others wait for the disk.
+// Queues for outgoing messages: some are sent immediately, others wait for the disk.
 import { assert } from "#lib/base/assert.ts";
 import type { Message } from "../message.ts";
 import type { RaftState } from "./raft-state.ts";
 
 /**
  * Votes and acknowledgements are promises about what this node has stored, so they leave only once it is
- * durable (Raft paper figure 2; thesis §3.8). Refusals wait too: they may rest on something not yet stored.
+ * durable (Raft paper figure 2; thesis §3.8). Rejections wait too: they may rest on something not yet stored.
  *
  * Requests for votes are promises as well: they show the end of the candidate's log. Were they sent before
  * term and log are durable, a candidate could crash, lose that end, campaign in the same term again, and be
- * elected by late answers to a log it no longer has.
+ * elected by late responses to a log it no longer has.
  */
 export function send(state: RaftState, message: Message): void {
   switch (message.kind) {

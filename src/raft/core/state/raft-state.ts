@@ -1,4 +1,4 @@
-// The whole memory of one node's Raft. The modules beside this one change it; it decides nothing itself.
+// All in-memory state of one node's Raft. Other modules change it; it contains no logic.
 import type { Membership } from "../confchange/membership.ts";
 import { type HardState, isEmptyHardState } from "../log-storage.ts";
 import type { Message } from "../message.ts";
@@ -24,7 +24,7 @@ export class RaftState {
   /** The leader of `term` as far as known; 0 for none. */
   leader = 0;
 
-  /** Messages that may leave at once. */
+  /** Messages that may leave immediately. */
   messages: Message[] = [];
   /** Messages that promise something about stored state: they leave once all appended so far is durable. */
   afterAppend: Message[] = [];
@@ -73,8 +73,8 @@ export class RaftState {
     this.heartbeatTicks = options.heartbeatTicks;
     this.electionTicks = options.electionTicks;
     this.randomizedElectionTicks = options.electionTicks;
-    // Answers to an earlier process of this node may still be under way: start at a number that it surely has
-    // not used.
+    // Responses to an earlier process of this node may still be in flight: start at a number that it surely
+    // has not used.
     this.nextReadContext = 1 + options.random(2 ** 48);
     if (!isEmptyHardState(hardState)) this.#load(hardState);
     if (options.applied > 0) this.log.appliedTo(options.applied, 0);

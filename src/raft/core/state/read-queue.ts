@@ -1,6 +1,6 @@
-// Reads that a leader must not answer yet, and the heartbeat rounds that will confirm them (thesis §6.4). A
-// read waits for a round that begins after it; a quorum's answers to that round, or any later one, prove that
-// no other node was leader when the read came.
+// Reads that a leader must not serve yet, and the heartbeat rounds that will confirm them (thesis §6.4). A
+// read waits for a round that begins after it; a quorum's responses to that round, or any later one, prove
+// that no other node was leader when the read came.
 import type { Membership } from "../confchange/membership.ts";
 import { jointCommitted } from "../quorum.ts";
 
@@ -48,7 +48,7 @@ export class ReadQueue {
     this.#acknowledged.set(from, Math.max(round, this.#acknowledged.get(from) ?? 0));
   }
 
-  /** The last round that a quorum has answered; the leader's own answer is implied. */
+  /** The last round that a quorum has acknowledged; the leader's own response is implied. */
   quorumRound(membership: Membership): number {
     const round = jointCommitted(membership, (id) =>
       id === this.#self ? this.#round : this.#acknowledged.get(id),

@@ -105,12 +105,12 @@ export class Progress {
   }
 
   /**
-   * The member refused an append that followed `rejected`; its log may agree up to `hint`. Moves `next` back
-   * and returns whether another attempt makes sense; a stale refusal changes nothing.
+   * The member rejected an append that followed `rejected`; its log may agree up to `hint`. Moves `next` back
+   * and returns whether another attempt makes sense; a stale rejection changes nothing.
    */
   reject(rejected: number, hint: number): boolean {
     if (this.state === "replicate") {
-      // Refusals can arrive late: an entry that is acknowledged already cannot have been refused.
+      // Rejections can arrive late: an entry that is acknowledged already cannot have been rejected.
       if (rejected <= this.match) return false;
       this.next = this.match + 1;
     } else {

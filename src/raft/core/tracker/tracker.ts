@@ -1,5 +1,5 @@
-// A node's view of the membership and, on a leader, of each member's log. Answers the three questions that
-// need a quorum: which index is committed, which candidate won, and whether a majority still answers.
+// A node's view of the membership and, on a leader, of each member's log. Makes the three quorum decisions:
+// which index is committed, which candidate won, and whether a majority is still active.
 import { assert } from "#lib/base/assert.ts";
 import { brokenInvariant, type ChangeOutcome } from "../confchange/changer.ts";
 import {
@@ -76,7 +76,7 @@ export class Tracker {
     this.#votes.clear();
   }
 
-  /** A member's first answer counts; it cannot change its mind within a vote. */
+  /** Only a member's first vote counts. */
   recordVote(id: number, granted: boolean): void {
     if (!this.#votes.has(id)) this.#votes.set(id, granted);
   }

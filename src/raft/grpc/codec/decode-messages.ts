@@ -1,5 +1,5 @@
-// Decodes protobuf messages of a peer into the core's. Bytes that are no message of this program are refused
-// here; implausible values, such as numbers that are no safe integers, are refused by the core
+// Decodes protobuf messages of a peer into the core's. Bytes that are no message of this program are rejected
+// here; implausible values, such as numbers that are no safe integers, are rejected by the core
 // (`message-check.ts`).
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { coffer } from "#proto/raft.js";

@@ -21,11 +21,11 @@ import { ReusedWriter } from "./reused-writer.ts";
 
 const { Frame, FrameReply: FrameResponse } = coffer.cluster.v1;
 
-/** Above the length of any node's texts. */
+/** Longer than any string that a node sends. */
 const MAX_TEXT = 512;
 /** Above the number of voters, learners and leaving members of any cluster. */
 const MAX_MEMBERS = 1024;
-/** A cluster has one more for each time that it lost a site, or its quorum. */
+/** A cluster gains an epoch with each DR failover or quorum recovery. */
 const MAX_LINEAGES = 256;
 /** The current certificate and the next one. */
 const MAX_PINS = 4;
@@ -228,7 +228,7 @@ function finite(value: number): number {
   return value;
 }
 
-/** Log time decides TTLs: a value that is no time must not reach it. */
+/** Log time decides TTLs, so an invalid value must not reach it. */
 function time(value: number): number {
   if (!Number.isSafeInteger(value)) throw new FrameError("a note has an invalid time");
   return value;

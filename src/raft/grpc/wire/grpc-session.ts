@@ -1,4 +1,4 @@
-// A gRPC client on one connection that was dialled elsewhere. grpc-js cannot be given a connection, does not
+// A gRPC client on one connection that was dialed elsewhere. grpc-js cannot be given a connection, does not
 // bound how long it dials (a host that comes back would be noticed only after the kernel's growing retry
 // intervals), and does not tell a refused connection from a broken one.
 import {
@@ -13,7 +13,7 @@ import { deflateSync } from "node:zlib";
 import { FrameError, framed, MessageSplitter } from "./message-splitter.ts";
 import { WINDOW_BYTES, widen } from "./receive-window.ts";
 
-/** How a call ended, by gRPC's numbers; 14 (unavailable) also when the connection broke. */
+/** A call's gRPC status; 14 (unavailable) also when the connection broke. */
 export interface GrpcStatus {
   readonly code: number;
   readonly message: string;
@@ -37,7 +37,7 @@ export interface CallHandlers {
 export interface GrpcCall {
   /** Bytes handed over and not sent yet. */
   readonly bufferedBytes: number;
-  /** Copies the bytes. @param isFar whether it is worth processor time to send fewer of them */
+  /** Copies the bytes. @param isFar whether compression is worth the CPU time */
   send(message: Uint8Array, isFar?: boolean): void;
   /** No more messages follow. */
   end(): void;
@@ -50,7 +50,7 @@ export interface GrpcCall {
 export interface GrpcSessionOptions {
   readonly socket: Duplex;
   readonly maxMessageBytes: number;
-  /** Called once: nothing can be sent or received any more. */
+  /** Called once: nothing can be sent or received anymore. */
   readonly onClose: () => void;
 }
 
@@ -95,16 +95,16 @@ export class GrpcSession {
     return new SessionCall(stream);
   }
 
-  /** Sends a ping. `undefined`: no answer will come. */
+  /** Sends a ping. `undefined`: no response will come. */
   ping(done: (roundTripMs: number | undefined) => void): void {
     if (!this.isOpen) return;
-    // False: too many pings are under way already, which is answer enough.
+    // False: too many pings are already outstanding.
     this.#session.ping((error, roundTripMs) => done(error ? undefined : roundTripMs));
   }
 
   /**
    * The session alone would wait for its last write, which never ends where the other side is gone: no close
-   * event would follow, and the peer would never be dialled again.
+   * event would follow, and the peer would never be dialed again.
    */
   destroy(): void {
     this.#session.destroy();
@@ -119,7 +119,9 @@ const FAST = { level: 1 };
 
 class SessionCall implements GrpcCall {
   readonly #stream: ClientHttp2Stream;
-  /** For a far member: compressed once all that goes to near ones, for which clients wait, is on its way. */
+  /**
+   * For a distant member: compressed after the messages to nearby members, on which clients wait, are sent.
+   */
   #waiting: Uint8Array[] = [];
 
   constructor(stream: ClientHttp2Stream) {
@@ -199,7 +201,7 @@ function receive(stream: ClientHttp2Stream, splitter: MessageSplitter, handlers:
     }
   });
   stream.on("drain", () => handlers.onDrain?.());
-  // The other side has ended its half of the stream: the rest is useless, and would never close by itself.
+  // The peer has closed its half of the stream; the other half would otherwise stay open.
   stream.once("end", () => stream.close());
   let reason = "the connection broke";
   stream.on("error", (error) => {

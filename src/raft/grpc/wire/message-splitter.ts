@@ -1,6 +1,6 @@
 // gRPC's framing of messages on a stream: a flag (compressed or not), a length of four bytes, the message.
 
-/** A peer sent bytes that are no frame of this program: its stream ends. */
+/** A peer sent an invalid frame, which closes its stream. */
 export class FrameError extends Error {
   constructor(reason: string) {
     super(reason);
@@ -58,7 +58,7 @@ export class MessageSplitter {
     return length;
   }
 
-  /** Takes `count` bytes, which must have arrived. Copies only bytes that lie in several chunks. */
+  /** Takes `count` bytes, which must have arrived. Copies only if they span several chunks. */
   #take(count: number): Uint8Array {
     this.#bytes -= count;
     const first = this.#chunks[0];

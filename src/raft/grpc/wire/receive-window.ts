@@ -1,4 +1,4 @@
-// HTTP/2 flow control: how many bytes may be under way to a node on one connection before it has read them.
+// HTTP/2 flow control: how many bytes may be in flight to a node on one connection before it has read them.
 // Node and grpc-js leave a connection at HTTP/2's 64 KiB (RFC 9113 §6.9.2), which limits each round trip: 6
 // MB/s at 10 ms, 1 MB/s at 60 ms. The initial SETTINGS change only the windows of streams.
 import type { Http2Server, Http2Session } from "node:http2";

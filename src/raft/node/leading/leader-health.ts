@@ -34,7 +34,7 @@ export class CommitWatch {
   }
 
   /**
-   * Leader: to be called a few times an election timeout.
+   * Leader: call a few times an election timeout.
    * @returns for how long no entry was acknowledged, if that is reason to step down
    */
   check(status: Status, electionMs: number, nowMs: number): number | undefined {
@@ -74,7 +74,7 @@ export class CommitWatch {
 
 /**
  * The voter to transfer leadership to: eligible, heard lately, with the longest log; `undefined` when there
- * is none. Among equals the next one by id, so that repeated transfers reach every voter.
+ * is none. Among equals the next one by ID, so that repeated transfers reach every voter.
  */
 export function successor(
   { id, membership, members }: Status,
@@ -101,9 +101,9 @@ export interface StallWatchOptions {
 }
 
 export interface Stalls {
-  /** An append has been under way for too long. */
+  /** An append has been in progress for too long. */
   readonly disk: boolean;
-  /** The threads that serve requests do not run, or cannot answer any. */
+  /** The request threads are stalled or cannot serve any request. */
   readonly requests: boolean;
 }
 
@@ -115,7 +115,7 @@ export class StallWatch {
     this.#options = options;
   }
 
-  /** Leader: to be called every tick. */
+  /** Leader: call every tick. */
   check({ disk, requests }: Stalls, electionMs: number, nowMs: number): void {
     if (!disk && !requests) {
       this.#handingOverUntilMs = undefined;

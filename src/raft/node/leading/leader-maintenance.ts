@@ -1,5 +1,4 @@
-// A leader's periodic work beside replication: the election timeout for all, members that wait for snapshots,
-// its own health.
+// A leader's periodic work other than replication: election timeout, snapshot offers and health checks.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { allVoters } from "#raft/core/confchange/membership.ts";
 import type { RawNode } from "#raft/core/raw-node.ts";
@@ -45,7 +44,7 @@ export interface LeaderMaintenanceOptions {
   readonly readiness: Readiness;
   /** Bytes that must reach a member before it can acknowledge anything. */
   readonly nextBytes: (status: Status) => number;
-  /** The leader steps down: no write has committed for this long, though writes wait and members answer. */
+  /** The leader steps down: no write has committed for this long, though writes wait and members respond. */
   readonly onStuck: (stillMs: number) => void;
 }
 
@@ -131,7 +130,7 @@ export class LeaderMaintenance {
   }
 
   /**
-   * The core leaves a joint membership when the change is applied, unless a transfer is under way at that
+   * The core leaves a joint membership when the change is applied, unless a transfer is in progress at that
    * moment; it tries again at its next entry, which may never come.
    */
   #leaveJoint({ membership, transferee, applied, lastIndex }: Status): void {

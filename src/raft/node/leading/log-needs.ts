@@ -1,5 +1,5 @@
-// How much of the log other members still need. Members without a vote count also while they are silent: a
-// site whose link is cut for an hour goes on from the log, and pulls no state through the narrow link.
+// How much of the log other members still need. Non-voters count even while unreachable, so a DR secondary
+// that is cut off for an hour catches up from the log instead of pulling a snapshot over a slow link.
 import type { Status } from "#raft/core/status.ts";
 
 /** The part of the log that members still need, as the index after which it begins. */
@@ -8,7 +8,7 @@ export interface LogNeeds {
   readonly transfer: number;
   /** The slowest active member has the log up to here. */
   readonly slowest: number;
-  /** The slowest member without a vote, silent or not. */
+  /** The slowest non-voter, reachable or not. */
   readonly far: number;
 }
 
@@ -18,7 +18,7 @@ export const NO_NEEDS: LogNeeds = {
   far: Number.MAX_SAFE_INTEGER,
 };
 
-/** Whoever is away for longer pulls the state. */
+/** A member that is unreachable for longer pulls a snapshot. */
 const AWAY_MS = 4 * 3_600_000;
 
 export class FarMembers {
@@ -30,7 +30,7 @@ export class FarMembers {
     return this.#neededAfter;
   }
 
-  /** A new leader has heard nobody yet: for it, the absence of all begins now. */
+  /** A new leader has heard from no member yet, so all absences start now. */
   check({ members }: Pick<Status, "members">, nowMs: number): void {
     this.#neededAfter = Number.MAX_SAFE_INTEGER;
     for (const { id, match, learner, recentlyActive } of members) {

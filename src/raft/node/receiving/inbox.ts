@@ -64,7 +64,7 @@ export class Inbox {
     }
   }
 
-  /** The core answers all others itself: they are stale, or carry nothing new, or are implausible. */
+  /** The core handles all other offers itself: they are stale, redundant or implausible. */
   #mustPull(message: MessageOf<"snapshot">): boolean {
     const { id, raw, role } = this.#options;
     if (message.to !== id || message.term < role().term || malformation(message) !== undefined) return false;

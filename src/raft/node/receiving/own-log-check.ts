@@ -1,6 +1,6 @@
-// Data that were put back from an older copy lack entries and votes that others count on, and nothing in them
-// shows it. So a node that starts takes part only after it has heard from as many others as make a majority
-// with it: each says how far this node had come.
+// A data directory restored from an older copy silently lacks entries and votes that others rely on. So a
+// starting node participates only after enough peers to form a majority with it have reported how far it had
+// acknowledged the log.
 import { allVoters, type Membership } from "#raft/core/confchange/membership.ts";
 import type { Message } from "#raft/core/message.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
@@ -42,13 +42,10 @@ export class OwnLogCheck {
     return this.isPassed;
   }
 
-  /**
-   * What makes the others speak, if it is time to ask again: requests for a pre-vote of the first term, which
-   * every version answers and refuses.
-   */
+  /** Messages that prompt peers to report, if due: term 1 pre-vote requests, which every version rejects. */
   questions(nowMs: number, everyMs: number): readonly Message[] {
     const { id, role } = this.#raw.status();
-    // A candidate asks anyway, and the refusals would count as answers to that.
+    // A candidate sends requests anyway, and the rejections would count against its campaign.
     if (this.isPassed || role !== "follower" || nowMs - this.#askedAtMs < everyMs) return [];
     this.#askedAtMs = nowMs;
     const request = {

@@ -1,5 +1,5 @@
-// Snapshots that a leader offers. Its message only names the prefix of the log; the core is told of it once
-// the content is here, whole and verified, so until then this node votes and answers heartbeats as usual.
+// Snapshots that a leader offers. The offer only names a log prefix. The core sees it once the content has
+// arrived and is verified; until then this node votes and responds to heartbeats as usual.
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { MessageOf } from "#raft/core/message.ts";
 import type { SnapshotPort, StagedSnapshot } from "../ports.ts";
@@ -15,7 +15,7 @@ export interface SnapshotPullsOptions {
 export class SnapshotPulls {
   readonly #options: SnapshotPullsOptions;
   #underWay: Offer | undefined;
-  /** Newer than the pull under way, which the leader has given up. */
+  /** Newer than the pull in progress, which the leader has given up. */
   #next: Offer | undefined;
   #staged: StagedSnapshot | undefined;
 

@@ -1,5 +1,5 @@
 // The core's work for the log, in order: each piece is written, and the messages that wait for it are
-// released when it and all before it are durable. Several pieces may be under way at once.
+// released when it and all before it are durable. Several pieces may be in progress concurrently.
 import { assert } from "#lib/base/assert.ts";
 import type { HardState, Snapshot } from "#raft/core/log-storage.ts";
 import type { AppendWork } from "#raft/core/storage-work.ts";
@@ -33,7 +33,7 @@ export class AppendQueue {
     this.#options = options;
   }
 
-  /** How long the oldest write has been under way; 0 when none is. */
+  /** How long the oldest write has been in progress; 0 when none is. */
   oldestMs(nowMs: number): number {
     const oldest = this.#pieces[0];
     return oldest === undefined ? 0 : nowMs - oldest.sinceMs;

@@ -37,7 +37,7 @@ export class EntryCache {
     return this.#bytes;
   }
 
-  /** Entries up to `index` are not needed any more. */
+  /** Entries up to `index` are not needed anymore. */
   release(index: number): void {
     this.#neededAfter = index;
     this.#shrink();

@@ -10,7 +10,7 @@ export interface LogViewOptions {
   readonly cache: EntryCache;
   /** The state that the node starts with. */
   readonly start: { readonly membership: Membership; readonly committed: number };
-  /** The point of the log at which a snapshot taken now would stand; `undefined` when none can be given. */
+  /** The log position of a snapshot taken now; `undefined` if none is available. */
   readonly snapshot: () => Snapshot | undefined;
 }
 

@@ -69,7 +69,7 @@ export class NodeStorage {
     return { appends: length, applying: this.#applies.pendingEntries, cacheBytes: this.#cache.bytes };
   }
 
-  /** No write and no apply is under way. */
+  /** No write and no apply is in progress. */
   get isSettled(): boolean {
     return this.#appends.length === 0 && this.#applies.pendingEntries === 0;
   }
@@ -79,7 +79,7 @@ export class NodeStorage {
     this.#cache.release(Math.min(index, this.applied));
   }
 
-  /** How long the oldest append has been under way. */
+  /** How long the oldest append has been in progress. */
   oldestAppendMs(nowMs: number): number {
     return this.#appends.oldestMs(nowMs);
   }
@@ -121,7 +121,7 @@ export class NodeStorage {
     });
   }
 
-  /** The point of the log at which a snapshot taken now would stand. */
+  /** The log position of a snapshot taken now. */
   #snapshot(): Snapshot | undefined {
     const { applied, membership } = this.#applies;
     const term = this.#options.log.term(applied);

@@ -11,7 +11,7 @@ export interface ElectionTimingOptions {
 
 const WINDOW_MS = 30_000;
 const MARGIN = 10;
-/** Falls by half of the difference in this time; rises at once. */
+/** Falls by half of the difference in this time; rises immediately. */
 const HALF_LIFE_MS = 10_000;
 /** Smaller changes are not worth restarting timeouts for. */
 const WORTHWHILE = 0.1;
@@ -88,8 +88,8 @@ export class ElectionTiming {
 
   /**
    * Another leader, or none. The timeout stays until the next leader has measured for itself: only leaders
-   * see how long answers take, and one that began at the floor again would be deposed before a distant member
-   * could answer.
+   * see how long responses take, and one that began at the floor again would be deposed before a distant
+   * member could respond.
    */
   leaderChanged(): void {
     this.#smoothedAtMs = undefined;

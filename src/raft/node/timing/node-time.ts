@@ -53,7 +53,7 @@ export class NodeTime {
     else for (let tick = 0; tick < elapsed.count; tick++) raw.tick();
   }
 
-  /** A batch has come. A silence that it may end is judged only after it: at the next tick. */
+  /** A batch has arrived. Timeouts are evaluated only afterward, at the next tick. */
   received({ messages }: PeerBatch, isFromLeader: boolean): Arrival {
     const { nowMs } = this;
     this.#options.raw.elapse(this.#ticks.passed(nowMs, this.#mostTicks));

@@ -1,5 +1,5 @@
-// How often a node must look at the clock. During requests, writes and votes it does so every tick; a node
-// that only exchanges heartbeats needs few ticks, and its leader needs fewer heartbeats to be known to live.
+// How often a node reads the clock: every tick during requests, writes and votes. An idle node needs fewer
+// ticks, and its leader sends fewer heartbeats.
 import type { RawNode } from "#raft/core/raw-node.ts";
 import type { NodeTiming } from "../raft-node-options.ts";
 
@@ -49,7 +49,7 @@ export class Pace {
   }
 
   /**
-   * To be called every tick.
+   * Call every tick.
    * @param needsLeader then one must have been heard within half the shortest timeout: the rest is counted
    * tick by tick
    * @param isSettled nothing is being written, applied or waited for

@@ -42,7 +42,7 @@ export class Readiness {
     return !this.#isReluctant && !this.#isLeaving && !isStuck;
   }
 
-  /** The part of the log that the leader keeps for members without a vote. */
+  /** The part of the log that the leader keeps for non-voters. */
   get neededAfter(): number {
     return this.#neededAfter;
   }

@@ -1,12 +1,12 @@
-// Round-trip times of heartbeats, one measurement at a time for each peer (as in TCP, RFC 6298 §3): answers
+// Round-trip times of heartbeats, one measurement at a time for each peer (as in TCP, RFC 6298 §3): responses
 // that were delayed together by an outage arrive together, and count as one observation.
 
-/** Rounds of heartbeats whose start is remembered; a later answer says nothing about the network. */
+/** Rounds of heartbeats whose start is remembered; a later response says nothing about the network. */
 const ROUNDS = 64;
 
 export class RoundTrips {
   readonly #rounds: { round: number; sentAtMs: number }[] = [];
-  /** When each peer's last measured answer came. */
+  /** When each peer's last measured response came. */
   readonly #measuredAtMs = new Map<number, number>();
 
   leaves(round: number, nowMs: number): void {

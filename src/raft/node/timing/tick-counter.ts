@@ -33,7 +33,7 @@ export class TickCounter {
     return count;
   }
 
-  /** @param mostTicks a reading that is overdue by more than this ends a gap */
+  /** @param mostTicks a reading that is overdue by more than this indicates a gap */
   advance(nowMs: number, mostTicks: number): Elapsed {
     const count = Math.floor((nowMs - this.#countedMs) / this.#tickMs);
     if (this.#isGap(nowMs, mostTicks)) {
