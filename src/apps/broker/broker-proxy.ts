@@ -4,9 +4,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, type Server as SecureServer } from "node:https";
 import type { Socket } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
+import { plainAddress } from "#lib/address/cidr.ts";
 import { withoutBrackets } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { plainAddress } from "#lib/http/address-list.ts";
 import { MAX_HEADER_BYTES } from "#lib/http/limits.ts";
 import { listen } from "#lib/http/listen.ts";
 import { secureContextOf, type TlsOptions } from "#lib/http/tls-options.ts";

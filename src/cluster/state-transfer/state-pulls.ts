@@ -1,8 +1,8 @@
 // Fetches a whole state from another member into a directory of its own, which consensus then puts into use.
 
-import { parseHostPort } from "#cluster/membership/network/addresses.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
@@ -49,7 +49,7 @@ export class StatePulls {
    * @throws DialError, StatePartError; the directory is removed then
    */
   async pull({ from, atLeast, ids }: SnapshotRequest): Promise<PulledState | undefined> {
-    const address = parseHostPort(from.forwardingAddr);
+    const address = parseMemberAddress(from.forwardingAddr);
     if (address === undefined) return undefined;
     const { newDirectory, credentials, clock } = this.#options;
     const directory = newDirectory();

@@ -1,5 +1,5 @@
 // Trusted proxies, which tell a client's address (X-Forwarded-For or PROXY protocol) and its certificate.
-import { isIP } from "node:net";
+import { parseCidr } from "#lib/address/cidr.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { toWords } from "#lib/config-reader/convert-value.ts";
@@ -106,19 +106,10 @@ export function readClientCertificateHeader(stanza: Stanza<ForwardedForKey>) {
 
 function toCidrs(value: HclValue): readonly string[] {
   return toWords(value).map((word) => {
-    const cidr = asCidr(word);
+    const cidr = parseCidr(word);
     if (cidr === undefined) throw unfit(value, "must contain addresses or CIDRs such as 10.0.0.0/8");
-    return cidr;
+    return `${cidr.address}/${cidr.bits}`;
   });
-}
-
-function asCidr(word: string): string | undefined {
-  const [address = "", prefix, ...others] = word.split("/");
-  const version = isIP(address);
-  if (version === 0 || others.length > 0) return undefined;
-  const longest = version === 4 ? 32 : 128;
-  if (prefix === undefined) return `${address}/${longest}`;
-  return /^\d{1,3}$/.test(prefix) && Number(prefix) <= longest ? `${address}/${Number(prefix)}` : undefined;
 }
 
 function toHeaderName(value: HclValue): string {

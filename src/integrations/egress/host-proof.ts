@@ -4,8 +4,9 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
-import { BlockList, isIP } from "node:net";
+import { isIP } from "node:net";
 import { connect } from "node:tls";
+import { addressList } from "#lib/address/cidr.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { EgressError, type HostProof, type ProofRules } from "#sdk/logical/egress.ts";
 import { isInternalAddress } from "./named-by-responses.ts";
@@ -80,12 +81,7 @@ async function addressesOf(host: string, rules: ProofRules): Promise<readonly st
 }
 
 function isIn(networks: readonly string[]): (address: string) => boolean {
-  const list = new BlockList();
-  for (const network of networks) {
-    const [address = "", bits] = network.split("/");
-    const family = isIP(address) === 6 ? "ipv6" : "ipv4";
-    list.addSubnet(address, Number(bits ?? (family === "ipv6" ? 128 : 32)), family);
-  }
+  const list = addressList(networks);
   return (address) => list.check(address, isIP(address) === 6 ? "ipv6" : "ipv4");
 }
 

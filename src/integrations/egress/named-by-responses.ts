@@ -2,7 +2,8 @@
 // keys of Google lie on another host than its issuer. Whoever can write such a document must not reach this
 // machine, its link or the metadata service of its cloud through it (docs/decisions/outside.md).
 import { lookup as systemLookup } from "node:dns";
-import { BlockList, isIP, isIPv4, type LookupFunction } from "node:net";
+import { type BlockList, isIP, type LookupFunction } from "node:net";
+import { addressList } from "#lib/address/cidr.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 
 const INTERNAL = [
@@ -23,17 +24,8 @@ const INTERNAL = [
 ];
 const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"];
 
-const INTERNAL_LIST = listOf(INTERNAL);
-const PRIVATE_LIST = listOf([...INTERNAL, ...PRIVATE]);
-
-function listOf(networks: readonly string[]): BlockList {
-  const list = new BlockList();
-  for (const network of networks) {
-    const [address = "", bits] = network.split("/");
-    list.addSubnet(address, Number(bits), isIPv4(address) ? "ipv4" : "ipv6");
-  }
-  return list;
-}
+const INTERNAL_LIST = addressList(INTERNAL);
+const PRIVATE_LIST = addressList([...INTERNAL, ...PRIVATE]);
 
 /** IPv6 addresses of IPv4: mapped (::ffff:), compatible (::), translated (64:ff9b::) and 6to4 (2002:). */
 const EMBEDDED =

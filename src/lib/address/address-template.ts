@@ -1,6 +1,6 @@
 // Resolves templates such as `{{ GetPrivateIP }}` in addresses against this machine's interfaces, as
 // go-sockaddr does. Functions that are not supported are refused by name.
-import { BlockList, isIP } from "node:net";
+import { addressList, parseCidr } from "./cidr.ts";
 import {
   isForwardable,
   isLinkLocal,
@@ -141,16 +141,10 @@ function rfcTest(numbers: readonly string[]): (one: NetworkAddress) => boolean {
 }
 
 function inNetworks(networks: readonly string[]): (one: NetworkAddress) => boolean {
-  const list = new BlockList();
-  for (const network of networks) {
-    const [address = "", prefix = ""] = network.trim().split("/");
-    const version = isIP(address);
-    const longest = version === 4 ? 32 : 128;
-    if (version === 0 || !/^\d{1,3}$/.test(prefix) || Number(prefix) > longest) {
-      throw new TemplateError("uses a network that is not a CIDR such as 10.0.0.0/8");
-    }
-    list.addSubnet(address, Number(prefix), version === 4 ? "ipv4" : "ipv6");
-  }
+  const cidrs = networks.map((network) => network.trim());
+  if (!cidrs.every((cidr) => cidr.includes("/") && parseCidr(cidr)))
+    throw new TemplateError("uses a network that is not a CIDR such as 10.0.0.0/8");
+  const list = addressList(cidrs);
   return (one) => list.check(one.address, one.family);
 }
 

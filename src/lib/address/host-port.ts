@@ -1,4 +1,4 @@
-// Addresses as configurations write them: host:port, and the URLs that a node advertises.
+// Addresses in configuration files: host:port, and the URLs that a node advertises.
 import { isIPv4, isIPv6 } from "node:net";
 import { isLoopback } from "./network-address.ts";
 
@@ -13,7 +13,7 @@ const NAME = /^(?=.{1,253}$)[a-z0-9_](?:[a-z0-9_-]*[a-z0-9_])?(?:\.[a-z0-9_](?:[
 
 /**
  * @param defaultPort used when the text has no port; without it a port is required. @returns the address, or
- * a text that says what is wrong
+ * an error message
  */
 export function parseHostPort(text: string, defaultPort?: number): HostPort | string {
   const found = HOST_PORT.exec(text.trim());
@@ -26,6 +26,12 @@ export function parseHostPort(text: string, defaultPort?: number): HostPort | st
   if (digits === undefined && defaultPort === undefined) return "must end with a port, such as :8200";
   const port = digits === undefined ? (defaultPort ?? 0) : Number(digits);
   return isPort(port) ? { host, port } : "must have a port between 1 and 65535";
+}
+
+/** Parses the advertised `host:port` of a cluster member. */
+export function parseMemberAddress(text: string): HostPort | undefined {
+  const address = parseHostPort(text);
+  return typeof address === "string" || address.host === "" ? undefined : address;
 }
 
 function isPort(port: number): boolean {
@@ -60,13 +66,13 @@ function isHost(host: string): boolean {
 export interface AdvertisedUrl {
   readonly scheme: "http" | "https";
   readonly address: HostPort;
-  /** The URL as given, without a slash at its end. Location headers begin with it. */
+  /** The URL as given, without a trailing slash. Location headers begin with it. */
   readonly text: string;
 }
 
 const URL_PARTS = /^(https?):\/\/([^/?#]*)\/?$/i;
 
-/** Parses `api_addr`. @returns the URL, or a text that says what is wrong */
+/** Parses `api_addr`. @returns the URL, or an error message */
 export function parseAdvertisedUrl(text: string): AdvertisedUrl | string {
   const found = URL_PARTS.exec(text.trim());
   if (found === null) return "must be a URL such as https://node1.example.com:8200, without a path";

@@ -1,8 +1,9 @@
 // Decides which requests go through a proxy by the rules of Go's programs
 // (https://pkg.go.dev/golang.org/x/net/http/httpproxy), which people's NO_PROXY is written for. A token must
 // not reach a proxy that it was kept from.
-import { BlockList, isIP } from "node:net";
+import { isIP } from "node:net";
 import { domainToASCII } from "node:url";
+import { addressList, parseCidr } from "#lib/address/cidr.ts";
 import { withoutBrackets } from "#lib/base/host-port.ts";
 import type { ProxySettings } from "./proxy-settings.ts";
 import type { ServerAddress } from "./server-address.ts";
@@ -43,10 +44,6 @@ function matches(entry: string, host: string, port: number): boolean {
 
 function isInNetwork(host: string, network: string): boolean {
   const family = isIP(host);
-  const [, prefix = "", bits = ""] = /^(.*)\/(\d+)$/.exec(network) ?? [];
-  const networkFamily = isIP(prefix);
-  if (family === 0 || networkFamily === 0 || Number(bits) > (networkFamily === 4 ? 32 : 128)) return false;
-  const addresses = new BlockList();
-  addresses.addSubnet(prefix, Number(bits), `ipv${networkFamily as 4 | 6}`);
-  return addresses.check(host, `ipv${family as 4 | 6}`);
+  if (family === 0 || !network.includes("/") || !parseCidr(network)) return false;
+  return addressList([network]).check(host, `ipv${family as 4 | 6}`);
 }

@@ -1,7 +1,7 @@
 // A client's address: the socket's peer, or the one that a trusted proxy names in X-Forwarded-For.
 import { type BlockList, isIP, isIPv4, isIPv6 } from "node:net";
+import { addressList, includesAddress, plainAddress } from "#lib/address/cidr.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
-import { addressList, includesAddress, plainAddress } from "./address-list.ts";
 
 export interface ForwardedForRules {
   /** Addresses and CIDRs of trusted proxies. None: the header is ignored. */

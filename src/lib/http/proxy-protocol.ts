@@ -1,6 +1,6 @@
 // Connections from load balancers with the PROXY protocol. Their header is read before TLS or HTTP begins.
 import { type BlockList, isIP, type Server, type Socket } from "node:net";
-import { addressList, includesAddress } from "./address-list.ts";
+import { addressList, includesAddress } from "#lib/address/cidr.ts";
 import type { HttpSocket } from "./node-internals.ts";
 import type { ParserError } from "./reject-connection.ts";
 

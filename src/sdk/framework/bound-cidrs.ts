@@ -1,5 +1,6 @@
 // Addresses from which a token may be used. IPv4-mapped IPv6 addresses count as IPv4.
 import { BlockList, isIPv4, isIPv6, SocketAddress } from "node:net";
+import { ADDRESS_BITS, type Cidr, parseCidr } from "#lib/address/cidr.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 const MAX_CIDRS = 1024;
@@ -16,7 +17,7 @@ export function parseCidrs(field: string, cidrs: readonly string[]): readonly st
       throwInvalidRequest(
         `${field}: invalid CIDR address: expected addresses like 10.0.0.0/8 or 192.168.1.1`,
       );
-    return parsed.bits === BITS[parsed.family] ? parsed.address : cidr;
+    return parsed.bits === ADDRESS_BITS[parsed.family] ? parsed.address : cidr;
   });
 }
 
@@ -39,7 +40,7 @@ export function holdsAddress({ ipv4, ipv6 }: Addresses, address: string): boolea
   return isIPv6(plain) && ipv6.check(plain, "ipv6");
 }
 
-/** `fe80::1%eth0` contains a network interface of this machine, which no CIDR does. */
+/** `fe80::1%eth0` names a local network interface, which CIDRs never do. */
 function withoutZone(address: string): string {
   const zone = address.indexOf("%");
   return zone < 0 ? address : address.slice(0, zone);
@@ -50,12 +51,12 @@ export function isWithin(cidrs: readonly string[], address: string): boolean {
   return cidrs.length === 0 || holdsAddress(addressesIn(cidrs), address);
 }
 
-/** Whether each of `cidrs` lies within one of `bounds`. An empty list of bounds allows all. */
+/** Whether each of `cidrs` is within one of `bounds`. An empty list of bounds allows all. */
 export function areWithin(bounds: readonly string[], cidrs: readonly string[]): boolean {
   return bounds.length === 0 || cidrs.every(withinAnyOf(bounds));
 }
 
-/** Addresses that both lists hold; an empty list holds all. `undefined`: there are none. */
+/** The intersection of two lists, or `undefined` if it is empty. An empty list allows every address. */
 export function inBoth(a: readonly string[], b: readonly string[]): readonly string[] | undefined {
   if (a.length === 0 || b.length === 0) return [...a, ...b];
   const common = [...a.filter(withinAnyOf(b)), ...b.filter(withinAnyOf(a))];
@@ -83,24 +84,10 @@ function withinAnyOf(bounds: readonly string[]): (cidr: string) => boolean {
   };
 }
 
-interface Cidr {
-  address: string;
-  bits: number;
-  family: "ipv4" | "ipv6";
-}
-
 const MAPPED = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i;
-const BITS = { ipv4: 32, ipv6: 128 } as const;
 
-function parse(cidr: string): Cidr | undefined {
-  const [written = "", length, ...rest] = cidr.split("/");
-  const mapped = MAPPED.exec(written)?.[1];
-  const isMapped = mapped !== undefined && (length === undefined || Number(length) >= 96);
-  const address = isMapped ? mapped : written;
-  const bits = isMapped && length !== undefined ? String(Number(length) - 96) : length;
-  const family = isIPv4(address) ? "ipv4" : isIPv6(address) ? "ipv6" : undefined;
-  if (!family || rest.length > 0 || address.includes("%")) return undefined;
-  const most = BITS[family];
-  if (bits === undefined) return { address, bits: most, family };
-  return /^\d{1,3}$/.test(bits) && Number(bits) <= most ? { address, bits: Number(bits), family } : undefined;
+function parse(text: string): Cidr | undefined {
+  const cidr = text.includes("%") ? undefined : parseCidr(text);
+  const mapped = cidr && cidr.bits >= 96 ? MAPPED.exec(cidr.address)?.[1] : undefined;
+  return cidr && mapped ? { address: mapped, bits: cidr.bits - 96, family: "ipv4" } : cidr;
 }

@@ -125,14 +125,14 @@ const LIKE_A_BOUND =
   /^(allow|disable|disallow|enable|introspection|max|redact|require|ui$|unauthenticated|unsafe)|_(access|only)$|reject|require/;
 /** With tests in these files, below `test/`. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  unsafe_allow_api_audit_creation: "server/life.test.ts",
-  disable_unauthed_rekey_endpoints: "server/quorum.test.ts",
-  disable_unauthed_generate_root_endpoints: "server/quorum.test.ts",
-  disable_lockout: "core/lockout/lockout-rule.test.ts",
-  max_request_duration: "envelope/client-wait.test.ts",
-  tls_require_and_verify_client_cert: "http/client-certificate.test.ts",
-  x_forwarded_for_reject_not_authorized: "http/forwarded-for.test.ts",
-  x_forwarded_for_reject_not_present: "http/forwarded-for.test.ts",
+  unsafe_allow_api_audit_creation: "integration/server/life.test.ts",
+  disable_unauthed_rekey_endpoints: "integration/server/quorum.test.ts",
+  disable_unauthed_generate_root_endpoints: "integration/server/quorum.test.ts",
+  disable_lockout: "unit/core/lockout/lockout-rule.test.ts",
+  max_request_duration: "unit/http-api/client-wait.test.ts",
+  tls_require_and_verify_client_cert: "unit/lib/http/client-certificate.test.ts",
+  x_forwarded_for_reject_not_authorized: "unit/lib/http/forwarded-for.test.ts",
+  x_forwarded_for_reject_not_present: "unit/lib/http/forwarded-for.test.ts",
 };
 /** They let nobody do more or less. */
 const NO_BOUNDS = new Set([

@@ -2,7 +2,7 @@
 
 type Fields = string;
 export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, Fields>>>> = {
-  "auth/approle/login.test.ts": {
+  "unit/auth/approle/login.test.ts": {
     "addresses bind the role, the secret id and its tokens": "auth/approle cidr_list token_bound_cidrs",
     "of fifty logins at once with one use left, one gets a token": "auth/approle num_uses",
   },
@@ -12,145 +12,145 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "an empty nonce, or the role, makes the first login the only one": "auth/aws disallow_reauthentication",
     "a role tag gives a part of the role, to its instance, until it is denied": "auth/aws max_ttl",
   },
-  "auth/aws/login.test.ts": {
+  "unit/auth/aws/login.test.ts": {
     "a role for instances lets in those that it names, and no other session": "auth/aws bound_ami_id",
     "a user logs in with the role that is bound to him, and with no other":
       "auth/aws bound_iam_principal_arn",
   },
-  "auth/azure/azure-login.test.ts": {
+  "unit/auth/azure/azure-login.test.ts": {
     "an identity gets what its role says, by its object id or a group": "auth/azure bound_group_ids",
     "tokens of others, for others, or of another time are refused": "auth/azure bound_service_principal_ids",
     "a role that is bound to a place admits the identities of machines there":
       "auth/azure bound_resource_groups bound_locations bound_scale_sets bound_subscription_ids",
   },
-  "auth/cert/login.test.ts": {
+  "unit/auth/cert/login.test.ts": {
     "${field} decides who may log in, and the audit log says so":
       "auth/cert allowed_names allowed_common_names allowed_dns_sans allowed_email_sans allowed_uri_sans allowed_organizations allowed_organizational_units required_extensions",
   },
-  "auth/cert/revocation.test.ts": {
+  "unit/auth/cert/revocation.test.ts": {
     "an OCSP server decides, and is asked again when its answer ends (CVE-2024-2660)":
       "auth/cert ocsp_enabled",
     "an answer is good until its end, and no longer than the role wants":
       "auth/cert ocsp_this_update_max_age",
   },
-  "auth/gcp/gcp-login.test.ts": {
+  "unit/auth/gcp/gcp-login.test.ts": {
     "a role says for how long an account may sign a token": "auth/gcp max_jwt_exp",
     "a machine logs in while it exists, by its place, labels and groups":
       "auth/gcp bound_instance_groups bound_labels bound_projects bound_regions bound_zones",
     "tokens that are not for this role, too long or signed by others are refused":
       "auth/gcp bound_service_accounts",
   },
-  "auth/github/login.test.ts": {
+  "unit/auth/github/login.test.ts": {
     "strangers, wrong tokens and foreign addresses are refused": "auth/github organization token_bound_cidrs",
   },
-  "auth/jwt/browser-login.test.ts": {
+  "unit/auth/jwt/browser-login.test.ts": {
     "who gave a password at the provider too long ago does not get in": "auth/jwt max_age",
     "the browser is sent only where the role allows it": "auth/jwt allowed_redirect_uris",
   },
-  "auth/jwt/login.test.ts": {
+  "unit/auth/jwt/login.test.ts": {
     "a token with ${what} is refused": "auth/jwt bound_issuer",
   },
-  "auth/kubernetes/login.test.ts": {
+  "unit/auth/kubernetes/login.test.ts": {
     "a role's audience is demanded of the token": "auth/kubernetes audience",
     "a role that is bound to ${what} refuses as Vault does, and the log says how to mend it":
       "auth/kubernetes bound_service_account_names bound_service_account_namespaces",
   },
-  "auth/ldap/login.test.ts": {
+  "unit/auth/ldap/login.test.ts": {
     "no password is no way in (CVE-2025-13357)": "auth/ldap deny_null_bind",
   },
-  "auth/radius/access-request.test.ts": {
+  "unit/auth/radius/access-request.test.ts": {
     "CVE-2024-3596: a reject that became an accept on its way is ignored":
       "auth/radius require_message_authenticator",
   },
-  "auth/radius/login.test.ts": {
+  "unit/auth/radius/login.test.ts": {
     "wrong passwords and foreign addresses are refused": "auth/radius token_bound_cidrs",
   },
-  "engines/broker/use.test.ts": {
+  "unit/engines/broker/use.test.ts": {
     "a request that the service does not allow gets no credential":
       "broker hosts methods paths allowed_addresses",
   },
-  "engines/broker/approvals.test.ts": {
+  "unit/engines/broker/approvals.test.ts": {
     "what a person has to allow waits for him, and his word counts for minutes":
       "broker approve approval_ttl",
   },
-  "cluster/keys-in-hardware.test.ts": {
+  "integration/cluster/keys-in-hardware.test.ts": {
     "a mount uses the managed keys that it is allowed to, and no others": "sys allowed_managed_keys",
   },
-  "core/managed-keys/managed-keys.test.ts": {
+  "unit/core/managed-keys/managed-keys.test.ts": {
     "a missing key is made only where its settings allow that": "sys allow_generate_key",
   },
-  "core/identity/login.test.ts": {
+  "unit/core/identity/login.test.ts": {
     "a disabled entity cannot log in and its tokens are refused; enabled again they go on":
       "identity disabled",
   },
-  "core/identity/second-factors.test.ts": {
+  "unit/core/identity/second-factors.test.ts": {
     "a method says how many wrong codes there may be": "identity max_validation_attempts",
   },
-  "core/identity/oidc-provider.test.ts": {
+  "unit/core/identity/oidc-provider.test.ts": {
     "authorize answers ${error} to": "identity redirect_uris",
     "only people whom an assignment names log in, themselves or by a group above theirs":
       "identity assignments",
   },
-  "core/identity/oidc.test.ts": {
+  "unit/core/identity/oidc.test.ts": {
     "a token without an entity, a foreign client and a key in use are refused": "identity allowed_client_ids",
   },
-  "core/policies/paths/policy-change.test.ts": {
+  "unit/core/policies/paths/policy-change.test.ts": {
     "makes a policy unreadable, unlisted and new": "sys expiration",
     "once required it must be given, until a write says otherwise": "sys cas_required",
   },
-  "core/quotas/request-counters.test.ts": {
+  "unit/core/quotas/request-counters.test.ts": {
     "a client may ask as often as its rate says, on all threads together, and again in the next interval":
       "sys rate",
   },
-  "core/tokens/role-tokens.test.ts": {
+  "unit/core/tokens/role-tokens.test.ts": {
     "a role makes tokens for the entity aliases that it allows, always the same entity for one alias":
       "auth/token allowed_entity_aliases",
     "which policies a token of a role gets": "auth/token allowed_policies_glob",
   },
-  "core/tokens/login.test.ts": {
+  "unit/core/tokens/login.test.ts": {
     "time to live: the user's, within mount and maxima": "sys max_lease_ttl",
   },
-  "core/tokens/renew.test.ts": {
+  "unit/core/tokens/renew.test.ts": {
     "an explicit maximum counts from the issue, and ends renewals": "auth/token explicit_max_ttl",
   },
-  "core/tokens/uses.test.ts": {
+  "unit/core/tokens/uses.test.ts": {
     "of a hundred parallel uses of ten, exactly ten succeed": "auth/token num_uses",
   },
-  "engines/alicloud/alicloud.test.ts": {
+  "unit/engines/alicloud/alicloud.test.ts": {
     "a role with an ARN gives sessions": "alicloud max_ttl",
   },
-  "engines/aws/aws.test.ts": {
+  "unit/engines/aws/aws.test.ts": {
     "a role of AWS is assumed for as long as was asked, and no other one": "aws max_sts_ttl",
   },
-  "engines/gcp/gcp.test.ts": {
+  "unit/engines/gcp/gcp.test.ts": {
     "a key of an account that exists lives as long as its lease": "gcp max_ttl",
   },
-  "engines/consul/consul.test.ts": {
+  "unit/engines/consul/consul.test.ts": {
     "a token has its role's rights until its lease ends": "consul max_ttl",
   },
-  "engines/ldap/ldap.test.ts": {
+  "unit/engines/ldap/ldap.test.ts": {
     "a borrower may ask for a shorter time, also where the library has none": "ldap max_ttl",
   },
-  "engines/nomad/nomad.test.ts": {
+  "unit/engines/nomad/nomad.test.ts": {
     "a token has its role's rights until its lease ends": "nomad max_ttl",
   },
-  "engines/rabbitmq/rabbitmq.test.ts": {
+  "unit/engines/rabbitmq/rabbitmq.test.ts": {
     "a user may do what his role says, and ends with his lease": "rabbitmq max_ttl",
   },
-  "engines/azure/azure.test.ts": {
+  "unit/engines/azure/azure.test.ts": {
     "no credentials live longer than their role and Azure allow": "azure explicit_max_ttl max_ttl",
   },
-  "engines/config/apollo.test.ts": {
+  "unit/engines/config/apollo.test.ts": {
     "who signs nothing, or with another secret, or at another time, gets nothing": "config disabled",
   },
-  "engines/database/accounts.test.ts": {
+  "unit/engines/database/accounts.test.ts": {
     "a renewal follows the role as it is now": "database max_ttl",
   },
-  "engines/database/passwords.test.ts": {
+  "unit/engines/database/passwords.test.ts": {
     "a static role changes passwords only where its connection allows it, however it got there":
       "database allowed_roles",
   },
-  "engines/kubernetes/kubernetes-secrets.test.ts": {
+  "unit/engines/kubernetes/kubernetes-secrets.test.ts": {
     "a role serves the namespaces that it names or selects by their labels":
       "kubernetes allowed_kubernetes_namespaces",
     "tokens of an account that exists last as long as wanted, and as the role allows":
@@ -166,7 +166,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "a version is deleted when its time has come; undeleted it has the same time once more":
       "kv delete_version_after",
   },
-  "engines/pki/acme.test.ts": {
+  "unit/engines/pki/acme.test.ts": {
     "clients get certificates of the allowed issuers alone, and for servers alone unless the role may say more":
       "pki allowed_issuers allow_role_ext_key_usage",
     "wildcards need a record in the DNS, and roles limit what can be ordered": "pki allowed_roles",
@@ -174,19 +174,19 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "CVE-2026-5052: a host on this machine is not called unless the configuration permits it":
       "pki challenge_permitted_ip_ranges",
   },
-  "engines/pki/authorities.test.ts": {
+  "unit/engines/pki/authorities.test.ts": {
     "constraints of a CA hold for those below it, and it signs nothing that clients would refuse":
       "pki max_path_length",
   },
-  "engines/ssh/certificates.test.ts": {
+  "unit/engines/ssh/certificates.test.ts": {
     "a role limits the types and sizes of keys": "ssh allowed_user_key_lengths",
   },
-  "engines/transit/bad-inputs.test.ts": {
+  "unit/engines/transit/bad-inputs.test.ts": {
     "X2: a version below the minimum is refused, until the minimum is lowered again":
       "transit min_decryption_version",
     "X10: what is not exportable stays, whatever it is asked as": "transit exportable",
   },
-  "engines/transit/encryption.test.ts": {
+  "unit/engines/transit/encryption.test.ts": {
     "a key is made by its first use, for callers who may create, unless that is switched off":
       "transit disable_upsert",
     "rotated keys read all their versions, rewrap to the newest and encrypt under the one that was asked for":

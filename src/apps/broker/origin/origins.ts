@@ -3,6 +3,7 @@
 import { isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
 import { checkedLookup, isPrivateAddress } from "#integrations/egress/named-by-responses.ts";
+import { addressList, includesAddress } from "#lib/address/cidr.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { NodeTransport } from "#lib/client/node-transport.ts";
 import { proxyFor } from "#lib/client/proxy.ts";
@@ -10,7 +11,6 @@ import type { ProxySettings } from "#lib/client/proxy-settings.ts";
 import type { ServerAddress } from "#lib/client/server-address.ts";
 import { systemAuthorities, type TlsSettings } from "#lib/client/tls-settings.ts";
 import { TransportError, type WireRequest, type WireResponse } from "#lib/client/transport.ts";
-import { addressList, includesAddress } from "#lib/http/address-list.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import { dial, dialThrough, type Target } from "./dial.ts";
 import { GrpcTransport } from "./grpc-transport.ts";

@@ -1,9 +1,10 @@
 // Requests of this node itself. Like those of clients they are sent to the leader and audited, but they need
 // no token, since unsealed members have proved to each other that they have the barrier's keys.
 
-import { type ClusterAddresses, parseHostPort } from "#cluster/membership/network/addresses.ts";
+import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { writeOutcome } from "#http-api/write-response.ts";
+import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -34,7 +35,7 @@ export function requestsOfNode(
   { monotonicMs }: Pick<CoreResources, "monotonicMs">,
   node: Pick<ClusterAddresses, "clusterAddr">,
 ): AskAsNode {
-  const own = { remoteAddress: parseHostPort(node.clusterAddr)?.host ?? "", remotePort: 0 };
+  const own = { remoteAddress: parseMemberAddress(node.clusterAddr)?.host ?? "", remotePort: 0 };
   return async ({ operation, path, parameters, connection = own }) => {
     const untilMs = monotonicMs() + TIMEOUT_MS;
     const outcome = await life.serveOwn({

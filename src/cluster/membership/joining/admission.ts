@@ -2,6 +2,7 @@
 // between the two, so a leader can judge the answer to a challenge of the leader before it.
 
 import type { Transaction } from "#core/state/transaction.ts";
+import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -9,7 +10,6 @@ import type { MemberView } from "../cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
 import { type Member, markRemoved, memberKey, memberRecord, writeMember } from "../member.ts";
 import type { MembershipChanges, MembershipSteps } from "../membership-changes.ts";
-import { parseHostPort } from "../network/addresses.ts";
 import { isPin } from "../network/node-credentials.ts";
 import {
   type ChallengedNode,
@@ -189,7 +189,7 @@ function joinRequestOf(answer: JoinResponse): JoinRequest {
     ["cluster_addr", clusterAddr],
     ["forwarding_addr", forwardingAddr],
   ] as const) {
-    if (address.length > MAX_ADDRESS_CHARS || !parseHostPort(address)) {
+    if (address.length > MAX_ADDRESS_CHARS || !parseMemberAddress(address)) {
       throw new VaultError("invalid_request", `${name}: expected host:port`);
     }
   }

@@ -1,16 +1,4 @@
-/** A network address; IPv6 without brackets. */
-export interface HostPort {
-  readonly host: string;
-  readonly port: number;
-}
-
-/** @param text `host:port`, with brackets around an IPv6 address. @returns `undefined` for anything else */
-export function parseHostPort(text: string): HostPort | undefined {
-  const found = /^(?:\[([0-9a-fA-F:.%]+)\]|([^:[\]\s/]+)):(\d{1,5})$/.exec(text);
-  if (found === null) return undefined;
-  const port = Number(found[3]);
-  return port < 1 || port > 65_535 ? undefined : { host: found[1] ?? found[2] ?? "", port };
-}
+import type { HostPort } from "#lib/address/host-port.ts";
 
 /** Where other nodes find this one. */
 export interface ClusterAddresses {

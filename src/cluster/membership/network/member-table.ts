@@ -1,8 +1,9 @@
 // The members that this node knows, and their addresses. There are three sources: the applied records; a list
 // from another member, which may be newer than this node's state; and what each member reports of itself.
+
+import { type HostPort, parseMemberAddress } from "#lib/address/host-port.ts";
 import type { KnownMembers, MemberContact, PeerDescription } from "#raft/grpc/peer-protocol.ts";
 import type { Member } from "../member.ts";
-import { type HostPort, parseHostPort } from "./addresses.ts";
 
 /** A member's own report. It takes precedence over the member's record. */
 type ReportedContact = Pick<PeerDescription, "clusterAddr" | "forwardingAddr" | "pins">;
@@ -131,7 +132,7 @@ export class AlternativeAddresses {
 
   /** @returns false when it is not an address */
   add({ incarnation, clusterAddr }: MemberAddress): boolean {
-    const address = parseHostPort(clusterAddr);
+    const address = parseMemberAddress(clusterAddr);
     if (address === undefined) return false;
     const { host, port } = address;
     const known = this.#addresses.get(incarnation) ?? [];

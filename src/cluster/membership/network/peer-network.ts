@@ -1,6 +1,7 @@
 // The connections between a node and the other members: listens for them, dials them, carries Raft's
 // messages, and follows changes of the membership.
 import { Server } from "@grpc/grpc-js";
+import { type HostPort, parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { DialError } from "#raft/grpc/peer-dialer.ts";
@@ -18,7 +19,6 @@ import type { TransportEvents } from "#raft/grpc/transport-events.ts";
 import { withWideWindows } from "#raft/grpc/wire/receive-window.ts";
 import type { PeerBatch, Transport } from "#raft/node/ports.ts";
 import type { Member } from "../member.ts";
-import { type HostPort, parseHostPort } from "./addresses.ts";
 import { addMemberStatusService, MAX_STATUS_BYTES } from "./member-status.ts";
 import { AlternativeAddresses, type MemberAddress, MemberTable } from "./member-table.ts";
 import type { NodeCredentials } from "./node-credentials.ts";
@@ -248,7 +248,7 @@ export class PeerNetwork implements Transport {
     peer: number,
     contact = this.#table.contactOf(peer),
   ): HostPort & { readonly pins: readonly string[] } {
-    const address = contact && parseHostPort(contact.clusterAddr);
+    const address = contact && parseMemberAddress(contact.clusterAddr);
     if (!contact || !address) throw new DialError("unknown-peer", "its address is unknown");
     return { ...address, pins: contact.pins };
   }

@@ -5,9 +5,9 @@ import { forwardingProof } from "#cluster/forwarding/handshake.ts";
 import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
-import { parseHostPort } from "#cluster/membership/network/addresses.ts";
 import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
@@ -145,7 +145,7 @@ export class RequestForwarding {
     return {
       ends: { caller: this.self, receiver: id, callerPin: credentials.pin },
       dial: async () => {
-        const address = member && parseHostPort(member.forwardingAddr);
+        const address = member && parseMemberAddress(member.forwardingAddr);
         if (!member || !address)
           throw new ForwardError("not-executed", "the address of the leader is unknown");
         const wallMs = thread.clock.wallMs();
