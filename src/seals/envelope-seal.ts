@@ -1,6 +1,6 @@
-// A seal by a key that a service keeps. The secret itself never leaves this process: it is encrypted under a
-// data key made for this one blob, and only the data key is sent to the service for encryption. Wrong answers
-// of the service are detected here: a wrapped key is unwrapped again and compared.
+// Envelope encryption with a remote key. The secret never leaves this process: it is encrypted under a fresh
+// data key, and only that key is sent to the KMS. A wrapped key is unwrapped again and compared, to detect a
+// faulty KMS.
 import { assert } from "#lib/base/assert.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
@@ -31,7 +31,7 @@ export class EnvelopeSeal<Settings> implements Seal {
   readonly unsealsBy: SealKind["unsealsBy"];
   readonly #key: RemoteKey<Settings>;
   #isOpen = true;
-  /** The key, with its version, that encrypted last; "" until then. */
+  /** The key and version that encrypted last; "" before the first call. */
   #currentKeyId = "";
 
   constructor({ type, unsealsBy }: SealKind, key: RemoteKey<Settings>) {
@@ -63,7 +63,7 @@ export class EnvelopeSeal<Settings> implements Seal {
     }
   }
 
-  /** Tested before it is trusted: a blob that does not open again would lose the secret that it guards. */
+  /** Verifies the round trip: a blob that cannot be unwrapped would lose the secret. */
   async #wrapDataKey(dataKey: Uint8Array): Promise<WrappedDataKey | Unreachable> {
     try {
       const wrapped = await this.#key.encrypt(dataKey);
@@ -125,7 +125,7 @@ export class EnvelopeSeal<Settings> implements Seal {
     this.#key.reload(settings);
   }
 
-  /** Decrypts what another program encrypted by the same key. @throws Error with the service's reason */
+  /** Decrypts another program's ciphertext under the same key. @throws Error with the KMS's reason */
   decryptForeign(wrapped: WrappedDataKey): Promise<Uint8Array> {
     return this.#key.decrypt(wrapped);
   }

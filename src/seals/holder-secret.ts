@@ -1,7 +1,7 @@
-// A secret for holders of the unseal key, sealed by a node that knows only the root key. AES-GCM encrypts in
-// counter mode (NIST SP 800-38D §7.1), so the root key and its encryption under the unseal key differ by a
-// key stream. The node has both and computes the stream from them; the holder computes it from the unseal key
-// and the nonce. A key derived from the stream is known to both, and the wrapped root key is never sent.
+// Encrypts a secret to the holders of the unseal key, on a node that knows only the root key. AES-GCM uses
+// counter mode (NIST SP 800-38D §7.1), so the root key and its ciphertext differ by a key stream. The node
+// computes that stream from both; a holder computes it from the unseal key and the nonce. Both derive a
+// shared key from it, and the wrapped root key is never sent.
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { gcmKeyStream, NONCE_BYTES, OVERHEAD_BYTES, openKeys, seal } from "#lib/crypto/aes-gcm.ts";
@@ -12,7 +12,7 @@ import { SHAMIR } from "./shamir-seal.ts";
 const KEY_BYTES = 32;
 const INFO = utf8("coffer holder secret v1");
 
-/** `undefined` when `wrappedRootKey` is no root key wrapped by a Shamir seal. */
+/** `undefined` when `wrappedRootKey` is not a root key wrapped by a Shamir seal. */
 export function sealForHolders(
   secret: Uint8Array,
   { rootKey, wrappedRootKey }: { readonly rootKey: Uint8Array; readonly wrappedRootKey: Uint8Array },

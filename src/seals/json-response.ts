@@ -1,4 +1,4 @@
-// Finds members of JSON answers as bytes: answers hold secrets, which must not become strings.
+// Extracts members of JSON responses as bytes, because they hold secrets that must not become strings.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { DEFAULT_JSON_LIMITS, JsonError } from "#lib/base/json/json-limits.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
@@ -8,7 +8,7 @@ import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 
 const QUOTE = 0x22;
 
-/** The answer is not that of the service it should come from. */
+/** The response does not have the expected service's format. */
 export class UnusableResponseError extends Error {
   constructor(message: string) {
     super(message);
@@ -17,8 +17,8 @@ export class UnusableResponseError extends Error {
 }
 
 /**
- * The string at `path` with its quotes, sharing memory with `answer`; `undefined`: there is none.
- * @throws UnusableResponseError when the answer is no JSON object
+ * The quoted string at `path`, if any, sharing memory with `response`.
+ * @throws UnusableResponseError if the response is not a JSON object
  */
 function quotedAt(response: Uint8Array, ...path: readonly string[]): Uint8Array | undefined {
   let value: Uint8Array | undefined = response;
@@ -43,7 +43,7 @@ export function base64At(response: Uint8Array, ...path: readonly string[]): Uint
   return quoted && decodeBase64Bytes(quoted, 1, quoted.length - 1);
 }
 
-/** As `base64At`, for base64url without padding. @throws as `quotedAt` */
+/** Like `base64At`, for base64url without padding. @throws as `quotedAt` */
 export function base64UrlAt(response: Uint8Array, ...path: readonly string[]): Uint8Array | undefined {
   const text = quotedAt(response, ...path)?.slice(1, -1);
   if (!text) return undefined;

@@ -1,4 +1,4 @@
-// Parses a share or key as people type it: accepts the same forms as Vault, with Vault's refusals.
+// Parses a key or key share that an operator enters, with Vault's formats and error messages.
 import { decodeBase64, decodeHex } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -6,13 +6,13 @@ import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 /** The smallest AES key, for shares of old clusters; and today's 32 bytes with a share's coordinate. */
 const MIN_BYTES = 16;
 const MAX_BYTES = 33;
-// Go's decoder skips line ends, which pasted keys carry, and no other white space.
+// Go's decoder skips line breaks, which pasted keys contain, but no other white space.
 const LINE_ENDS = /[\r\n]+/g;
 const BASE64_ONLY = /^[A-Za-z0-9+/]*={0,2}$/;
 
 /**
- * Hexadecimal if the text is that and of a key's length, else standard base64.
- * @throws VaultError invalid_request when it is absent, neither, too short or too long
+ * Decodes hex of a valid key length, or else standard base64.
+ * @throws VaultError invalid_request if it is absent, malformed, too short or too long
  */
 export function decodeKeyText(text: string | undefined): Secret {
   if (!text) throwInvalidRequest("'key' must be specified in request body as JSON, or 'reset' set to true");
@@ -24,7 +24,7 @@ export function decodeKeyText(text: string | undefined): Secret {
   return new Secret(bytes);
 }
 
-/** Of any length. @throws VaultError invalid_request when it is neither hexadecimal nor base64 */
+/** Accepts any length. @throws VaultError invalid_request unless it is hex or base64 */
 export function decodeKeyBytes(text: string): Uint8Array {
   const bytes = decodeKeyHex(text) ?? decodeKeyBase64(text);
   if (bytes) return bytes;

@@ -1,9 +1,8 @@
-// The port between a seal and the key of a service that encrypts small texts: another cluster's transit
-// engine, or the key service of a cloud.
+// A remote key that encrypts data keys: in another cluster's transit engine, a KMS or an HSM.
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 
 export interface WrappedDataKey {
-  /** The name of the guarding key, with its version where it has one; not secret. */
+  /** The wrapping key's name, with its version if it has one; not secret. */
   readonly keyId: string;
   /** As the service wrote it. */
   readonly ciphertext: string;
@@ -18,15 +17,15 @@ export interface RemoteKey<Settings = unknown> {
   isCiphertext(text: string): boolean;
   /** The reason of a failed call, for an operator's log; without this method it is the error's message. */
   describe?(error: unknown): string;
-  /** Adopts other settings. A key out of the new credentials' reach no longer opens what it has wrapped. */
+  /** Applies new settings. Blobs under a key that the new credentials cannot use no longer unwrap. */
   reload(settings: Settings): void;
-  /** Ends background work and forgets credentials; calls under way may fail. */
+  /** Stops background work and forgets credentials; calls in flight may fail. */
   close(): Promise<void>;
 }
 
-/** Another key made the ciphertext: no retry helps. */
+/** Another key produced the ciphertext: no retry helps. */
 export class ForeignCiphertextError extends Error {
-  /** @param reason the refusal of the service, or a sentence */
+  /** @param reason the service's error, or a message */
   constructor(reason: unknown) {
     super(reason instanceof Error ? reason.message : String(reason));
     this.name = "ForeignCiphertextError";
@@ -35,7 +34,7 @@ export class ForeignCiphertextError extends Error {
 
 const MAX_CIPHERTEXT = 8192;
 
-/** Base64 as services write it. Text that differs only in the unused bits at its end was changed since. */
+/** Requires canonical base64: a difference in the unused trailing bits means it was modified. */
 export function isBase64Ciphertext(text: string): boolean {
   const bytes = text.length > MAX_CIPHERTEXT ? undefined : decodeBase64(text);
   return bytes !== undefined && bytes.length > 0 && encodeBase64(bytes) === text;

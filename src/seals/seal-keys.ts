@@ -1,4 +1,4 @@
-// Keys that all seal blocks have.
+// Configuration keys that all `seal` blocks share.
 import { ignored, type KeyTable, used } from "#lib/config-reader/key-table.ts";
 
 export const SEAL_KEYS = {

@@ -1,5 +1,5 @@
-// Several seals that guard one secret: each wraps a copy, and any of them opens it. With one member it is
-// that seal. Members come and go while it is in use.
+// Several seals that protect one secret: each wraps a copy, and any of them can unwrap it. A set of one
+// behaves like its member. Members can change while it is in use.
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Secret } from "#lib/base/secret.ts";
@@ -14,7 +14,7 @@ export interface SealMember {
   readonly seal: Seal;
 }
 
-/** A seal that does not answer holds up the next one for this long only. */
+/** How long an unresponsive seal delays trying the next one. */
 const HEAD_START_MS = 1000;
 const NO_MEMBERS: Unreachable = { kind: "unreachable", reason: "the seal is closed" };
 
@@ -22,12 +22,12 @@ export class SealSet implements Seal {
   readonly unsealsBy = "itself";
   readonly #pause: Pause;
   #members: readonly SealMember[];
-  /** Members that could not be used when they were last asked. */
+  /** Members that were unreachable at their last call. */
   readonly #down = new Set<Seal>();
-  /** The own copy that a member has refused to open: its key was replaced, and the copy must be made anew. */
+  /** The copy that each member failed to unwrap: its key was replaced, so the copy must be rewrapped. */
   readonly #rejected = new WeakMap<Seal, Uint8Array>();
 
-  /** @param members in the order in which they are asked to open */
+  /** @param members in the order in which they are tried for unwrapping */
   constructor(members: readonly SealMember[], pause: Pause) {
     this.#members = members;
     this.#pause = pause;
@@ -65,7 +65,7 @@ export class SealSet implements Seal {
     return { kind: "wrapped", blob: only && members.length === 1 ? only.blob : encodeCopies(copies) };
   }
 
-  /** Asks the members in their order, the next one after a failure or a while. */
+  /** Tries the members in order, starting the next after a failure or HEAD_START_MS. */
   async unwrap(blob: Uint8Array, purpose: SealPurpose): Promise<UnwrapOutcome> {
     const members = this.#members;
     const [first] = members;
@@ -73,7 +73,7 @@ export class SealSet implements Seal {
     if (!first) return NO_MEMBERS;
     const attempts = members.flatMap((member) => copiesFor(member, copies).map((copy) => ({ member, copy })));
     if (attempts.length === 0 && copies.length > 0) return { kind: "other-seal", type: typesOf(copies) };
-    // The seal itself says what is wrong with such bytes.
+    // The seal itself reports what is wrong with the blob.
     if (attempts.length === 0) return first.seal.unwrap(blob, purpose);
     const opening = new FirstOpened(attempts.length);
     for (const { member, copy } of attempts) {
@@ -88,10 +88,7 @@ export class SealSet implements Seal {
     return outcome.kind === "unwrapped" ? { ...outcome, needsRewrap: this.needsRewrap(blob) } : outcome;
   }
 
-  /**
-   * As `unwrap`, but every member must open its own copy: so the loss of one key is noticed while another
-   * seal still opens the secret.
-   */
+  /** Like `unwrap`, but every member tries its copy, so a lost key is noticed while another still works. */
   async unwrapByEach(blob: Uint8Array, purpose: SealPurpose): Promise<UnwrapOutcome> {
     const copies = copiesIn(blob);
     const withCopy = this.#members.filter((member) => copiesFor(member, copies).length > 0);
@@ -109,7 +106,7 @@ export class SealSet implements Seal {
     return opening.done;
   }
 
-  /** Whether a member that can be used holds no copy of its own yet, beside others that do. */
+  /** Whether a reachable member has no copy yet while another member has one. */
   lacksCopy(blob: Uint8Array): boolean {
     const copies = copiesIn(blob);
     const hasCopy = this.#members.some((member) => copiesFor(member, copies).length > 0);
@@ -117,7 +114,7 @@ export class SealSet implements Seal {
     return hasCopy && this.#members.some((member) => !this.#down.has(member.seal) && isWithout(member));
   }
 
-  /** A member that cannot be used now does not count: it could not wrap either. */
+  /** Ignores unreachable members, which could not wrap either. */
   needsRewrap(blob: Uint8Array): boolean {
     const copies = copiesIn(blob);
     const hasCopy = this.#members.some((member) => copiesFor(member, copies).length > 0);
@@ -180,12 +177,12 @@ export class SealSet implements Seal {
     return outcome;
   }
 
-  /** A seal alone writes no name. */
+  /** A single seal stores no name. */
   #isNamedAs({ name, seal }: SealMember, copy: SealedCopy): boolean {
     return copy.type === seal.type && copy.name === (this.#members.length === 1 ? undefined : name);
   }
 
-  /** By its name, or because no other member is of its type. */
+  /** A copy belongs to the member with its name, or to the only member of its type. */
   #isOwn({ name, seal }: SealMember, copy: SealedCopy): boolean {
     const isAlone = this.memberTypes.filter((type) => type === seal.type).length === 1;
     return copy.type === seal.type && (copy.name === name || isAlone);
@@ -197,7 +194,7 @@ export class SealSet implements Seal {
   }
 }
 
-/** The first outcome that opened, or, when none did, all reasons together. */
+/** Resolves to the first successful unwrap, or else to all failures combined. */
 class FirstOpened {
   readonly #settled = Promise.withResolvers<UnwrapOutcome>();
   readonly #failures: [SealMember, Exclude<UnwrapOutcome, { kind: "unwrapped" }>][] = [];
@@ -227,7 +224,7 @@ class FirstOpened {
     this.#settled.reject(error);
   }
 
-  /** While one cannot be reached, another attempt may succeed. */
+  /** If any member was unreachable, a retry may succeed. */
   #verdict(): UnwrapOutcome {
     const [first] = this.#failures;
     if (first && this.#failures.length === 1) return first[1];
@@ -252,7 +249,7 @@ type Failure = readonly [
   { readonly kind?: string; readonly reason?: string; readonly type?: string },
 ];
 
-/** Of a seal alone, its own reason. */
+/** A single failure keeps its own reason. */
 function unreachable(failures: readonly Failure[]): Unreachable {
   const [only, second] = failures;
   return { kind: "unreachable", reason: only && !second ? (only[1].reason ?? "") : namedReasons(failures) };

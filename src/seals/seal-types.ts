@@ -1,5 +1,5 @@
-// The seals that a configuration can name, each with the keys of its block, their reader, and what opens it.
-// Only the code of a seal that is opened is loaded.
+// The configurable seal types, each with its block's keys, their reader and a constructor. A seal's code is
+// loaded only when it is opened.
 
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
@@ -28,9 +28,9 @@ export interface SealContext extends CloudContext {
 
 /** A seal that unseals automatically. */
 export interface OpenSeal<Settings> extends Seal {
-  /** Adopts other settings of the same seal. Absent: they need a restart. */
+  /** Applies new settings. Absent if that needs a restart. */
   reload?(settings: Settings): void;
-  /** The remaining life of its token; `undefined`: it does not end, or is not known. */
+  /** Its token's remaining TTL; `undefined` if it never expires or is unknown. */
   readonly tokenTtlSeconds?: number | undefined;
 }
 
@@ -80,7 +80,7 @@ export function openSealOf<S extends SealSettings>(settings: S, context: SealCon
 
 type OwnKey = keyof typeof SEAL_KEYS;
 
-/** @param blocks inside of the seal's own, for the manual */
+/** @param blocks nested in the seal's block, for the documentation */
 function sealType<Key extends string, Settings>(
   shape: StanzaShape<Key | OwnKey>,
   readSettings: (stanza: Stanza<Key | OwnKey>) => Settings | undefined,
@@ -99,7 +99,7 @@ function sealType<Key extends string, Settings>(
   };
 }
 
-/** Whoever chose the block has read them: they count as known. */
+/** The caller that selected the block has read these keys; this marks them as known. */
 export function readSealKeys(stanza: Stanza<OwnKey>): void {
   stanza.flag("disabled");
   stanza.word("name");

@@ -1,7 +1,6 @@
-// The port between the core and the guardian of the root key: people with shares, a key beside the
-// configuration, or a service. A seal turns a secret into an opaque blob and back, and knows the purpose of
-// neither. Every call settles within the seal's own deadline, and rejects only for a broken invariant; every
-// expected failure is an outcome. No reason holds a byte of a key or of a secret.
+// The interface between the core and what protects the root key: Shamir shares, a static key, a KMS or an
+// HSM. A seal turns a secret into an opaque blob and back. Every call settles within the seal's deadline and
+// throws only for a broken invariant; expected failures are outcomes. Reasons never contain key material.
 import type { Secret } from "#lib/base/secret.ts";
 
 /** The purpose of a blob; bound to it, so that one cannot replace the other. */
@@ -10,10 +9,7 @@ export type SealPurpose = "root-key" | "recovery-key" | "join-secret";
 export interface SealKind {
   /** The type in the configuration and in seal-status: shamir, static, transit … */
   readonly type: string;
-  /**
-   * `shares`: people enter unseal keys. `itself`: the node unseals alone; people hold recovery keys, which
-   * only authorise.
-   */
+  /** `shares`: operators enter unseal keys. `itself`: auto-unseal; recovery keys only authorize. */
   readonly unsealsBy: "shares" | "itself";
 }
 
@@ -22,10 +18,9 @@ export interface Seal extends SealKind {
   readonly memberTypes?: readonly string[];
 
   /**
-   * `secret` stays the caller's and must live until the answer. Every call gives another blob. A wiped secret
-   * breaks an invariant: stored, it would replace the key that guards all data.
-   * @param before what guards the same secret now: a seal that consists of several keeps the copies of those
-   * that cannot be reached
+   * The caller keeps `secret`, which must stay valid until the call settles: wrapping a wiped secret would
+   * replace the key to all data, so it fails an assertion. Every call returns a different blob.
+   * @param before the secret's current blob, from which a seal set keeps the copies of unreachable members
    */
   wrap(secret: Secret, purpose: SealPurpose, before?: Uint8Array): Promise<WrapOutcome>;
 
@@ -33,16 +28,15 @@ export interface Seal extends SealKind {
   unwrap(blob: Uint8Array, purpose: SealPurpose): Promise<UnwrapOutcome>;
 
   /**
-   * Whether `blob`, made by a seal of this type, is under an older key than the newest this seal knows of:
-   * unwrap it and wrap it again. A remote seal learns of new keys from `wrap` and `checkHealth`, so call this
-   * after those. False for any other bytes.
+   * Whether a blob of this seal type is under an older key than the newest known; false for other bytes. A
+   * remote seal learns of new keys from `wrap` and `checkHealth`, so call this after them.
    */
   needsRewrap(blob: Uint8Array): boolean;
 
   /** Whether a secret could be wrapped and unwrapped now. */
   checkHealth(): Promise<SealHealth>;
 
-  /** Wipes keys and credentials and ends background work. The seal is then unreachable; again is no error. */
+  /** Wipes keys and credentials and stops background work. The seal is then unreachable. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -55,16 +49,16 @@ export type UnwrapOutcome =
 
 /** No retry helps: another key, another configuration or another version of this program is needed. */
 export type UnwrapFailure =
-  /** The blob is whole, but its key is none of this seal's: wrong shares, or a key that was replaced. */
+  /** The blob is intact, but under an unknown key: wrong shares, or a replaced key. */
   | { readonly kind: "wrong-key"; readonly reason: string }
   /** The blob is damaged: bytes were changed, cut off or replaced. */
   | { readonly kind: "damaged"; readonly reason: string }
-  /** Another type of seal made it: a migration is due. */
+  /** Another type of seal wrapped it: a migration is due. */
   | { readonly kind: "other-seal"; readonly type: string }
-  /** A later version of this program made it. */
+  /** A later version of this program wrapped it. */
   | { readonly kind: "unknown-format"; readonly version: number };
 
-/** Closed, down, slow, sealed itself, or refusing the credentials: another attempt may succeed later. */
+/** Closed, down, slow, sealed, or rejecting the credentials: a retry may succeed. */
 export interface Unreachable {
   readonly kind: "unreachable";
   readonly reason: string;
@@ -72,10 +66,7 @@ export interface Unreachable {
 
 export type SealHealth = { readonly healthy: true } | { readonly healthy: false; readonly reason: string };
 
-/**
- * A setting of a `seal` block that cannot be used. The message never holds its value; the reader of the file
- * adds the position.
- */
+/** An invalid `seal` setting. The message omits its value; the configuration reader adds the position. */
 export class SealSettingError extends Error {
   readonly setting: string;
   readonly reason: string;

@@ -1,6 +1,6 @@
 // Layout of a sealed blob in storage:
 //   format(1) = 1 ‖ seal type ‖ purpose ‖ key id (each: length(2), UTF-8) ‖ body ‖ CRC32C(4) of all before.
-// The checksum stands last in every format. It authenticates nothing: it tells a damaged blob from one made
+// The checksum is last in every format. It authenticates nothing, but distinguishes a damaged blob from one
 // under another key, which authentication alone cannot.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
@@ -14,7 +14,7 @@ const PURPOSES: readonly SealPurpose[] = ["root-key", "recovery-key", "join-secr
 export interface BlobHeader {
   readonly type: string;
   readonly purpose: SealPurpose;
-  /** The name of the guarding key, where its seal names keys; not secret. */
+  /** The name of the wrapping key, where its seal names keys; not secret. */
   readonly keyId: string;
 }
 
@@ -42,8 +42,7 @@ export function withoutChecksum(bytes: Uint8Array): Uint8Array | undefined {
 }
 
 /**
- * The parts of a blob that a seal of `type` made. The body shares memory with `bytes`.
- * @param purpose which it must have; absent: any
+ * Decodes a blob of this seal type. The body shares memory with `bytes`. @param purpose required, if given
  */
 export function decodeBlob(
   bytes: Uint8Array,
@@ -64,7 +63,7 @@ export function decodeBlob(
   }
 }
 
-/** The type of the seal that made a blob; `undefined` for other bytes. */
+/** The type of the seal that wrapped a blob; `undefined` for other bytes. */
 export function blobType(bytes: Uint8Array): string | undefined {
   const parts = decodeBlob(bytes, "");
   return parts.kind === "other-seal" ? parts.type : undefined;

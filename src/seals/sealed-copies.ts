@@ -1,6 +1,7 @@
-// Copies of one secret, each wrapped by another seal:
-//   format(1) = 2 ‖ count(1) ‖ copies (seal's name: length(2), UTF-8; length(4) ‖ its blob) ‖ CRC32C(4) of
-// all before. A single seal's blob stands alone, in the format that it always had.
+// Layout of a seal set's blob, with one copy of the secret per seal:
+//   format(1) = 2 ‖ count(1) ‖ copies (seal name: length(2), UTF-8; length(4) ‖ blob) ‖ CRC32C(4) of all
+// before
+// A single seal's blob is stored without this wrapper (sealed-blob.ts).
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Seal } from "./seal.ts";
@@ -9,7 +10,7 @@ import { blobType, withChecksum, withoutChecksum } from "./sealed-blob.ts";
 const FORMAT = 2;
 
 export interface SealedCopy {
-  /** The seal's name in the configuration; `undefined` for a blob that stands alone. */
+  /** The seal's name in the configuration; `undefined` for a single seal's blob. */
   readonly name: string | undefined;
   readonly type: string;
   readonly blob: Uint8Array;

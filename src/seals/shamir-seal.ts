@@ -1,5 +1,5 @@
-// The seal of shares: the root key is wrapped by a key that exists only while enough shares are put together.
-// Use such a seal once and close it: none of its keys has to outlive an unsealing or a rekeying.
+// The Shamir seal: its key exists only while enough shares are combined. Use it once and close it, since no
+// key needs to outlive an unseal or rekey.
 import type { Random } from "#lib/base/random.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
@@ -9,10 +9,10 @@ import { splitSecret } from "#lib/crypto/shamir/split-secret.ts";
 import { LocalSeal, SEAL_KEY_BYTES } from "./local-seal.ts";
 import type { Seal, SealKind } from "./seal.ts";
 
-/** A seal without its key: the node is sealed, or not initialised. */
+/** A seal without its key: the node is sealed, or not initialized. */
 export const SHAMIR: SealKind = { type: "shamir", unsealsBy: "shares" };
 
-/** The shares do not combine; the reason is for the server's log, not for the people who entered them. */
+/** The shares do not combine; the reason is for the server's log, not for the operators who entered them. */
 export type ShamirOpening =
   | { readonly kind: "opened"; readonly seal: Seal }
   | { readonly kind: "refused"; readonly reason: string };
@@ -40,7 +40,7 @@ export function shamirSealUnder(key: Secret): Seal {
   return new LocalSeal(SHAMIR, [{ id: "", key }]);
 }
 
-/** Works with a seal under a copy of the key, which is wiped then. */
+/** Runs a task with a seal under a copy of the key, then wipes the copy. */
 export async function withShamirSeal<T>(key: Uint8Array, work: (seal: Seal) => Promise<T>): Promise<T> {
   const seal = shamirSealUnder(new Secret(key.slice()));
   try {
@@ -59,7 +59,10 @@ export function openShamirSeal(shares: readonly Secret[]): ShamirOpening {
   return key instanceof Secret ? { kind: "opened", seal: shamirSealUnder(key) } : key;
 }
 
-/** The key that `shares` make, right or wrong; the caller must wipe it. The shares are wiped in any case. */
+/**
+ * The key that `shares` combine to, right or wrong; the caller must wipe it. The shares are wiped in any
+ * case.
+ */
 export function joinShares(shares: readonly Secret[]): Secret | { kind: "refused"; reason: string } {
   try {
     const key = combineShares(shares.map((share) => share.reveal()));

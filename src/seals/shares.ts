@@ -1,5 +1,5 @@
-// Collects shares, one by one, from people who do not wait for each other: for unsealing, rekeying and
-// generating a root token. Held in one thread's memory, never stored.
+// Collects key shares one at a time, for unseal, rekey and root token generation. Shares are held in one
+// thread's memory and never stored.
 import { assert } from "#lib/base/assert.ts";
 import { encodeBase64, encodeHex } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";
@@ -10,7 +10,7 @@ export class ShareProgress {
   #nonce = "";
   #shares: Secret[] = [];
 
-  /** @param newNonce names each new collection, so that people see whether they work on the same one */
+  /** @param newNonce identifies each attempt, so that operators can tell whether they work on the same one */
   constructor(newNonce: () => string) {
     this.#newNonce = newNonce;
   }
@@ -26,9 +26,8 @@ export class ShareProgress {
   }
 
   /**
-   * Takes ownership of `share`; one that was entered before changes nothing. The share that reaches
-   * `threshold` returns all of them, the caller must wipe them, and the next begins a new collection. So of
-   * two people who enter shares at the same time only one gets the whole.
+   * Takes ownership of `share`, and ignores a duplicate. At `threshold` it returns all shares, which the
+   * caller must wipe, and starts over. So only one of two concurrent callers gets the set.
    */
   enter(share: Secret, threshold: number): Secret[] | undefined {
     assert(threshold >= 1, "the threshold must be at least one");
@@ -60,7 +59,7 @@ export class ShareProgress {
 /** The same shares in the same order, in both encodings. */
 export type ShareTexts = Readonly<ReturnType<typeof encodeShares>>;
 
-/** Encodes shares for the answer of an init or rekey: the only place where they become text. */
+/** Encodes shares for an init or rekey response: the only place where they become strings. */
 export function encodeShares(shares: readonly Secret[]) {
   return {
     hex: shares.map((share) => encodeHex(share.reveal())),

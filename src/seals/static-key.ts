@@ -21,10 +21,7 @@ export interface KeySources {
   readFile(path: string): KeyFile;
 }
 
-/**
- * Sources of a static key outside the configuration. Files are read at once and with a limit: a path may name
- * a device or a pipe that never ends.
- */
+/** Reads files synchronously and with a size limit: a path may name an endless device or pipe. */
 export function nodeKeySources(environment: KeySources["environment"]): KeySources {
   return { environment, readFile: readKeyFile };
 }

@@ -1,6 +1,5 @@
-// The seal of a key that lies beside the configuration: as safe as the place where the key is stored (a
-// Kubernetes secret, a file that only this user may read). Rotation: name a new key, and keep the old one as
-// the previous one until the stored blobs have been wrapped again.
+// The static seal, as safe as the place that stores its key (a Kubernetes Secret, a private file). To rotate,
+// configure a new key and keep the old one as the previous key until the stored blobs are rewrapped.
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
@@ -26,7 +25,7 @@ export interface StaticSealDependencies {
   readonly onWarning: (warning: string) => void;
 }
 
-/** Printable ASCII: names stand in stored blobs and in log lines. */
+/** Printable ASCII: names appear in stored blobs and in log lines. */
 const KEY_ID = /^[\x20-\x7e]{1,256}$/;
 
 /** @throws SealSettingError */

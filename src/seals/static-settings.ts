@@ -18,7 +18,7 @@ export interface StaticSettings {
 export interface StaticKey {
   /** Identifies the key permanently: another key needs another id. */
   readonly id: string;
-  /** A value has been checked, a file has not. */
+  /** An inline value has been validated; a file has not. */
   readonly key: SecretLocation;
 }
 

@@ -1,6 +1,6 @@
-// Assertions report bugs: they stop a program whose state is wrong. A caller is refused by a VaultError.
+// Assertions report bugs and stop the process. Invalid input is rejected with a VaultError instead.
 
-/** Thrown when an invariant does not hold. The owner of the process ends it. */
+/** Thrown when an invariant does not hold. The process's entry point then exits. */
 export class InvariantError extends Error {
   constructor(reason: string) {
     super(`invariant broken: ${reason}`);
@@ -8,12 +8,11 @@ export class InvariantError extends Error {
   }
 }
 
-/** @throws InvariantError when `condition` is false */
 export function assert(condition: unknown, reason: string): asserts condition {
   if (!condition) throw new InvariantError(reason);
 }
 
-/** Closes a switch over a union: a new case is a compile error here. @throws InvariantError always */
+/** Makes a switch over a union exhaustive: a new case is a compile error. */
 export function unreachable(value: never): never {
   throw new InvariantError(`unexpected case ${JSON.stringify(value)}`);
 }

@@ -1,13 +1,13 @@
-// The partitions of AWS: groups of regions with domains, accounts and an IAM of their own
+// AWS partitions: groups of regions with separate domains, accounts and IAM
 // (https://docs.aws.amazon.com/whitepapers/latest/aws-fault-isolation-boundaries/partitions.html).
 
 interface Partition {
-  /** In ARNs. */
+  /** As it appears in ARNs. */
   readonly name: string;
-  /** How the names of its regions begin. */
+  /** The prefix of its region names. */
   readonly regions: string;
   readonly domain: string;
-  /** The region where IAM answers for all of it. */
+  /** The region that hosts the partition's IAM endpoint. */
   readonly home: string;
 }
 
@@ -22,12 +22,12 @@ const OTHERS: readonly Partition[] = [
   { name: "aws-iso-f", regions: "us-isof-", domain: "csp.hci.ic.gov", home: "us-isof-south-1" },
 ];
 
-/** @param region "": one of the usual partition */
+/** An empty region selects the standard partition. */
 export function partitionOf(region: string): Partition {
   return OTHERS.find(({ regions }) => region.startsWith(regions)) ?? USUAL;
 }
 
-/** @returns the region where IAM knows what this ARN names */
+/** The IAM region of the ARN's partition. */
 export function homeOf(arn: string): string {
   const [, partition] = arn.split(":");
   return (OTHERS.find(({ name }) => name === partition) ?? USUAL).home;

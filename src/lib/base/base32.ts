@@ -1,7 +1,7 @@
 // Base32 (RFC 4648 §6), in which authenticators exchange keys.
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/** Without padding, as `otpauth://` URLs have it. */
+/** Omits padding, as `otpauth://` URLs do. */
 export function encodeBase32(bytes: Uint8Array): string {
   let text = "";
   let bits = 0;
@@ -14,10 +14,7 @@ export function encodeBase32(bytes: Uint8Array): string {
   return count > 0 ? text + ALPHABET[(bits << (5 - count)) & 31] : text;
 }
 
-/**
- * Accepts either case, absent padding, and the blanks and hyphens with which services print keys. `undefined`
- * when `text` is anything else.
- */
+/** Tolerates either case, missing padding, spaces and hyphens. `undefined` for invalid input. */
 export function decodeBase32(text: string): Uint8Array | undefined {
   const letters = text
     .replace(/[\s-]+/g, "")

@@ -3,7 +3,7 @@ const WORDS: ReadonlyMap<string, boolean> = new Map([
   ...["0", "f", "F", "false", "FALSE", "False"].map((word) => [word, false] as const),
 ]);
 
-/** A boolean as Go reads it (strconv.ParseBool); `undefined` for any other text, the empty one too. */
+/** Parses like Go's strconv.ParseBool; `undefined` for any other string, including "". */
 export function parseBoolean(text: string): boolean | undefined {
   return WORDS.get(text);
 }

@@ -16,7 +16,7 @@ export class ByteReader {
     return this.#bytes.length - this.#offset;
   }
 
-  /** @returns the place of what is passed over */
+  /** @returns the offset of the skipped bytes */
   skip(length: number): number {
     return this.#take(length);
   }
@@ -34,7 +34,7 @@ export class ByteReader {
     return uint32At(this.#bytes, this.#take(4));
   }
 
-  /** @throws RangeError when the value is no safe integer */
+  /** @throws RangeError when the value is not a safe integer */
   u64(): number {
     const at = this.#take(8);
     const value = uint32At(this.#bytes, at) * 0x1_0000_0000 + uint32At(this.#bytes, at + 4);

@@ -24,7 +24,7 @@ export function parseByteSize(value: string | number): number | ByteSizeFault {
   return checked(Number(found[1] === "-" ? -size : size));
 }
 
-/** An error message for the author of the text; never repeats the text. */
+/** An error message that never repeats the input. */
 export function describeByteSizeFault(fault: ByteSizeFault): string {
   switch (fault) {
     case "syntax":

@@ -3,7 +3,7 @@
 import { MAX_HEAP_BYTES, setUint32At, setUint64At } from "./bytes.ts";
 
 const utf8 = new TextEncoder();
-/** Up to here a loop takes less time than the encoder, which needs a view of the buffer. */
+/** Up to this length a loop is faster than the encoder, which needs a view of the buffer. */
 const MAX_SHORT_TEXT = 40;
 /** Capacity that a reused writer keeps. */
 const MAX_KEPT_BYTES = 64 * 1024;
@@ -78,7 +78,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** @returns false when it is no ASCII */
+  /** @returns false for non-ASCII input */
   #putAscii(at: number, text: string): boolean {
     for (let index = 0; index < text.length; index++) {
       const code = text.charCodeAt(index);
@@ -105,7 +105,7 @@ export class ByteWriter {
     return bytes.length > MAX_HEAP_BYTES ? bytes.subarray(0, this.#length) : bytes.slice(0, this.#length);
   }
 
-  /** A copy of the written bytes, no larger than that. The writer is then empty, its memory zeroed. */
+  /** Returns an exact-size copy of the written bytes, then empties and zeroes the writer. */
   take(): Uint8Array {
     const bytes = this.#bytes;
     const taken = bytes.slice(0, this.#length);

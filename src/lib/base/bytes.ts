@@ -4,8 +4,8 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * V8 keeps arrays of up to this many bytes on its own heap, until their ArrayBuffer is accessed: cheap, but
- * the garbage collector copies them and leaves the old bytes behind, where no wiping reaches them.
+ * V8 keeps arrays up to this size on its heap until their ArrayBuffer is accessed. The garbage collector
+ * copies them, and the old bytes cannot be wiped.
  */
 export const MAX_HEAP_BYTES = 64;
 
@@ -89,7 +89,7 @@ export function setUint64At(bytes: Uint8Array, at: number, value: number): void 
   setUint32At(bytes, at + 4, value);
 }
 
-/** Big-endian, of the value's lower 32 bits. Without a DataView, as `uint32At`. */
+/** Writes the lower 32 bits, big-endian. Avoids a DataView, like `uint32At`. */
 export function setUint32At(bytes: Uint8Array, at: number, value: number): void {
   bytes[at] = value >>> 24;
   bytes[at + 1] = value >>> 16;

@@ -1,5 +1,4 @@
-// One thing that was looked at, and what lies below it. Names of states and members are those of Vault's
-// `operator diagnose`.
+// A diagnostic check and its children. State and field names match Vault's `operator diagnose`.
 
 export type CheckStatus = "ok" | "warn" | "fail" | "skipped";
 
@@ -7,14 +6,13 @@ export interface Check {
   readonly name: string;
   readonly status: CheckStatus;
   readonly message?: string;
-  /** What to do. */
   readonly advice?: string;
   readonly children?: readonly Check[];
 }
 
 const SEVERITY: readonly CheckStatus[] = ["skipped", "ok", "warn", "fail"];
 
-/** As bad as the worst of its children. */
+/** A group has the worst state of its children. */
 export function groupOf(name: string, children: readonly Check[]): Check {
   const worst = Math.max(0, ...children.map(({ status }) => SEVERITY.indexOf(status)));
   return { name, status: SEVERITY[worst] ?? "ok", children };

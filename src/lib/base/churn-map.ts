@@ -1,12 +1,8 @@
-// A Map for entries that are added and removed all the time. V8's own replaces its table every few removals
-// and links each old table to the next; once one of them is promoted to the old generation, all contents of
-// later ones stay until the next full collection, which under load then comes every thousand requests. This
-// one starts a new Map regularly, which breaks the chain.
+// A Map for high turnover. V8 replaces a Map's table every few removals and links each old table to the next.
+// Once one is promoted to the old generation, the contents of all later ones survive until a full collection,
+// which under load then runs every thousand requests. Starting a new Map regularly breaks the chain.
 
-/**
- * Number of removals, in addition to the number of entries, after which it starts a new Map: copying then
- * costs next to nothing.
- */
+/** A new Map starts after this many removals plus the entry count, so copying is negligible. */
 const RENEWED_AFTER = 64;
 
 export class ChurnMap<K, V> {
@@ -40,7 +36,7 @@ export class ChurnMap<K, V> {
     this.#renew(new Map());
   }
 
-  /** In order of insertion, as they are now. */
+  /** A snapshot, in insertion order. */
   entries(): readonly (readonly [K, V])[] {
     return [...this.#map];
   }

@@ -1,9 +1,9 @@
 // Durations as Vault accepts and prints them: Go's ("1h30m", "250ms", "1.5h"), seconds, days ("7d").
 
-/** The reason why a duration was refused. Vault accepts none below zero or beyond Go's 292 years. */
+/** Vault rejects negative durations and those beyond Go's 292 years. */
 export type DurationFault = "syntax" | "negative" | "overflow";
 
-/** JavaScript's timers fire at once when they should wait longer than this. */
+/** JavaScript timers fire immediately if their delay exceeds this. */
 export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 const NANOSECONDS_PER_UNIT: Readonly<Record<string, bigint>> = {
@@ -27,17 +27,17 @@ const WHOLE = /^([+-]?)(\d+)(d?)$/;
 const GO_DURATION = /^([+-]?)((?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
 const GO_PART = /(\d*)\.?(\d*)(ns|us|µs|μs|ms|s|m|h)/g;
 
-/** Whole seconds, the rest cut off. A number counts seconds; "" is 0. */
+/** Whole seconds, truncated. A number counts seconds; "" is 0. */
 export function parseDurationSeconds(value: string | number): number | DurationFault {
   return inUnits(value, NANOSECONDS_PER_SECOND);
 }
 
-/** Whole milliseconds, the rest cut off. A number counts seconds; "" is 0. */
+/** Whole milliseconds, truncated. A number counts seconds; "" is 0. */
 export function parseDurationMs(value: string | number): number | DurationFault {
   return inUnits(value, 1_000_000n);
 }
 
-/** An error message for the author of the text; never repeats the text. */
+/** An error message that never repeats the input. */
 export function describeDurationFault(fault: DurationFault): string {
   switch (fault) {
     case "syntax":

@@ -1,5 +1,5 @@
-// Formats of log entries, records and messages, in the order in which releases began to write them. Members
-// tell each other the highest that they read, and whatever needs a higher one waits until all do.
+// Feature levels version the formats of log entries, records and messages. Members advertise the highest
+// level that they read, and a feature waits until all members read its level.
 export const KNOWS_LEASES = 2;
 export const KNOWS_IMPORTS = 3;
 export const KNOWS_NAMESPACES = 4;
@@ -7,7 +7,7 @@ export const KNOWS_SITES = 5;
 export const KNOWS_V0_2 = 6;
 export const FEATURE_LEVEL = KNOWS_V0_2;
 
-/** What cannot be used while a member reads less. */
+/** The features that require each level. */
 export const FEATURES: ReadonlyMap<number, string> = new Map([
   [KNOWS_LEASES, "engines with leases"],
   [KNOWS_IMPORTS, "restoring snapshots and importing data"],

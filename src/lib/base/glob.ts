@@ -1,4 +1,4 @@
-/** Whether `text` matches a pattern in which each `*` stands for any text, even none. Takes linear time. */
+/** Whether `text` matches a pattern in which `*` matches any string, even "". Takes linear time. */
 export function matchesGlob(pattern: string, text: string): boolean {
   const [first = "", ...rest] = pattern.split("*");
   const last = rest.pop();
@@ -13,7 +13,7 @@ export function matchesGlob(pattern: string, text: string): boolean {
   return text.length - last.length >= at && text.endsWith(last);
 }
 
-/** `*` stands for any text at either end of a pattern, and for itself elsewhere. */
+/** `*` is a wildcard at either end of the pattern, and literal elsewhere. */
 export function matchesAtEnds(pattern: string, text: string): boolean {
   const isOpenBefore = pattern.startsWith("*");
   const isOpenAfter = pattern.endsWith("*");

@@ -5,9 +5,9 @@ export interface OwnerNames {
 }
 
 /**
- * The numbers of a user and a group, `undefined` where there is no name.
- * @param readFile only called for a name: the system's tables have lines of `name:password:number:…`
- * @throws Error when the system has no such name
+ * Resolves a user and a group to numeric IDs; an empty name gives `undefined`.
+ * @param readFile called only for a name, to read lines of `name:password:number:…`
+ * @throws Error for an unknown name
  */
 export function ownerIds(
   { user, group }: OwnerNames,

@@ -1,4 +1,4 @@
-// A line of a program's log, in the two forms that Vault's programs write.
+// Formats a log line in either of Vault's two formats.
 import type { LogFields, LogLevel } from "./logger.ts";
 
 export type LogFormat = "standard" | "json";

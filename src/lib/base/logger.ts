@@ -15,7 +15,7 @@ export interface Logger {
   named(name: string): Logger;
 }
 
-/** For work whose outcome is told in another way. */
+/** For work that reports its outcome another way. */
 export const SILENT_LOGGER: Logger = {
   trace() {},
   debug() {},

@@ -1,16 +1,14 @@
-// Makes a directory and those above it that are missing. Node's own `mkdirSync(path, { recursive: true })`
-// never returns below /proc, where mkdir(2) reports a missing parent although the parent is there.
+// Creates a directory and its missing parents. Node's `mkdirSync(path, { recursive: true })` never returns
+// under /proc, where mkdir(2) reports an existing parent as missing.
 
-/** The functions of node:fs that are needed. */
 export interface DirectoryFiles {
   mkdirSync(path: string, options: { mode: number }): unknown;
   statSync(path: string, options: { throwIfNoEntry: false }): { isDirectory(): boolean } | undefined;
 }
 
 /**
- * Does nothing if the directory exists.
- * @param mode of each directory that is made
- * @throws the system's error, or one with the code ENOTSUP if the file system takes no directories
+ * Does nothing if the directory exists. @param mode of each created directory
+ * @throws the system's error, or ENOTSUP if the file system does not support directories
  */
 export function makeDirectories(files: DirectoryFiles, path: string, mode = 0o777): void {
   if (tryCreate(files, path, mode)) return;
@@ -21,7 +19,7 @@ export function makeDirectories(files: DirectoryFiles, path: string, mode = 0o77
   throw Object.assign(new Error(message), { code: "ENOTSUP" });
 }
 
-/** @returns false when the directory above is missing, or the system says so */
+/** @returns false if the system reports a missing parent */
 function tryCreate(files: DirectoryFiles, path: string, mode: number): boolean {
   try {
     files.mkdirSync(path, { mode });

@@ -1,4 +1,4 @@
-// Values that are usually at hand, so that a request can be answered within the call that brings it.
+// Values that are usually available immediately, so that a request can be served synchronously.
 
 export type MaybePromise<T> = T | Promise<T>;
 
@@ -6,7 +6,7 @@ export function isPromise<T>(value: MaybePromise<T>): value is Promise<T> {
   return value instanceof Promise;
 }
 
-/** Continues at once with an available value, later with a promised one. */
+/** Calls `next` synchronously, unless `value` is a promise. */
 export function andThen<T, R>(value: MaybePromise<T>, next: (value: T) => MaybePromise<R>): MaybePromise<R> {
   return value instanceof Promise ? value.then(next) : next(value);
 }

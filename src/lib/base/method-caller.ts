@@ -1,4 +1,4 @@
-// Calls to methods that another thread answers: what they take and return, without the way there.
+// Typed calls to methods on another thread, independent of the transport.
 
 export type ArgumentsOf<M, K extends keyof M> = M[K] extends () => unknown
   ? []

@@ -1,17 +1,17 @@
-// What every connection to a MySQL server needs by the driver mysql2, whatever it is for.
+// Options that every connection through the mysql2 driver needs.
 
 export const MYSQL_OPTIONS = {
-  // As Go's driver does: servers of version 8 demand it of every login without TLS.
+  // As in Go's driver: MySQL 8 requires it for every login without TLS.
   allowPublicKeyRetrieval: true,
-  // A server may not ask for files of this machine.
+  // The server must not be able to request local files.
   flags: ["-LOCAL_FILES"],
-  // Code made of strings is forbidden in this program.
+  // This process forbids code generation from strings.
   disableEval: true,
 };
 
 /**
- * The driver leaves the comparison with the certificate to Node, and gives it no IP address. Node then takes
- * the name that the socket has, and else `localhost`, for which an authority may have certified any machine.
+ * The driver leaves hostname verification to Node but passes no IP address. Node then uses the socket's name,
+ * or else `localhost`, for which a CA may have certified any machine.
  */
 export function namedForMysql<S extends object>(socket: S, host: string): S {
   return Object.assign(socket, { _host: host });

@@ -1,2 +1,2 @@
-/** The root namespace's id. What belongs to the cluster has none (`clusterKey` of storage/key-areas.ts). */
+/** The root namespace's ID. Cluster-wide records have no namespace (see `clusterKey`). */
 export const ROOT_NAMESPACE = "root";

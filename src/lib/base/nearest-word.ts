@@ -1,4 +1,4 @@
-// Finds what somebody who mistyped a word may have meant.
+// Suggests a correction for a mistyped word.
 
 /** @returns the word that is at most two edits away, the nearest if there are several */
 export function nearestWord(typed: string, words: Iterable<string>): string | undefined {

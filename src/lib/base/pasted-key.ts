@@ -1,9 +1,9 @@
-// An unseal or recovery key as people copy it: with the label that `operator init` printed before it, as an
-// item of a list or of JSON, quoted, or broken into the lines of a mail.
+// Extracts an unseal or recovery key from pasted text: with its `operator init` label, in a list or JSON,
+// quoted, or wrapped by an email client.
 
 const LIST_MARK = /^\s*(?:[>*•-]\s*|\d{1,3}[.)]\s+)+/;
 
-/** The key alone; the text as it is when it has several labels, and so perhaps several keys. */
+/** Input with several labels may hold several keys, and is returned unchanged. */
 export function pastedKey(text: string): string {
   const parts = text.split(":");
   const last = parts.at(-1) ?? "";

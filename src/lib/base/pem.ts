@@ -1,5 +1,5 @@
-// PEM (RFC 7468): DER in base64 between two lines. OpenSSL forgives few deviations, so every text that people
-// bring is read here, and OpenSSL gets what `cleanPem` makes of it.
+// PEM (RFC 7468). OpenSSL tolerates few deviations, so all user-supplied PEM is parsed here, and OpenSSL gets
+// the output of `cleanPem`.
 import { decodeBase64, encodeBase64 } from "./bytes.ts";
 import { decodeText } from "./text-file.ts";
 
@@ -11,7 +11,6 @@ export interface PemBlock {
   readonly headers?: string;
 }
 
-/** A block that cannot be read. */
 export type DamagedBlock = Pick<PemBlock, "label"> & { readonly der?: undefined };
 
 const BEGIN = /(?=-----BEGIN [A-Z0-9 ]{1,40}-----)/;
@@ -28,9 +27,9 @@ export function pemOf(label: string, der: Uint8Array, headers = ""): string {
 }
 
 /**
- * All blocks of a text, whatever stands between them. Lines may have any length, indentation and end. END and
- * BEGIN may share a line, as where files without a last line end were joined. Files in UTF-16, texts copied
- * out of JSON, and base64 of the whole text, as in kubeconfig files, are read too.
+ * Reads all blocks and ignores text between them. Accepts any line length, indentation and line ending, END
+ * and BEGIN on one line (concatenated files), UTF-16, JSON escapes, and base64 of the whole input
+ * (kubeconfig).
  */
 export function readPem(source: string | Uint8Array): (PemBlock | DamagedBlock)[] {
   return plainText(source)
@@ -46,7 +45,7 @@ function readBlock(part: string): PemBlock | DamagedBlock {
   const inner = part.slice(line.length, end);
   const [before = "", headers = ""] = HEADERS.exec(inner) ?? [];
   const content = inner.slice(before.length).replace(label.startsWith("PGP ") ? CHECKSUM : "", "");
-  // Mails put ">" before the lines that they quote.
+  // Email clients prefix quoted lines with ">".
   const der = decodeBase64(content.replaceAll(/[\s>]+/g, ""));
   if (!der || der.length === 0) return { label };
   const lines = headers.split("\n").map((one) => one.trim());
@@ -67,21 +66,20 @@ function plainText(source: string | Uint8Array): string {
   return (inner && decodeText(inner)) ?? "";
 }
 
-/** Line ends are written as \n there, "/" as \/ and "+" as \u002b. */
+/** JSON writes line breaks as escapes, "/" as \/ and "+" as \u002b. */
 function withoutJsonEscapes(text: string): string {
   return text.replaceAll(/\\+(?:u([0-9A-Fa-f]{4})|[nrt])?/g, (_, code?: string) =>
     code === undefined ? "\n" : String.fromCharCode(Number.parseInt(code, 16)),
   );
 }
 
-/** The blocks that can be read. */
 export function pemBlocks(source: string | Uint8Array): PemBlock[] {
   return readPem(source).filter((block) => block.der !== undefined);
 }
 
 /**
- * The readable blocks as OpenSSL takes them. A text without any stays as it is, for OpenSSL to refuse:
- * without a text it would trust the authorities of the system.
+ * Normalizes the readable blocks for OpenSSL. Input without any is returned unchanged, so that OpenSSL
+ * rejects it: given an empty string, it would trust the system's CAs.
  */
 export function cleanPem(source: string | Uint8Array): string {
   const blocks = pemBlocks(source);
@@ -89,7 +87,7 @@ export function cleanPem(source: string | Uint8Array): string {
   return blocks.map(({ label, der, headers }) => `${pemOf(label, der, headers)}\n`).join("");
 }
 
-/** The only block with such a label, as OpenSSL takes it. @throws TypeError for none, several, damage */
+/** The only block with this label, normalized. @throws TypeError for none, several or a damaged one */
 export function onePem(source: string | Uint8Array, kind: RegExp): string {
   const [block, ...others] = readPem(source).filter(({ label }) => kind.test(label));
   if (!block?.der || others.length > 0)
@@ -97,7 +95,7 @@ export function onePem(source: string | Uint8Array, kind: RegExp): string {
   return pemOf(block.label, block.der, block.headers);
 }
 
-/** Why a text that should hold PEM does not, or not only whole blocks: "holds no PEM block". */
+/** Why the input is not valid PEM, such as "holds no PEM block". */
 export function pemFault(source: string | Uint8Array): string | undefined {
   const blocks = readPem(source);
   if (blocks.length === 0) return "contains no PEM block";

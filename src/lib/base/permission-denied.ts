@@ -1,5 +1,5 @@
-// The refusal of a request that its caller may not make, in Vault's words. Clients decide by the status 403;
-// Vault Agent and Vault Proxy log in again when they also read "invalid token".
+// Vault's permission errors. Clients check for status 403; Vault Agent and Vault Proxy log in again if the
+// message also contains "invalid token".
 import { oneError, VaultError } from "./vault-error.ts";
 
 export const PERMISSION_DENIED = "permission denied";
@@ -10,12 +10,11 @@ export function permissionDenied(cause: string): VaultError {
   return new VaultError("permission_denied", PERMISSION_DENIED, { cause });
 }
 
-/** How policies refuse. */
 export function deniedByPolicy(cause: string): VaultError {
   return new VaultError("permission_denied", oneError(PERMISSION_DENIED), { cause });
 }
 
-/** The same answer for every reason why a token is refused. */
+/** The response is the same for every reason why a token is invalid. */
 export function invalidToken(cause: string): VaultError {
   const message = `2 errors occurred:\n\t* ${PERMISSION_DENIED}\n\t* ${INVALID_TOKEN}\n\n`;
   return new VaultError("permission_denied", message, { cause });

@@ -1,4 +1,4 @@
-// The words of a connection_url of PostgreSQL, by libpq's names. Hosts and ports are lists with commas.
+// Parses a PostgreSQL connection_url to libpq's keywords. Hosts and ports are comma-separated lists.
 import { throwInvalidRequest } from "./vault-error.ts";
 
 const URL_FORM =
@@ -23,7 +23,7 @@ function wordsOfUrl(url: string): Map<string, string> {
   if (database) words.set("dbname", decoded(database));
   if (user) words.set("user", decoded(user));
   if (password !== undefined) words.set("password", decoded(password));
-  // As libpq does, these go before the same ones in front of them.
+  // As in libpq, query parameters override the rest of the URL.
   for (const [name, value] of new URLSearchParams(query ?? "")) words.set(name, value);
   return words;
 }

@@ -1,18 +1,18 @@
-// Files of properties, as java.util.Properties reads and writes them.
+// Reads and writes the format of java.util.Properties.
 
 export interface Property {
   readonly key: string;
   readonly value: string;
-  /** The lines of comments above it, without their signs. */
+  /** The comment lines above it, without their markers. */
   readonly comment: string;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { t: "\t", n: "\n", r: "\r", f: "\f" };
 const BLANKS = /^[ \t\f]+/;
-/** An odd number of backslashes at its end: the line goes on in the next one. */
+/** An odd number of trailing backslashes continues the line. */
 const CONTINUED = /(?<!\\)(?:\\\\)*\\$/;
 
-/** A later item of the same name takes the place of an earlier one. */
+/** A later item replaces an earlier one of the same name. */
 export function readProperties(text: string, onReplaced?: (key: string) => void): Property[] {
   const found = new Map<string, Property>();
   let comments: string[] = [];

@@ -56,8 +56,8 @@ export class RegexBudget {
 }
 
 /**
- * Compiles a pattern that a budget has admitted. For a program that starts with `^`, re2js tries a one-pass
- * optimization that takes cubic time (seconds for 1,000 characters). A prefix that always matches avoids it.
+ * Compiles a pattern that a budget has admitted. A prefix that always matches avoids re2js's one-pass
+ * optimization for `^…`, which takes cubic time (seconds for 1,000 characters).
  */
 export function compileRegex<T>(engine: { compile(pattern: string): T }, pattern: string): T {
   const tokens = tokensOf(pattern).filter((token) => !NO_OPERAND.test(token));

@@ -1,6 +1,5 @@
-// Forbids code generation from strings in the calling thread, for libraries and attackers alike. Node's flag
-// --disallow-code-generation-from-strings does the same, but with that flag Node compiles all of its own code
-// anew at each start.
+// Forbids code generation from strings in the calling thread. Node's --disallow-code-generation-from-strings
+// does the same, but makes Node recompile all of its own code at each start.
 
 const KINDS = [() => {}, async () => {}, function* () {}, async function* () {}];
 
@@ -13,7 +12,7 @@ export function rejectCodeFromStrings(): void {
   globalThis.eval = rejectionFor(null);
 }
 
-/** Functions stay instances of it. */
+/** Keeps `instanceof` working for functions. */
 function rejectionFor(prototype: object | null): () => never {
   function reject(): never {
     throw new EvalError("Code generation from strings disallowed for this context");

@@ -170,10 +170,7 @@ export function deniesSomeReading(patterns: readonly string[], path: string): bo
   return [...new Set(rules)].some((rule) => rule !== "*" && readings.some((one) => matchesAtEnds(rule, one)));
 }
 
-/**
- * @param patterns such as `POST /merges`, or only a path for all methods
- * @returns whether any server might route the request to one of them
- */
+/** Whether any server might route the request to a pattern: `POST /merges`, or a path for all methods. */
 export function namesRequest(patterns: readonly string[], { method, path }: NamedRequest): boolean {
   if (patterns.length === 0) return false;
   if (pathProblem(path) !== undefined) return true;
@@ -198,10 +195,7 @@ function matcherOf(pattern: string): (parts: readonly string[]) => boolean {
   };
 }
 
-/**
- * @param pattern `api.example.com`, `*.example.com` (any subdomain) or either with `:port`; without one 443.
- * @param host in lower case
- */
+/** @param pattern `api.example.com` or `*.example.com`, with `:port` (default 443) @param host lowercase */
 export function matchesHost(pattern: string, { host, port }: { host: string; port: number }): boolean {
   const [, named = "", namedPort = "443"] = /^(.*?)(?::(\d+))?$/.exec(pattern.toLowerCase()) ?? [];
   if (Number(namedPort) !== port) return false;

@@ -1,6 +1,6 @@
 // Times as Go writes them (RFC3339Nano): UTC, fraction without trailing zeros.
 
-/** Go's zero time, which stands in Vault's answers where there is none. */
+/** Go's zero time, which Vault returns for an unset time. */
 export const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 let known = { second: Number.NaN, text: "" };
@@ -21,7 +21,7 @@ function fraction(ms: number): string {
 
 const FORM = /^(\d{4})-(\d\d)-(\d\d)[Tt ](\d\d):\d\d:\d\d(?:\.\d{1,9})?(?:[Zz]|[+-]\d\d:\d\d)$/;
 
-/** Milliseconds since the Unix epoch, or `undefined` when `text` is no RFC3339 time. */
+/** Milliseconds since the Unix epoch, or `undefined` when `text` is not an RFC3339 time. */
 export function parseRfc3339(text: string): number | undefined {
   const [, year, month, day, hour] = (FORM.exec(text) ?? []).map(Number);
   if (year === undefined || month === undefined || day === undefined || hour === undefined) return undefined;

@@ -8,7 +8,7 @@ const encoder = new TextEncoder();
 export class Secret {
   readonly #bytes: Uint8Array;
 
-  /** Takes ownership: the caller must not keep `bytes`, which may be wiped at once. */
+  /** Takes ownership: the caller must not keep `bytes`, which may be wiped immediately. */
   constructor(bytes: Uint8Array) {
     this.#bytes = isOnHeap(bytes) ? moved(bytes) : plain(bytes);
   }
@@ -49,13 +49,13 @@ function isOnHeap(bytes: Uint8Array): boolean {
   return bytes.length <= MAX_HEAP_BYTES && bytes.constructor === Uint8Array;
 }
 
-/** The same memory, as an array whose `slice` copies: a Buffer's does not. */
+/** The same memory as a plain array, whose `slice` copies, unlike a Buffer's. */
 function plain(bytes: Uint8Array): Uint8Array {
   if (bytes.constructor === Uint8Array) return bytes;
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** To memory of its own. */
+/** Moves the bytes to a dedicated buffer. */
 function moved(bytes: Uint8Array): Uint8Array {
   const own = new Uint8Array(new ArrayBuffer(bytes.length));
   own.set(bytes);

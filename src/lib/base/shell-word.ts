@@ -14,8 +14,8 @@ export function doubleQuotedWord(text: string): string {
 }
 
 /**
- * A command for pasting, with every argument quoted.
- * @param start the program, subcommands and fixed flags @param flags those without a value are omitted
+ * A shell command with every argument quoted. Flags without a value are omitted.
+ * @param start the program, subcommands and fixed flags
  */
 export function commandLine(
   start: string,

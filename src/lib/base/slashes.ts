@@ -1,5 +1,5 @@
-// Paths and addresses as people write them, with or without slashes at their ends. An expression such as
-// /\/+$/ takes quadratic time for a long run of slashes in the middle.
+// Trims slashes from paths and addresses. An expression such as /\/+$/ would take quadratic time for a long
+// run of slashes in the middle.
 
 export function withoutSlashes(text: string): string {
   let start = 0;
@@ -13,12 +13,12 @@ export function withoutLastSlashes(text: string): string {
   return text.slice(0, end);
 }
 
-/** As part of a URL. */
+/** Escapes a path for use in a URL. */
 export function encodedPath(path: string): string {
   return path.split("/").map(encodeURIComponent).join("/");
 }
 
-/** The path of an auth method, which people give with `auth/` or without, below `auth/`. */
+/** An auth method's mount path, without the optional `auth/` prefix. */
 export function authMountOf(text: string): string {
   return withoutSlashes(text).replace(/^auth\//, "");
 }

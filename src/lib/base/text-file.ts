@@ -1,6 +1,6 @@
-// Text as people save it: UTF-8 or UTF-16, with or without a byte order mark, with any system's line ends.
+// Decodes text files: UTF-8 or UTF-16, with or without a byte order mark, with any line ending.
 
-/** @returns the text without its byte order mark; `undefined` for bytes that are no text */
+/** Strips the byte order mark. `undefined` for binary data. */
 export function decodeText(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
@@ -34,18 +34,18 @@ export function asUtf8(bytes: Uint8Array): Uint8Array {
   return text === undefined ? bytes : new TextEncoder().encode(text);
 }
 
-/** Where bytes stop being text, for messages: " (line 3)". */
+/** The position of the first invalid byte, for messages: " (line 3)". */
 export function placeOfFault(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes);
   return ` (line ${text.slice(0, text.indexOf("\ufffd")).split("\n").length})`;
 }
 
-/** Each kind of line end becomes a line feed. After a lone carriage return a `#` comment would never end. */
+/** Normalizes line endings. After a lone carriage return, a `#` comment would never end. */
 export function withLineFeeds(text: string): string {
   return text.replace(/\r\n?/g, "\n");
 }
 
-/** What a file with only a passphrase says: editors end it with a line break. `undefined`: it is no text. */
+/** A passphrase file's content, without the line break that editors add. `undefined` for binary data. */
 export function passphraseIn(bytes: Uint8Array): string | undefined {
   return decodeText(bytes)?.replace(/[\r\n]+$/, "");
 }

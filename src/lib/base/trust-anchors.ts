@@ -1,8 +1,7 @@
-// Authorities that people trust, as OpenSSL takes them. It ends a chain at a root or at a certificate that is
-// trusted explicitly; Go's programs and curl end it at any certificate of the file. Node's option for that,
-// `allowPartialTrustChain`, reaches neither its own TLS servers nor drivers that choose their options
-// themselves, so the certificates say it. That does not suffice for the server's own certificate, which needs
-// the option too.
+// Marks CA certificates as trust anchors. Go and curl end a chain at any certificate in the CA file, OpenSSL
+// only at a root or an explicitly trusted one. Node's `allowPartialTrustChain` reaches neither its TLS
+// servers nor drivers that set their own options, so the certificates carry the trust flag. Trusting a
+// server's own certificate still needs that option.
 import { concatBytes } from "./bytes.ts";
 import { cleanPem, pemBlocks, pemOf } from "./pem.ts";
 
@@ -18,7 +17,7 @@ export function trustAnchors(source: string | Uint8Array): string {
     .join("");
 }
 
-/** For a TLS client: it accepts these authorities, what they certified, and servers whose own is there. */
+/** TLS client options that trust only these certificates, as CAs or as a server's own. */
 export function trustOnly(source: string | Uint8Array): { ca: string; allowPartialTrustChain: true } {
   return { ca: trustAnchors(source), allowPartialTrustChain: true };
 }

@@ -1,12 +1,12 @@
-// The one error a caller may see. Refusals are thrown; an absent value is `undefined`; broken invariants are
-// assertions (assert.ts) and never become answers.
+// The only error type that a client may see. Rejections are thrown and absent values are `undefined`. Broken
+// invariants are assertions (assert.ts) and never become responses.
 
-/** Each reason to refuse a request. `http-api/write-response.ts` maps it to a status; a test walks the list. */
+/** Why a request is rejected. `http-api/write-response.ts` maps each code to a status. */
 export type ErrorCode =
   | "invalid_request"
   /** A failed login: counted by the lockout. */
   | "invalid_credentials"
-  /** The client is to show who it is in another way, as Kerberos asks for it. */
+  /** The client must authenticate another way, as in Kerberos negotiation. */
   | "unauthenticated"
   | "permission_denied"
   | "not_found"
@@ -40,11 +40,11 @@ export interface VaultErrorOptions {
   /** Extra members of the error body where Vault sends them (kv v2 deleted versions, help). */
   data?: unknown;
   warnings?: readonly string[];
-  /** Of the answer. */
+  /** Response headers. */
   headers?: Readonly<Record<string, string>>;
 }
 
-/** A refusal with a stable code and a message that is safe to show to the client. */
+/** A rejection with a stable code and a message that is safe to show to the client. */
 export class VaultError extends Error {
   readonly code: ErrorCode;
   readonly data: unknown;
@@ -61,7 +61,7 @@ export class VaultError extends Error {
   }
 }
 
-/** Refuses what a client sent: status 400. @throws VaultError invalid_request */
+/** Rejects client input with status 400. */
 export function throwInvalidRequest(message: string): never {
   throw new VaultError("invalid_request", message);
 }

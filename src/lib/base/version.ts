@@ -13,10 +13,7 @@ export const BUILD_DATE = "2026-11-23T00:00:00Z";
 /** Set by scripts/build/bundle.ts when it builds the program. */
 declare const BUILT_FROM_COMMIT: string | undefined;
 
-/**
- * Tells builds of one version apart during an upgrade. `unknown`: the sources run unbundled, or came without
- * their git history.
- */
+/** Identifies a build during an upgrade. `unknown` for unbundled sources or those without git history. */
 export const COFFER_COMMIT: string = typeof BUILT_FROM_COMMIT === "string" ? BUILT_FROM_COMMIT : "unknown";
 
 /** What `version` prints. Other programs parse "Vault v1.2.3" to find out which features are available. */
@@ -28,6 +25,6 @@ export function versionLine(program: string, commit = COFFER_COMMIT): string {
     : `${coffer} (compatible with Vault v${VAULT_VERSION}${built})`;
 }
 
-/** Version and commit as one semantic version: members show it for each other. */
+/** Version and commit as one semantic version, which members report to each other. */
 export const COFFER_BUILD =
   COFFER_COMMIT === "unknown" ? COFFER_VERSION : `${COFFER_VERSION}+${COFFER_COMMIT}`;

@@ -1,11 +1,9 @@
-// Breaks text into lines between words.
-
 /** Characters, not UTF-16 units: ∞ and names in any script line up. */
 export function widthOf(text: string): number {
   return [...text].length;
 }
 
-/** A word that is longer than a line stands over its end: in one piece it can be copied. */
+/** A word longer than a line overflows it, so that it can be copied in one piece. */
 export function wrapWords(text: string, width: number): string[] {
   if (widthOf(text) <= width) return [text];
   const lines: string[] = [];

@@ -3,10 +3,9 @@ import { isJsonObject, type Json, parseJson } from "./json-text.ts";
 
 export type Header = readonly [name: string, value: string];
 
-/** For messages. */
 export const HEADERS_FORM = 'a JSON object of strings, such as {"X-Proxy": "a"}';
 
-/** @returns `undefined` for anything but a JSON object of texts */
+/** @returns `undefined` for anything but a JSON object of strings */
 export function parseHeaders(text: string): readonly Header[] | undefined {
   let headers: Json = null;
   try {

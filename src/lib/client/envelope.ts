@@ -1,4 +1,4 @@
-// Reads Vault's answer envelope. A field of an unexpected type counts as absent.
+// Reads Vault's response envelope. A field of an unexpected type counts as absent.
 import { isJsonObject, type Json, type JsonObject, numberOf, textOf } from "./json-text.ts";
 
 export interface AuthInfo {

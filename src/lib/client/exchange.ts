@@ -16,7 +16,7 @@ export interface RateLimit {
   readonly burst: number;
 }
 
-/** A token bucket: at most `perSecond` requests a second on average, and `burst` at once. */
+/** A token bucket: at most `perSecond` requests a second on average, and `burst` in a burst. */
 export class RateLimiter {
   readonly #limit: RateLimit;
   #tokens: number;
@@ -53,7 +53,7 @@ export interface OutgoingRequest {
   readonly headers: readonly (readonly [string, string])[];
   readonly body: BodySource | undefined;
   readonly repeatable: boolean;
-  /** Statuses from 400 up that this request takes as answers. */
+  /** Error statuses that count as normal responses for this request. */
   readonly expected: (status: number) => boolean;
 }
 
@@ -73,8 +73,8 @@ export class Exchange {
   }
 
   /**
-   * Sends the request until a final answer arrives, and passes that to `take` under the same time limit.
-   * @throws ApiError for an unexpected status from 400 up, TransportError when no usable answer came
+   * Retries until a final response arrives, and passes it to `take` under the same time limit.
+   * @throws ApiError for an unexpected status from 400 up, TransportError without a usable response
    */
   async run<T>(
     request: OutgoingRequest,
@@ -126,7 +126,7 @@ export class Exchange {
     const second = await transport.send(redirected);
     if (request.expected(second.status) || !(await redirectFor(redirected, second))) return second;
     second.body.resume();
-    // Nobody has executed the request, so it may be sent again: the leader has changed meanwhile.
+    // The leader changed and no node executed the request, so it may be sent again.
     throw new TransportError({
       ...requestLineOf(redirected),
       reason: "redirected twice: the nodes do not agree on the leader yet",
@@ -175,7 +175,7 @@ async function redirectFor(request: WireRequest, { status, headers }: WireRespon
   }
 }
 
-/** Failures that a retry cannot fix: settings, a refused redirect, a certificate, HTTP in place of TLS. */
+/** Failures that a retry cannot fix: settings, a rejected redirect, a certificate, HTTP in place of TLS. */
 function isPermanent({ code, reason }: TransportError): boolean {
   if (code === "SETUP" || code === "REDIRECT" || code === "TOO_LARGE") return true;
   return reason.startsWith("x509: ") || reason.startsWith("server gave HTTP response");

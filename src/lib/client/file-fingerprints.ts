@@ -1,10 +1,7 @@
 // Notices that files were replaced or changed, such as certificates that are renewed while a program runs.
 import { statSync } from "node:fs";
 
-/**
- * Changes when one of the files is replaced or changed, also through symbolic links as Kubernetes does it.
- * Never throws.
- */
+/** Changes when a file is modified or replaced, even through a symlink as in Kubernetes. Never throws. */
 export function fileFingerprint(paths: readonly string[]): string {
   return paths.map(stampOf).join("\n");
 }

@@ -1,6 +1,6 @@
 // JSON that keeps its numbers: those that a double cannot hold stay text.
 
-/** A number as it was written. `parseJson` makes it, and `stringifyJson` prints it unchanged. */
+/** A number as it was written. `parseJson` creates it, and `stringifyJson` prints it unchanged. */
 export interface RawNumber {
   readonly rawJSON: string;
 }

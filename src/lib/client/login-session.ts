@@ -49,7 +49,7 @@ export class LoginSession {
     return { token: utf8Text(token.reveal()), ...facts };
   }
 
-  /** Continues with the token of an ended process. @returns its client; `undefined` for a refused token */
+  /** Resumes with an earlier process's token. @returns its client; `undefined` if it is rejected */
   async resume({ token, renewAtMs, endsAtMs, ...facts }: SavedLogin): Promise<VaultClient | undefined> {
     const secret = Secret.ofText(token);
     const client = this.#unauthenticated.with({ token: secret });
@@ -82,7 +82,7 @@ export class LoginSession {
     this.#current = undefined;
   }
 
-  /** Runs `task` again with a new token if an older one is refused: it may have been revoked. */
+  /** Runs `task` again with a new token if an older one is rejected: it may have been revoked. */
   async with<T>(task: (client: VaultClient) => Promise<T>): Promise<T> {
     const before = this.#current;
     const client = await this.client();
@@ -137,7 +137,7 @@ export class LoginSession {
   }
 }
 
-/** @throws Error when the answer holds no token */
+/** @throws Error when the response holds no token */
 export function tokenIn(response: Envelope | undefined, path: string): AuthInfo {
   const auth = response?.auth;
   if (auth && auth.clientToken !== "") return auth;

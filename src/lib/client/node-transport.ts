@@ -1,5 +1,4 @@
-// Sends requests over the network through node:http or node:https with kept-alive connections, and explains
-// failures.
+// The HTTP and HTTPS transport. Keeps connections alive and explains failures.
 import type { Agent, AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
 import type { LookupFunction } from "node:net";
 import type { Readable } from "node:stream";
@@ -19,19 +18,19 @@ import {
 export interface NodeTransportOptions {
   readonly tls?: TlsSettings | undefined;
   readonly proxy?: ProxySettings | undefined;
-  /** Absent: as many connections as there are requests at once, kept as long as the server keeps them. */
+  /** Default: one connection per concurrent request, kept until the server closes it. */
   readonly connections?: ConnectionLimits | undefined;
   /**
-   * No connection is used again after a refused upload: servers that have not read all of it close it, and
-   * some without a word, so that the next request would be lost.
+   * Discards a connection after a rejected upload. A server that has not read the whole body may close it
+   * silently, and the next request would be lost.
    */
   readonly leavesRejecting?: boolean;
-  /** Absent: the system resolves names of hosts. */
+  /** Default: the system's resolver. */
   readonly lookup?: LookupFunction | undefined;
 }
 
 export interface ConnectionLimits {
-  /** To one server. Further requests wait. */
+  /** Per server. Further requests wait. */
   readonly limit: number;
   /** An unused connection is closed after this time. */
   readonly idleMs: number;
@@ -40,7 +39,7 @@ export interface ConnectionLimits {
 interface Dialer {
   request(options: RequestOptions): ClientRequest;
   agent: Agent;
-  /** Those of its certificates. */
+  /** Fingerprints of its certificate files. */
   files?: FileFingerprints | undefined;
 }
 
@@ -66,7 +65,7 @@ export class NodeTransport implements Transport {
       let reached = false;
       outgoing.once("socket", (socket) => {
         reached = !socket.connecting;
-        // A connection that is used again would keep the listener.
+        // A reused connection would keep the listener.
         if (reached) return;
         socket.once(request.address.scheme === "https" ? "secureConnect" : "connect", () => {
           reached = true;
@@ -78,7 +77,7 @@ export class NodeTransport implements Transport {
         if (isRejected && this.#options.leavesRejecting === true) outgoing.shouldKeepAlive = false;
         resolve(responseOf(incoming));
       });
-      // Without a listener Node ends a connection whose server changes the protocol unasked.
+      // Without a listener, Node closes a connection whose server switches protocols.
       if (request.headers.some(([name]) => name.toLowerCase() === "upgrade")) {
         outgoing.once("upgrade", (incoming, channel, head) => {
           channel.unshift(head);
@@ -97,7 +96,7 @@ export class NodeTransport implements Transport {
     }
   }
 
-  /** Closes unused connections, now and from now on; requests go on. */
+  /** Closes idle connections, now and from now on. Requests in flight continue. */
   closeIdle(): void {
     for (const dialer of this.#dialers.values()) {
       dialer.then(({ agent }) => closeUnused(agent)).catch(() => undefined);
@@ -146,7 +145,7 @@ export class NodeTransport implements Transport {
   /** New connections use the certificates that the files hold now. */
   async #renewed(key: string, before: Dialer, open: () => Promise<Dialer>): Promise<Dialer> {
     const opening = open();
-    // Perhaps half of a renewal: the certificate is there, but its key is not. The next change tells.
+    // A renewal may have written the certificate but not yet its key. The next change retries.
     const dialer = await opening.catch(() => undefined);
     if (dialer === undefined) return before;
     this.#dialers.set(key, opening);
@@ -155,8 +154,7 @@ export class NodeTransport implements Transport {
   }
 }
 
-// `import()` of node:http would run its getters, among them that of WebSocket, which loads all of undici: 40
-// ms for each command.
+// `import()` of node:http would run its WebSocket getter, which loads undici: 40 ms per command.
 async function plainDialer(pool: AgentOptions): Promise<Dialer> {
   const { Agent, request } = process.getBuiltinModule("node:http");
   return { request, agent: new Agent(pool) };
@@ -166,18 +164,17 @@ async function secureDialer(tls: TlsSettings, pool: AgentOptions): Promise<Diale
   const { Agent, request } = process.getBuiltinModule("node:https");
   const { loadTlsSettings, tlsFiles } = await import("./tls-settings.ts");
   const { FileFingerprints } = await import("./file-fingerprints.ts");
-  // Before they are read, so that no change is missed.
+  // Taken before the files are read, so that no change is missed.
   const files = new FileFingerprints(tlsFiles(tls));
   const { ca, cert, key, minVersion, allowPartialTrustChain, ...rest } = await loadTlsSettings(tls);
-  // Once for all connections: to read the system's authorities takes milliseconds. Throws when certificate
-  // and key do not belong together, as in the middle of a renewal. Without a list of CAs Node would load its
-  // own.
+  // One context serves all connections: loading the system's CAs takes milliseconds. Throws if certificate
+  // and key do not match, as during a renewal. Without a CA list Node would load its own.
   const { createSecureContext } = process.getBuiltinModule("node:tls");
   const secureContext = createSecureContext({ ca: ca ?? [], cert, key, minVersion, allowPartialTrustChain });
   return { request, agent: new Agent({ ...pool, ...rest, secureContext }), files };
 }
 
-/** @throws TransportError for a header that Node refuses. The message does not repeat its value */
+/** @throws TransportError for a header that Node rejects. The message does not repeat its value */
 function open(dialer: Dialer, request: WireRequest): ClientRequest {
   try {
     return dialer.request({
@@ -255,7 +252,7 @@ function sendBody(outgoing: ClientRequest, { body }: WireRequest): void {
   outgoing.flushHeaders();
 }
 
-/** A failure ends the request, never the source: its sender may still get an answer. */
+/** A failure destroys the request but never the source, whose sender may still get a response. */
 function passOn(body: Readable, outgoing: ClientRequest): void {
   body.once("error", (error) => outgoing.destroy(error));
   body.once("close", () => {
@@ -280,7 +277,7 @@ function notSent(request: WireRequest, reason: string, cause: unknown): Transpor
 
 interface FailureContext {
   readonly request: WireRequest;
-  /** Whether the connection, with TLS its handshake too, had been made. */
+  /** Whether the connection was established, including any TLS handshake. */
   readonly reached: boolean;
 }
 

@@ -4,13 +4,13 @@ export interface ProxySettings {
   /** Addresses of proxies. Without a scheme, http:// is meant. */
   readonly http?: string | undefined;
   readonly https?: string | undefined;
-  /** The value of NO_PROXY. If set, even to nothing, this machine's own addresses are reached directly. */
+  /** NO_PROXY. If it is set, even to "", loopback addresses bypass the proxy. */
   readonly except?: string | undefined;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** This machine's own addresses are reached directly, as Go's programs do. */
+/** Loopback addresses bypass the proxy, as in Go. */
 export function proxyOfEnvironment(environment: Environment): ProxySettings {
   const variable = (name: string) => environment[name] || environment[name.toLowerCase()];
   return {
@@ -20,7 +20,7 @@ export function proxyOfEnvironment(environment: Environment): ProxySettings {
   };
 }
 
-/** For clients of Vault: a proxy that was named for them alone takes every request. */
+/** A proxy that is set specifically for Vault clients takes every request. */
 export function proxyToVault(environment: Environment): ProxySettings {
   const names = ["BAO_PROXY_ADDR", "VAULT_PROXY_ADDR", "BAO_HTTP_PROXY", "VAULT_HTTP_PROXY"];
   const own = names.map((name) => environment[name]).find(Boolean);

@@ -1,6 +1,5 @@
-// Decides which requests go through a proxy by the rules of Go's programs
-// (https://pkg.go.dev/golang.org/x/net/http/httpproxy), which people's NO_PROXY is written for. A token must
-// not reach a proxy that it was kept from.
+// Decides which requests use a proxy, by Go's rules (https://pkg.go.dev/golang.org/x/net/http/httpproxy),
+// which users write NO_PROXY for. A token must not reach an excluded proxy.
 import { isIP } from "node:net";
 import { domainToASCII } from "node:url";
 import { addressList, parseCidr } from "#lib/address/cidr.ts";
@@ -8,10 +7,7 @@ import { withoutBrackets } from "#lib/base/host-port.ts";
 import type { ProxySettings } from "./proxy-settings.ts";
 import type { ServerAddress } from "./server-address.ts";
 
-/**
- * @returns the proxy's address, or `undefined` for a direct connection. @throws Error when the proxy's
- * address cannot be used
- */
+/** The proxy's address, or `undefined` for a direct connection. @throws Error if it is unusable */
 export function proxyFor(address: ServerAddress, settings: ProxySettings): string | undefined {
   const proxy = settings[address.scheme];
   if (proxy === undefined || proxy === "" || address.socketPath !== undefined) return undefined;

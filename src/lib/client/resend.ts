@@ -13,14 +13,13 @@ export interface Attempt {
 }
 
 export interface Failure {
-  /** `undefined`: no answer came. */
+  /** `undefined`: no response came. */
   readonly status: number | undefined;
   readonly wasNotSent: boolean;
-  /** The header of the answer. */
   readonly retryAfter: string | undefined;
 }
 
-/** @param outcome an answer that is an error, or the reason why there is none */
+/** @param outcome a response that is an error, or the reason why there is none */
 export function failureOf(outcome: Pick<WireResponse, "status" | "headers"> | TransportError): Failure {
   if (outcome instanceof TransportError)
     return { status: undefined, wasNotSent: outcome.delivery === "not-sent", retryAfter: undefined };
@@ -34,7 +33,7 @@ export function failureOf(outcome: Pick<WireResponse, "status" | "headers"> | Tr
 
 const FIRST_WAIT_MS = 1000;
 const MAX_WAIT_MS = 1500;
-/** The limit of what a Retry-After header may ask for. */
+/** Caps the wait that a Retry-After header may request. */
 const MAX_RETRY_AFTER_MS = 30_000;
 
 /** Milliseconds to wait before the next attempt, or `undefined` when there must be none. */
@@ -47,7 +46,7 @@ export function waitBeforeRetry(attempt: Attempt, failure: Failure, nowMs: numbe
 function mayRepeat({ repeatable }: Attempt, { status, wasNotSent, retryAfter }: Failure): boolean {
   if (status === undefined) return wasNotSent || repeatable;
   if (status === 412 || status === 503) return true;
-  // Without the header, 429 is how sys/health answers on a standby.
+  // Without the header, 429 is the sys/health status of a standby.
   if (status === 429) return retryAfter !== undefined;
   return repeatable && status >= 500 && status !== 501;
 }
@@ -64,7 +63,7 @@ export interface RedirectResponse {
   readonly status: number;
   readonly location: string | undefined;
   readonly from: ServerAddress;
-  /** Path and query of the request that was answered. */
+  /** Path and query of the redirected request. */
   readonly target: string;
 }
 
@@ -76,10 +75,10 @@ export interface Redirect {
 const REDIRECTS = new Set([301, 302, 307, 308]);
 
 /**
- * One redirect is followed, and the token goes with it: a standby sends clients to the leader's `api_addr`
- * that way. Refused are a step from https to http, a redirect from a unix socket to the network, and another
- * path on another host, so that an open redirect in an engine cannot carry a token away. @returns `undefined`
- * if the answer is no redirect. @throws TypeError with the reason for a refusal
+ * Follows one redirect, with the token: that is how a standby sends clients to the leader's `api_addr`. So
+ * that an open redirect in an engine cannot leak a token, it rejects https to http, a Unix socket to the
+ * network, and another path on another host.
+ * @returns `undefined` if the response is not a redirect. @throws TypeError for a rejected redirect
  */
 export function redirectOf(question: RedirectResponse): Redirect | undefined {
   const { status, location, from, target } = question;

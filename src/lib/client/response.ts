@@ -7,13 +7,13 @@ export interface ApiErrorOptions extends RequestLine {
   /** The server's reasons, one sentence each. May be empty. */
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
-  /** The body if it is no error envelope, for instance a proxy's page. */
+  /** The body if it is not an error envelope, for instance a proxy's page. */
   readonly rawBody: string | undefined;
   /** Some errors carry data, for instance those of kv v2 and help. */
   readonly data: Json | undefined;
 }
 
-/** The server answered with an error status. */
+/** The server returned an error status. */
 export class ApiError extends Error {
   readonly method: string;
   readonly url: string;
@@ -68,7 +68,7 @@ export async function readBody(
     parts.push(chunk);
   }
   const whole = concatBytes(...parts);
-  // Answers hold secrets: only the caller's copy remains.
+  // Responses hold secrets: only the caller's copy remains.
   for (const part of parts) part.fill(0);
   return whole;
 }

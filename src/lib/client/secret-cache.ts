@@ -1,6 +1,5 @@
-// Secrets that a workload reads repeatedly. Those that the server creates for it (accounts with a lease,
-// certificates) are cached and renewed, so that each read does not create another one. All others are read
-// each time.
+// Secrets that a workload reads repeatedly. Dynamic secrets and certificates are cached and renewed, so that
+// each read does not create another. Static secrets are read each time.
 
 import type { Envelope } from "./envelope.ts";
 import { type JsonObject, numberOf } from "./json-text.ts";
@@ -20,7 +19,7 @@ export interface SecretQuestion {
 
 export interface CachedSecret {
   readonly envelope: Envelope;
-  /** When it is renewed or replaced; `undefined` if it only changes when somebody writes it. */
+  /** When it is renewed or replaced; `undefined` for a static secret. */
   readonly dueAtMs: number | undefined;
 }
 
@@ -30,7 +29,7 @@ export interface SavedSecret extends CachedSecret {
 }
 
 interface Entry extends SavedSecret {
-  /** Leases end with the token that created them. */
+  /** Leases are revoked with the token that created them. */
   readonly client: VaultClient;
 }
 
@@ -46,7 +45,7 @@ export class SecretCache {
     this.#renewalFraction = renewalFraction;
   }
 
-  /** Equal questions at once are one request. @throws ApiError, TransportError, Error for no secret */
+  /** Concurrent identical reads share a request. @throws ApiError, TransportError, Error for no secret */
   read(question: SecretQuestion): Promise<CachedSecret> {
     const key = JSON.stringify(question);
     const pending =
@@ -65,7 +64,7 @@ export class SecretCache {
     return [...this.#entries.values()].map(({ client: _client, ...saved }) => saved);
   }
 
-  /** Continues with the secrets of a process that ended. @param client of its login */
+  /** Resumes with an earlier process's secrets. @param client of its login */
   resume(saved: readonly SavedSecret[], client: VaultClient): void {
     for (const one of saved) this.#entries.set(JSON.stringify(one.question), { ...one, client });
   }

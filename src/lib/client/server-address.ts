@@ -1,5 +1,4 @@
-// The address of a server (http, https or a unix socket, with an optional path before /v1), and the target of
-// a request.
+// Parses a server address (http, https or unix, with an optional path before /v1) and builds targets.
 import { withoutBrackets } from "#lib/base/host-port.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 
@@ -65,9 +64,8 @@ export type Query = readonly (readonly [name: string, value: string])[];
 const KEPT_IN_A_SEGMENT = /%(24|26|2B|2C|3A|3B|3D|40|21|27|28|29|2A)/g;
 
 /**
- * Path and query of a request as they are sent. @param path decoded, without `/v1/`; `%`, `?` and `#` stand
- * for themselves.
- * @throws TypeError when `path` holds half a surrogate pair
+ * The encoded path and query. @param path decoded, without `/v1/`; `%`, `?` and `#` are literal
+ * @throws TypeError if `path` holds a lone surrogate
  */
 export function requestTarget(basePath: string, path: string, query: Query = []): string {
   const encoded = path.replace(/^\/+/, "").split("/").map(encodeSegment).join("/");

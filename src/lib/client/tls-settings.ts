@@ -1,4 +1,4 @@
-// Certificates that the client trusts and shows. Files are read at the first connection and after changes.
+// Certificates that the client trusts and presents. Files are read at the first connection and after changes.
 import { readdirSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,10 +13,7 @@ import { cleanPem, pemBlocks, pemFault } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 
 export interface TlsSettings {
-  /**
-   * A PEM bundle. It takes precedence over `caBytes`, and that over `caDirectory`. Without any, the roots of
-   * the system and of Node are trusted.
-   */
+  /** A PEM bundle. Precedence: this, `caBytes`, `caDirectory`, then the roots of the system and Node. */
   readonly caFile?: string | undefined;
   readonly caBytes?: Uint8Array | undefined;
   /** A directory that holds only PEM files. */
@@ -55,9 +52,8 @@ export type SecureOptions = Pick<
 };
 
 /**
- * The same settings with the client certificate that the files hold now, for servers that know a client by
- * the one that it has shown first. CAs are still read again when they change. @throws Error that names the
- * setting and the file
+ * Pins the current client certificate, for servers that identify a client by the first one it presents. CAs
+ * are still reloaded when they change. @throws Error that names the setting and the file
  */
 export async function withPresentIdentity(settings: TlsSettings): Promise<TlsSettings> {
   const { cert, key } = await clientIdentity(settings);
@@ -74,7 +70,7 @@ export async function loadTlsSettings(settings: TlsSettings): Promise<SecureOpti
     minVersion: "TLSv1.2",
     rejectUnauthorized: settings.skipVerify !== true,
     checkServerIdentity,
-    // As Go's programs, it also trusts the server's own certificate.
+    // Like Go, also trusts a server whose own certificate is in the list.
     ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
     ...identity,
     ...(settings.serverName === undefined ? {} : { servername: settings.serverName }),
@@ -90,8 +86,7 @@ async function trustedRoots(settings: TlsSettings): Promise<string[]> {
 
 /** PEM: the roots of the system and of Node. */
 export function systemAuthorities(): string[] {
-  // Most are in both lists, with lines of other lengths, and some systems list theirs twice. Each one takes
-  // time to load.
+  // Each takes time to load, and most appear in both lists with different line lengths, or twice in one.
   const all = [...getCACertificates("default"), ...getCACertificates("system")];
   return [...new Map(all.map((pem) => [pem.replace(/\s+/g, ""), pem])).values()];
 }
@@ -138,8 +133,8 @@ function reasonOf(error: unknown): string {
 }
 
 /**
- * Node's check, and beyond it `*.vault-internal` for `vault-0.vault-internal`: clusters have such names,
- * certificates name them so, and Go's clients accept it. Node wants two labels after the star.
+ * Extends Node's check, which requires two labels after a wildcard: like Go, it accepts `*.vault-internal`
+ * for `vault-0.vault-internal`, which clusters commonly use.
  */
 export function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
   const fault = checkByNode(host, certificate);
@@ -148,7 +143,7 @@ export function checkServerIdentity(host: string, certificate: PeerCertificate):
 
 function isNamedByStar(host: string, names: string): boolean {
   const labels = host.toLowerCase().replace(/\.$/, "").split(".");
-  // Node puts names with special characters in quotes: those could look like several.
+  // Node quotes names with special characters, and one such name could look like several.
   if (labels.length !== 2 || names.includes('"')) return false;
   return names.toLowerCase().split(", ").includes(`dns:*.${labels[1]}`);
 }

@@ -11,7 +11,7 @@ export interface WireRequest {
   /** Path and query, percent-encoded. */
   readonly target: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
-  /** A stream is sent as it comes, once. Its length is among the headers if it is known. */
+  /** A stream is sent only once. Its length is in the headers if known. */
   readonly body: BodySource | Readable | undefined;
   readonly signal: AbortSignal;
 }
@@ -35,7 +35,7 @@ export interface WireResponse {
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   /** The caller must read it to its end or destroy it, since it holds the connection. */
   readonly body: Readable;
-  /** With status 101: the connection, on which another protocol goes on. */
+  /** With status 101: the upgraded connection. */
   readonly channel?: Duplex;
 }
 
@@ -59,7 +59,7 @@ export interface TransportErrorOptions extends RequestLine {
   readonly cause?: unknown;
 }
 
-/** No usable answer: the connection, the certificate, the time limit or the form of the answer failed. */
+/** No usable response: a connection, certificate, timeout or format failure. */
 export class TransportError extends Error {
   readonly method: string;
   readonly url: string;

@@ -50,13 +50,13 @@ export interface ApiRequest {
   readonly headers?: readonly (readonly [name: string, value: string])[] | undefined;
   /** It can be repeated safely. Default: true for GET and HEAD. */
   readonly repeatable?: boolean | undefined;
-  /** Statuses from 400 up that are answers, not errors. */
+  /** Statuses from 400 up that are not errors. */
   readonly expected?: ((status: number) => boolean) | undefined;
 }
 
 export interface RelayedRequest {
   readonly method: string;
-  /** Path and query as they came. */
+  /** Path and query as received. */
   readonly target: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body: Uint8Array | undefined;
@@ -137,13 +137,15 @@ export class VaultClient implements Disposable {
     return await this.envelope({ method: "DELETE", path, query });
   }
 
-  /** @returns `undefined` when the answer has no body */
+  /** @returns `undefined` when the response has no body */
   async envelope(request: ApiRequest): Promise<Envelope | undefined> {
     const body = await this.json(request);
     return isJsonObject(body) ? readEnvelope(body) : undefined;
   }
 
-  /** For paths of `sys/` that answer without an envelope. @returns `undefined` when the answer has no body */
+  /**
+   * For paths of `sys/` that respond without an envelope. @returns `undefined` when the response has no body
+   */
   async json(request: ApiRequest): Promise<Json | undefined> {
     const { bytes } = await this.call(request);
     return bytes.length === 0 ? undefined : readJson(bytes, this.#askedFor(request));
@@ -157,10 +159,7 @@ export class VaultClient implements Disposable {
     }));
   }
 
-  /**
-   * The body as it arrives. The time limit ends with the headers. The caller must read the stream to its end
-   * or destroy it.
-   */
+  /** Streams the body, which the caller must drain or destroy. The time limit covers only the headers. */
   async stream(request: ApiRequest): Promise<Readable> {
     return await this.#exchange.run(this.#outgoing(request), async (response, clearDeadline) => {
       clearDeadline();
@@ -168,7 +167,7 @@ export class VaultClient implements Disposable {
     });
   }
 
-  /** Sends another client's request unchanged, once. The caller reads or destroys the answer's body. */
+  /** Sends another client's request unchanged, once. The caller reads or destroys the response's body. */
   async relay(request: RelayedRequest): Promise<WireResponse> {
     const outgoing = {
       ...request,

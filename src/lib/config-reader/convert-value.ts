@@ -31,7 +31,7 @@ export function toFileMode(value: HclValue): number {
   return mode;
 }
 
-/** Takes a list, or one text with commas between the words. @throws HclError of kind `value` */
+/** Accepts a list or a comma-separated string. @throws HclError of kind `value` */
 export function toWords(value: HclValue): readonly string[] {
   const words = value.kind === "list" ? toTexts(value) : toText(value).split(",");
   return words.map((word) => word.trim()).filter((word) => word !== "");

@@ -3,7 +3,7 @@
 export interface KeyRule {
   /** Whether the key has an effect, is accepted without one, or prevents the start. */
   readonly use: "used" | "ignored" | "refused";
-  /** For the documentation. For an ignored or refused key, the reason. */
+  /** For the documentation. For an ignored or rejected key, the reason. */
   readonly description: string;
   /** The default value, as it would be written in a file. */
   readonly defaultValue?: string;
@@ -14,7 +14,7 @@ export interface KeyRule {
   readonly reloads?: boolean;
   /** From the first SIGHUP on, the file takes precedence over flag and environment, as in Vault. */
   readonly fileWinsOnReload?: boolean;
-  /** Never shown in a message, the log or an answer. */
+  /** Never shown in a message, the log or a response. */
   readonly secret?: boolean;
 }
 
@@ -58,7 +58,7 @@ export function filledByForeign(...foreign: readonly string[]): { readonly envir
   return { environment: { names: [], foreign, wins: "under the file" } };
 }
 
-/** As `filledByForeign`; it takes precedence over the file. */
+/** Like `filledByForeign`, but overrides the file. */
 export function overriddenByForeign(...foreign: readonly string[]): {
   readonly environment: EnvironmentRule;
 } {
@@ -70,10 +70,7 @@ export function overriddenBy(...names: readonly string[]): { readonly environmen
   return { environment: { names, wins: "over the file" } };
 }
 
-/**
- * The variable applies only where the file has no value. Clients read such variables too (VAULT_ADDR), so
- * they must not override a server's file.
- */
+/** The variable applies only where the file has no value, because clients set it too (VAULT_ADDR). */
 export function filledBy(...names: readonly string[]): { readonly environment: EnvironmentRule } {
   return { environment: { names, wins: "under the file" } };
 }

@@ -7,7 +7,7 @@ import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import type { Stanza } from "./stanza.ts";
 
-/** The address to listen at; `undefined` when the key is absent, or wrong and reported. */
+/** A listen address; `undefined` if the key is absent, or invalid and reported. */
 export function readAddress<Key extends string>(stanza: Stanza<Key>, key: Key): HostPort | undefined {
   const addresses = stanza.context.networkAddresses;
   let address: HostPort | undefined;

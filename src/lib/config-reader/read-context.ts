@@ -19,7 +19,7 @@ export interface ReadContext {
   readonly adviseOnUnknown: (key: string, shape: StanzaShape) => string;
 }
 
-/** For settings beside this server's own start: there are no flags, and nothing is reloaded. */
+/** A context for settings other than this server's own: no flags and no reload. */
 export function foreignContext(
   problems: ProblemList,
   variables: EnvironmentVariables,
@@ -77,10 +77,7 @@ export class Environment {
     return new Environment(this.#variables, `_${name}`, sharesType);
   }
 
-  /**
-   * Looks for BAO_X first, then VAULT_X. An empty variable counts as not set. @param names without their
-   * prefix; the first that is set applies
-   */
+  /** Looks up BAO_X, then VAULT_X, for each of `names` in order. An empty variable counts as unset. */
   find(...names: readonly string[]): HclString | undefined {
     for (const name of names) {
       for (const variable of [`BAO_${name}`, `VAULT_${name}`]) {

@@ -35,7 +35,7 @@ export interface BlockLocation {
   readonly context?: ReadContext;
 }
 
-/** What the reader of a block makes of settings without faults. */
+/** What a block's reader returns for valid settings. */
 export type SettingsOf<Read extends (...given: never) => unknown> = Readonly<NonNullable<ReturnType<Read>>>;
 
 export class Stanza<in Key extends string> {
@@ -57,7 +57,7 @@ export class Stanza<in Key extends string> {
     return this.#read(key, toText);
   }
 
-  /** @returns `undefined` also for an empty text, as in Vault */
+  /** @returns `undefined` also for an empty string, as in Vault */
   word(key: Key): string | undefined {
     const text = this.text(key)?.trim();
     return text === "" ? undefined : text;
@@ -166,7 +166,7 @@ export class Stanza<in Key extends string> {
     );
   }
 
-  /** Reports ignored, refused and unknown keys. Called once, after all keys were read. */
+  /** Reports ignored, rejected and unknown keys. Called once, after all keys were read. */
   finish(): void {
     for (const [key, rule] of Object.entries<KeyRule>(this.shape.keys)) {
       if (rule.use === "used") assert(this.#readKeys.has(key), `${this.shape.title} ${key} has no effect`);

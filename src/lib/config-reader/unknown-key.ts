@@ -1,4 +1,3 @@
-// Hints for unknown keys.
 import type { StanzaShape } from "./key-table.ts";
 
 /** The largest edit distance that counts as a typo. */
@@ -6,10 +5,7 @@ export const MAX_TYPOS = 2;
 /** Limits the time for a file that is not a configuration of this program. */
 const MAX_SEARCHES = 100;
 
-/**
- * Returns a function that writes the hint for an unknown key: it is another block's, or misspelled.
- * @param stanzas all of the program
- */
+/** Returns a function that explains an unknown key: misspelled, or valid in another of `stanzas`. */
 export function unknownKeyAdvisor(
   stanzas: readonly StanzaShape[],
 ): (key: string, shape: StanzaShape) => string {

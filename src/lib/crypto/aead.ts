@@ -44,8 +44,8 @@ export interface ConvergentKey extends AeadKey {
 }
 
 /**
- * Encrypts equal messages to equal ciphertexts: the nonce is the beginning of HMAC-SHA256 of the message, so
- * that two messages share one only where they are the same (Vault's convergent version 3).
+ * Convergent encryption (Vault's version 3): the nonce is a prefix of the message's HMAC-SHA256, so only
+ * equal messages share one.
  */
 export function sealConvergent(
   key: ConvergentKey,
@@ -68,7 +68,7 @@ export function openAead(
   return openWith(decipherOf(key, sealed.subarray(0, NONCE_BYTES)), sealed, associatedData);
 }
 
-/** What ChaCha20 makes of it under a key and a nonce of its own begins with that nonce. */
+/** The inner ChaCha20 output starts with the derived short nonce. */
 function sealLong(key: AeadKey, plaintext: Uint8Array, associatedData: Uint8Array): Uint8Array {
   const short = shortened(key.bytes, longNonce);
   nonce.set(short.nonce);
@@ -87,7 +87,7 @@ function openLong(key: AeadKey, sealed: Uint8Array, associatedData: Uint8Array):
   return openAead({ cipher: "chacha20-poly1305", bytes: short.key }, inner, associatedData);
 }
 
-/** Under `nonce`, or `longNonce`. */
+/** Uses `nonce` or `longNonce`. */
 function encrypt(key: AeadKey, plaintext: Uint8Array, associatedData: Uint8Array): Uint8Array {
   if (key.cipher === "xchacha20-poly1305") return sealLong(key, plaintext, associatedData);
   const cipher = cipherOf(key);
@@ -102,7 +102,7 @@ function encrypt(key: AeadKey, plaintext: Uint8Array, associatedData: Uint8Array
   return sealed;
 }
 
-// Node's types know each cipher by its own overload; all three behave like GCM.
+// Node's types have an overload per cipher; all three behave like GCM.
 function cipherOf({ cipher, bytes }: AeadKey): CipherGCM {
   return createCipheriv(cipher as "aes-256-gcm", bytes, nonce, OPTIONS);
 }

@@ -1,5 +1,5 @@
 // AES-GCM with a random 96-bit nonce and always a 128-bit tag (NIST SP 800-38D). The nonce is never a
-// parameter, and no plaintext is returned before its tag has been checked: node's own `update` would.
+// parameter, and no plaintext is returned before its tag has been checked, unlike with Node's `update`.
 import { createCipheriv, createDecipheriv, type DecipherGCM, timingSafeEqual } from "node:crypto";
 import { fillRandom } from "./secure-random.ts";
 
@@ -46,7 +46,7 @@ export function seal(key: Uint8Array, plaintext: Uint8Array, associatedData: Uin
   return into;
 }
 
-/** Decrypts `nonce ‖ ciphertext ‖ tag`; `undefined` if not made by `seal` with the same key and data. */
+/** Decrypts `nonce ‖ ciphertext ‖ tag`; `undefined` if not created by `seal` with the same key and data. */
 export function open(
   key: Uint8Array,
   sealed: Uint8Array,
@@ -57,10 +57,7 @@ export function open(
   return openWith(decipher, sealed, associatedData);
 }
 
-/**
- * Decrypts `nonce ‖ ciphertext ‖ tag` with a decipher that has its key and nonce.
- * @returns `undefined` when the tag does not fit
- */
+/** Decrypts `nonce ‖ ciphertext ‖ tag` with a prepared decipher; `undefined` if the tag is wrong. */
 export function openWith(
   decipher: DecipherGCM,
   sealed: Uint8Array,
@@ -81,10 +78,9 @@ export function openWith(
 }
 
 /**
- * Like `open`, for plaintext that holds keys. Node decrypts into a block of memory of its own, copies it, and
- * frees the block as it is: a key would stay there until it is overwritten by chance. So only the key stream
- * is made there (GCM encrypts in counter mode, from 2 on: NIST SP 800-38D §7.1), the message is decrypted
- * here, and encrypted once more for its tag.
+ * Like `open`, for plaintext that holds keys. Node decrypts into a temporary buffer and frees it unwiped. So
+ * Node only generates the key stream (counter mode from 2, NIST SP 800-38D §7.1); the message is decrypted
+ * here, then encrypted again to verify its tag.
  */
 export function openKeys(
   key: Uint8Array,
@@ -109,10 +105,7 @@ export function openKeys(
   return undefined;
 }
 
-/**
- * The key stream that `seal` combines with the first `length` bytes of a plaintext, under this key and nonce.
- * The caller must wipe it.
- */
+/** The first `length` bytes of the key stream of `seal` for this key and nonce. The caller must wipe it. */
 export function gcmKeyStream(key: Uint8Array, nonce: Uint8Array, length: number): Uint8Array {
   const counter = new Uint8Array(16);
   counter.set(nonce);

@@ -1,13 +1,10 @@
-// A 256-bit key as people write it into a configuration or a file.
+// Decodes a 256-bit key from a configuration or a file.
 import { decodeBase64, decodeBase64Url, decodeHex } from "#lib/base/bytes.ts";
 import { decodeText } from "#lib/base/text-file.ts";
 
 const KEY_BYTES = 32;
 
-/**
- * Decodes 64 hexadecimal digits, or base64 in either alphabet. White space around them is ignored: editors
- * and `echo` append a line end. @returns `undefined` for other text
- */
+/** Decodes 64 hex digits or base64 in either alphabet, ignoring outer white space; else `undefined`. */
 export function decodeAesKeyText(text: string): Uint8Array | undefined {
   const key = decodeTrimmed(text.trim());
   return key?.length === KEY_BYTES ? key : undefined;

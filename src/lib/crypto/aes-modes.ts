@@ -1,5 +1,5 @@
-// AES in the modes that a protocol lets its clients choose (NIST SP 800-38A, 38D). The caller may choose the
-// initialisation vector too, which the server's own data never allow: they use aes-gcm.ts and aead.ts.
+// AES modes that a protocol's clients may choose (NIST SP 800-38A, 38D), with a caller-supplied IV. The
+// server's own data never allows that: it uses aes-gcm.ts and aead.ts.
 import { type CipherGCM, createCipheriv, createDecipheriv, type DecipherGCM } from "node:crypto";
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
 
@@ -13,18 +13,18 @@ export interface AesCall {
   readonly iv: Uint8Array;
   /** PKCS #7, for CBC and ECB. Without it the data must fill whole blocks. */
   readonly isPadded: boolean;
-  /** The following two are for GCM alone. */
+  /** This field and the next apply only to GCM. */
   readonly associatedData: Uint8Array;
   readonly tagBytes: number;
 }
 
-/** The usual length of an initialisation vector. */
+/** The mode's usual IV length. */
 export function ivBytes(mode: AesMode): number {
   if (mode === "ecb") return 0;
   return mode === "gcm" ? 12 : 16;
 }
 
-/** @throws OpenSSL's error when key, vector or data have a wrong length */
+/** @throws OpenSSL's error when key, IV or data have a wrong length */
 export function encryptAes(call: AesCall, data: Uint8Array): { data: Uint8Array; tag: Uint8Array } {
   const cipher = createCipheriv(
     nameOf(call),
@@ -40,7 +40,7 @@ export function encryptAes(call: AesCall, data: Uint8Array): { data: Uint8Array;
   return { data: concatBytes(gcm.update(data), gcm.final()), tag: gcm.getAuthTag() };
 }
 
-/** @throws OpenSSL's error as above, and when the data or their tag were changed */
+/** @throws OpenSSL's error for a wrong length, or for modified data or tag */
 export function decryptAes(call: AesCall, data: Uint8Array, tag: Uint8Array): Uint8Array {
   const iv = call.mode === "ecb" ? null : call.iv;
   const decipher = createDecipheriv(nameOf(call), call.key, iv, optionsOf(call));

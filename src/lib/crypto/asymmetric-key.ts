@@ -40,9 +40,9 @@ export interface KeyPairBytes {
 export class AsymmetricKey {
   #publicHalf: KeyObject | undefined;
   #privateHalf: KeyObject | undefined;
-  /** Of a new key: most are issued, and never used here. */
+  /** Set for a generated key: most are only issued, and never used here. */
   readonly #numbers: EllipticNumbers | undefined;
-  /** Names the private half where a hardware module has it. */
+  /** Identifies the private key in an HSM. */
   readonly managedKeyId: string | undefined;
 
   private constructor(
@@ -57,18 +57,17 @@ export class AsymmetricKey {
     this.#numbers = numbers;
   }
 
-  /** @throws TypeError or OpenSSL's error when `der` is no private key */
+  /** @throws TypeError or OpenSSL's error when `der` is not a private key */
   static ofSecret(der: Uint8Array): AsymmetricKey {
     const secret = createPrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" });
     return new AsymmetricKey(createPublicKey(secret), secret);
   }
 
-  /** Both halves as node:crypto has made them. */
   static ofPair({ publicKey, privateKey }: { publicKey: KeyObject; privateKey: KeyObject }): AsymmetricKey {
     return new AsymmetricKey(publicKey, privateKey);
   }
 
-  /** A new key. @param curve in OpenSSL's words; `undefined`: none of the common ones */
+  /** Generates a key. @param curve OpenSSL's name. @returns `undefined` for an uncommon curve */
   static ofCurve(curve: string): AsymmetricKey | undefined {
     const numbers = newEllipticNumbers(curve);
     return numbers && new AsymmetricKey(undefined, undefined, numbers);
@@ -84,7 +83,7 @@ export class AsymmetricKey {
     return new AsymmetricKey(createPublicKey(secret), secret);
   }
 
-  /** @throws TypeError or OpenSSL's error when `der` is no public key */
+  /** @throws TypeError or OpenSSL's error when `der` is not a public key */
   static ofPublic(der: Uint8Array): AsymmetricKey {
     return new AsymmetricKey(
       createPublicKey({ key: Buffer.from(der), format: "der", type: "spki" }),
@@ -104,12 +103,12 @@ export class AsymmetricKey {
     return new AsymmetricKey(createPublicKey({ key, format: "pem" }), undefined);
   }
 
-  /** @throws TypeError or OpenSSL's error when `jwk` is no public key */
+  /** @throws TypeError or OpenSSL's error when `jwk` is not a public key */
   static ofPublicJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
     return new AsymmetricKey(createPublicKey({ key: jwk, format: "jwk" }), undefined);
   }
 
-  /** @throws TypeError or OpenSSL's error when `jwk` is no private key */
+  /** @throws TypeError or OpenSSL's error when `jwk` is not a private key */
   static ofSecretJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
     const secret = createPrivateKey({ key: jwk, format: "jwk" });
     return new AsymmetricKey(createPublicKey(secret), secret);
@@ -175,8 +174,8 @@ export class AsymmetricKey {
   }
 
   /**
-   * Whether both have the same public half. `KeyObject.equals` is not asked: for keys of two types it leaves
-   * an error behind, with which OpenSSL then refuses the next key.
+   * Compares public keys. Avoids `KeyObject.equals`, which for keys of different types leaves an OpenSSL
+   * error behind that fails the next key operation.
    */
   matches(other: AsymmetricKey): boolean {
     return sameBytes(this.publicDer(), other.publicDer());
@@ -198,7 +197,7 @@ const DER = {
   privateKeyEncoding: { format: "der", type: "pkcs8" },
 } as const;
 
-/** A new key, made on another thread. */
+/** Generates a key on another thread. */
 export async function generateKeyBytes(
   kind: Exclude<KeyKind, { type: "other" }>,
   generateRsa: RsaGenerator = generateRsaOnPool,

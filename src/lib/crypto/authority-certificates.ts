@@ -1,4 +1,4 @@
-// The certificates of an authority that signs no further ones: its own, and those of servers and clients.
+// Signs the certificates of a CA without intermediates: its own, and those of servers and clients.
 import type { AsymmetricKey } from "./asymmetric-key.ts";
 import { DAY_MS } from "./self-signed-certificate.ts";
 import type { Certificate } from "./x509/certificate.ts";
@@ -17,7 +17,7 @@ interface Subject {
   /** DER. */
   readonly subject: Uint8Array;
   readonly serialNumber: Uint8Array;
-  /** Valid from a day before on: clocks differ. */
+  /** Validity starts a day earlier, to allow for clock skew. */
   readonly nowMs: number;
   readonly validMs: number;
 }
@@ -52,7 +52,7 @@ export interface Leaf extends Subject {
   readonly alternativeNames: readonly Uint8Array[];
 }
 
-/** It never outlives the authority. @returns DER */
+/** The certificate never outlives its CA. @returns DER */
 export function signLeaf(
   { certificate, key }: { readonly certificate: Certificate; readonly key: AsymmetricKey },
   { subject, serialNumber, nowMs, validMs, publicKey, purposes, alternativeNames }: Leaf,

@@ -1,5 +1,4 @@
-// The form of bcrypt hashes that other systems made. Without the cipher, so that threads which only look at
-// them do not load it.
+// The bcrypt hash format. Separate from the cipher, so that threads that only validate need not load it.
 
 /** 2^14 rounds take over a second here. */
 export const MAX_BCRYPT_COST = 14;

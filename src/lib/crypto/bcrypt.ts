@@ -1,5 +1,5 @@
-// bcrypt, for password hashes that other systems made or read; the server's own accounts have argon2id. A
-// hash keeps its thread busy for a tenth of a second and more.
+// bcrypt, for hashes exchanged with external systems; the server's own accounts use argon2id. A hash blocks
+// its thread for 100 ms or more.
 import { isUtf8 } from "node:buffer";
 import { compareSync, hashSync, truncates } from "bcryptjs";
 
@@ -10,7 +10,7 @@ export function isBcryptPassword(password: Uint8Array, hash: string): boolean {
   return compareSync(isWhole ? text : "", hash) && isWhole;
 }
 
-/** For other programs' files of accounts. @returns `undefined` for a password that bcrypt would cut off */
+/** For other programs' password files. @returns `undefined` for a password that bcrypt would truncate */
 export function hashBcrypt(password: Uint8Array, cost = 10): string | undefined {
   const text = Buffer.from(password).toString("utf8");
   return truncates(text) ? undefined : hashSync(text, cost);

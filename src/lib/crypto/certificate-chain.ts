@@ -8,7 +8,7 @@ export type ChainFault = "unreadable" | "too many" | "leaf is a CA" | "last is n
 
 const MAX_CERTIFICATES = 10;
 
-/** The chain in canonical form, the key's own certificate first; or the reason why it is none. */
+/** The chain in canonical form, leaf first, or the reason why it is invalid. */
 export function normalChain(pem: string, key: AsymmetricKey): { pem: string } | ChainFault {
   const certificates = readAll(pem);
   const [leaf] = certificates ?? [];
@@ -20,7 +20,7 @@ export function normalChain(pem: string, key: AsymmetricKey): { pem: string } | 
   return { pem: certificates.map(String).join("").trim() };
 }
 
-/** `undefined` when a block is no certificate. */
+/** `undefined` when a block is not a certificate. */
 function readAll(pem: string): X509Certificate[] | undefined {
   const blocks = readPem(pem);
   if (blocks.some(({ label }) => label !== "CERTIFICATE")) return undefined;
@@ -36,7 +36,7 @@ export function chainToDer(pem: string): Uint8Array[] {
   return (readAll(pem) ?? []).map(({ raw }) => raw);
 }
 
-/** `undefined` when one is no certificate. */
+/** `undefined` when one is not a certificate. */
 export function chainOfDer(certificates: readonly Uint8Array[]): string | undefined {
   try {
     return certificates

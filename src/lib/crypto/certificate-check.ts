@@ -24,7 +24,7 @@ export interface Validity {
   readonly notAfterMs: number;
 }
 
-/** What OpenSSL asks of certificates for TLS. */
+/** OpenSSL's minimum for TLS certificates. */
 const MIN_RSA_BITS = 2048;
 
 /** The period in which the pair may be used, or the reason why it cannot be. */

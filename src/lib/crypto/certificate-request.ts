@@ -1,15 +1,11 @@
-// Certificate requests (RFC 2986) that a key signs: bare, or with the content of a template.
+// Signs CSRs (RFC 2986), either empty or with a template's content.
 import { pemOf } from "#lib/base/pem.ts";
 import type { AsymmetricKey } from "./asymmetric-key.ts";
 import { readCertificateRequest, writeCertificateRequest } from "./x509/request.ts";
 import { signerOf } from "./x509/signer.ts";
 import { sequence } from "./x509/write-der.ts";
 
-/**
- * @param template PEM of a request
- * @returns PEM
- * @throws RangeError when the template is no request
- */
+/** Template and result are PEM. @throws RangeError if the template is not a CSR */
 export async function makeCertificateRequest(key: AsymmetricKey, template?: string): Promise<string> {
   const given = template === undefined ? undefined : readCertificateRequest(template);
   if (template !== undefined && !given) throw new RangeError("not a certificate request");

@@ -1,6 +1,5 @@
-// Signatures by a password of any length, as MariaDB's accounts with `ed25519` log in: the secret scalar
-// comes from the password's SHA-512, where RFC 8032 (§5.1.5) takes that of a seed of 32 bytes. OpenSSL knows
-// such seeds alone.
+// Password signatures for MariaDB's `ed25519` login. The secret scalar comes from the SHA-512 of a password
+// of any length, whereas RFC 8032 §5.1.5 and OpenSSL require a 32-byte seed.
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { digestOf } from "./hash-function.ts";

@@ -21,7 +21,7 @@ export function ed25519OfSeed(seed: Uint8Array): AsymmetricKey {
   return AsymmetricKey.ofSecret(concatBytes(PKCS8_PREFIX, seed));
 }
 
-/** The public key of 32 bytes. @throws when they are no point of the curve */
+/** Reads a 32-byte public key. @throws if it is not a point on the curve */
 export function ed25519OfPublic(bytes: Uint8Array): AsymmetricKey {
   return AsymmetricKey.ofPublic(concatBytes(SPKI_PREFIX, bytes));
 }

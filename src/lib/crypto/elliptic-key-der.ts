@@ -1,5 +1,5 @@
 // Keys of the common elliptic curves as DER (RFC 5480 §2, RFC 5915 §3), written from their numbers: OpenSSL's
-// encoders take longer than making the key or signing with it.
+// encoders take longer than generating the key or signing with it.
 import { createECDH, type KeyObject } from "node:crypto";
 import { bitString, explicit, integer, objectId, octetString, sequence } from "./x509/write-der.ts";
 
@@ -30,7 +30,7 @@ export function ellipticNumbers(key: KeyObject): EllipticNumbers | undefined {
   return { curve: objectId(id), point, secret };
 }
 
-/** Numbers of a new key. @param curve in OpenSSL's words; `undefined`: it is another one */
+/** Generates a key. @param curve OpenSSL's name. @returns `undefined` for an uncommon curve */
 export function newEllipticNumbers(curve: string): EllipticNumbers | undefined {
   const id = CURVE_IDS[curve];
   if (id === undefined) return undefined;

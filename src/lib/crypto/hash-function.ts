@@ -47,7 +47,7 @@ export function md5Of(message: Uint8Array): Uint8Array {
   return hash("md5", message, "buffer");
 }
 
-/** As `md5Of`, of content that is too large for memory. */
+/** Like `md5Of`, for content too large for memory. */
 export async function md5OfAll(parts: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const sum = createHash("md5");
   for await (const part of parts) sum.update(part);

@@ -1,11 +1,10 @@
-// HMAC-SHA256 (RFC 2104) under a key that is used for many short messages. The two padded key blocks are made
-// once and both hashes are one-shot calls: half the time of createHmac, which sets up a context for each
-// message. The digest between them is a string of bytes: a Buffer would cost more than the hash.
+// HMAC-SHA256 (RFC 2104) for many short messages under one key. Precomputed key blocks and one-shot hashes
+// take half the time of createHmac. The inner digest is a string: a Buffer would cost more than the hash.
 import { hash } from "node:crypto";
 import { DIGEST_BYTES } from "./sha256.ts";
 
 const BLOCK_BYTES = 64;
-/** Messages up to here are hashed without allocating. */
+/** Messages up to this size are hashed without allocating. */
 const SHORT_BYTES = 4096;
 const encoder = new TextEncoder();
 

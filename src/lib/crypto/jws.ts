@@ -1,12 +1,12 @@
-// JSON Web Signatures (RFC 7515), with our own keys.
+// JSON Web Signatures (RFC 7515).
 import { createHash } from "node:crypto";
 import { CompactSign, compactVerify, type FlattenedJWSInput, flattenedVerify } from "jose";
 import { AsymmetricKey } from "./asymmetric-key.ts";
 
-/** A public key as JSON (RFC 7517), with the members alone that make it. */
+/** A public JWK (RFC 7517), with only its required members. */
 export type Jwk = Readonly<Record<string, string>>;
 
-/** Of public keys, with the type of their key. */
+/** Public-key algorithms and their key types. */
 const ALGORITHMS: Readonly<Record<string, string>> = {
   RS256: "RSA",
   ES256: "EC",
@@ -15,14 +15,14 @@ const ALGORITHMS: Readonly<Record<string, string>> = {
   EdDSA: "OKP",
 };
 export const SIGNATURE_ALGORITHMS: readonly string[] = Object.keys(ALGORITHMS);
-/** Members that make a key, in the order in which they are hashed (RFC 7638 §3.2). */
+/** Required members, in the order in which they are hashed (RFC 7638 §3.2). */
 const MEMBERS: Readonly<Record<string, readonly string[]>> = {
   RSA: ["e", "kty", "n"],
   EC: ["crv", "kty", "x", "y"],
   OKP: ["crv", "kty", "x"],
 };
 
-/** The key without anything else that the sender wrote; `undefined`: it is none of the types above. */
+/** The key's required members; `undefined` for an unsupported type. */
 export function plainJwk(jwk: Readonly<Record<string, unknown>>): Jwk | undefined {
   const names = MEMBERS[String(jwk.kty)];
   if (!names?.every((name) => typeof jwk[name] === "string")) return undefined;
@@ -41,13 +41,13 @@ export function thumbprintOf(jwk: Jwk): string {
   return createHash("sha256").update(JSON.stringify(jwk, members)).digest("base64url");
 }
 
-/** With the algorithm that its own header names. @param jws flattened (§7.2.2) */
+/** Verifies with the algorithm in the JWS header. @param jws flattened (§7.2.2) */
 export function isJwsSigned(jwk: Jwk, jws: FlattenedJWSInput): Promise<boolean> {
   const algorithms = SIGNATURE_ALGORITHMS.filter((name) => ALGORITHMS[name] === jwk.kty);
   return isRight(flattenedVerify(jws, AsymmetricKey.ofPublicJwk(jwk).publicHalf, { algorithms }));
 }
 
-/** HS256, with a key that both sides know. */
+/** Verifies HS256 with a shared key. */
 export function isJwsAuthenticated(secret: Uint8Array, jws: FlattenedJWSInput): Promise<boolean> {
   return isRight(flattenedVerify(jws, secret, { algorithms: ["HS256"] }));
 }
@@ -58,7 +58,7 @@ export interface SigningKey {
   readonly algorithm: string;
 }
 
-/** Three parts with dots between them (§7.1). @param header what it says besides the algorithm */
+/** Signs in compact serialization (§7.1). @param header members other than the algorithm */
 export function signCompact(
   { key, algorithm }: SigningKey,
   payload: Uint8Array,
@@ -67,12 +67,12 @@ export function signCompact(
   return new CompactSign(payload).setProtectedHeader({ alg: algorithm, ...header }).sign(key.privateHalf);
 }
 
-/** The key says which algorithm counts, never the text. */
+/** The key determines the algorithm; the JWS header never does. */
 export function isCompactSigned(text: string, { key, algorithm }: SigningKey): Promise<boolean> {
   return isRight(compactVerify(text, key.publicHalf, { algorithms: [algorithm] }));
 }
 
-/** jose rejects for each thing that may be wrong with a signature. */
+/** jose rejects its promise for every kind of invalid signature. */
 async function isRight(verified: Promise<unknown>): Promise<boolean> {
   try {
     await verified;

@@ -19,7 +19,7 @@ const AUTHORITY_DAYS = 3650;
 
 export type AuthorityFiles = Pick<MadeCertificate, "certificatePem" | "keyPem">;
 
-/** ECDSA P-256, for ten years. Valid from a day ago on: clocks differ. */
+/** ECDSA P-256, valid for ten years and backdated a day for clock skew. */
 export async function makeAuthority(commonName: string): Promise<AuthorityFiles> {
   const key = await makeKey({ type: "ec", bits: 256 });
   const der = await signOwnCertificate(key, {
@@ -31,7 +31,7 @@ export async function makeAuthority(commonName: string): Promise<AuthorityFiles>
   return encodeCertificate(der, key);
 }
 
-/** @throws TypeError when the two files are no authority */
+/** @throws TypeError if the two files are not a CA */
 export async function issueCertificate(
   { certificatePem, keyPem }: AuthorityFiles,
   options: CertificateOptions,

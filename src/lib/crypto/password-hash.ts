@@ -1,5 +1,5 @@
 // Slow hashes of passwords: argon2id (RFC 9106), written as PHC strings, which include their parameters
-// (docs/decisions/passwords.md). Node runs argon2 in libuv's pool: callers limit how many run at once.
+// (docs/decisions/passwords.md). Node runs argon2 in libuv's pool: callers limit how many run concurrently.
 import { argon2 } from "node:crypto";
 import { decodeBase64Url, encodeBase64Url } from "#lib/base/bytes.ts";
 import { equalSecrets } from "./equal.ts";
@@ -17,7 +17,7 @@ export const PASSWORD_COST: Argon2Cost = { memoryKib: 32_768, passes: 2, lanes: 
 const SALT_BYTES = 16;
 const DIGEST_BYTES = 32;
 const ARGON2_VERSION = 19;
-/** A stored hash that asks for more is damaged. */
+/** A stored hash with a higher cost is corrupt. */
 const MAX_COST: Argon2Cost = { memoryKib: 1_048_576, passes: 16, lanes: 16 };
 const PHC =
   /^\$argon2id\$v=(\d{1,3})\$m=(\d{1,7}),t=(\d{1,2}),p=(\d{1,2})\$([A-Za-z0-9+/]{11,86})\$([A-Za-z0-9+/]{16,86})$/;
@@ -28,7 +28,7 @@ interface Argon2Hash {
   digest: Uint8Array;
 }
 
-/** @returns a PHC string with a salt of its own */
+/** @returns a PHC string with a fresh salt */
 export async function hashPassword(password: Uint8Array, cost: Argon2Cost = PASSWORD_COST): Promise<string> {
   const salt = randomBytes(SALT_BYTES);
   const digest = await digestOf(password, { cost, salt, length: DIGEST_BYTES });
@@ -36,7 +36,7 @@ export async function hashPassword(password: Uint8Array, cost: Argon2Cost = PASS
   return `$argon2id$v=${ARGON2_VERSION}$m=${memoryKib},t=${passes},p=${lanes}$${base64(salt)}$${base64(digest)}`;
 }
 
-/** @throws TypeError when `stored` is no hash that `hashPassword` made */
+/** @throws TypeError if `stored` did not come from `hashPassword` */
 export async function isPassword(password: Uint8Array, stored: string): Promise<boolean> {
   const hash = parsePhc(stored);
   if (!hash) throw new TypeError("a stored password hash has an unknown format");
@@ -44,7 +44,7 @@ export async function isPassword(password: Uint8Array, stored: string): Promise<
   return equalSecrets(digest, hash.digest);
 }
 
-/** Whether `stored` was made as `hashPassword` makes one now. */
+/** Whether `stored` has the parameters that `hashPassword` uses now. */
 export function isCurrentHash(stored: string, cost: Argon2Cost = PASSWORD_COST): boolean {
   const made = parsePhc(stored)?.cost;
   return made?.memoryKib === cost.memoryKib && made.passes === cost.passes && made.lanes === cost.lanes;

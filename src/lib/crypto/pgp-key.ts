@@ -1,12 +1,12 @@
-// A public OpenPGP key (RFC 9580) that new shares are encrypted to, so that the operator who runs the
-// operation does not see them. The package is loaded when a key is used: other servers do not pay for it.
+// A public OpenPGP key (RFC 9580) that encrypts new key shares, so that the operator does not see them. The
+// package is loaded on first use.
 import type { PublicKey } from "openpgp";
 import { decodeBase64 } from "#lib/base/bytes.ts";
 
-/** The largest keys in use are a few tens of kilobytes, most of it signatures of other people. */
+/** The largest keys in use are a few tens of kilobytes, mostly third-party signatures. */
 const MAX_KEY_BYTES = 512 * 1024;
 
-/** The reason why a text is no key that can be encrypted to. */
+/** The input is not a usable encryption key. */
 export class PgpKeyError extends Error {
   constructor(message: string) {
     super(message);

@@ -1,4 +1,4 @@
-// Public keys as people paste them: keys of any PEM form, or certificates.
+// Reads pasted public keys: any PEM form, or certificates.
 import { createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
@@ -7,8 +7,8 @@ import { withoutIssuers } from "./x509/certificate.ts";
 export type PublicKey = KeyObject;
 
 /**
- * The keys of all blocks, but for certificates that have issued another one there. `undefined`: there is
- * none, or another kind of block; a private key was pasted by mistake.
+ * The keys of all blocks, except certificates that issued another one in the input. `undefined` if there is
+ * none, or another kind of block, such as a private key pasted by mistake.
  */
 export function readPublicKeys(pem: string): PublicKey[] | undefined {
   const blocks = readPem(pem);

@@ -8,7 +8,7 @@ const MAX_FAIR_BYTE = 248;
 
 /** `length` letters of base62, each equally likely. */
 export function randomBase62(length: number): string {
-  // Text that grows letter by letter would take 32 bytes for each.
+  // A string built letter by letter would take 32 bytes for each.
   const letters = Buffer.alloc(length);
   let made = 0;
   while (made < length) {

@@ -1,5 +1,5 @@
-// New RSA keys. One of 2048 bits takes some 80 ms of processor time, one of 8192 bits up to a minute, so
-// callers choose the thread that makes them.
+// Generates RSA keys. 2048 bits take about 80 ms of CPU time and 8192 up to a minute, so callers choose the
+// thread.
 import { generateKeyPair, generateKeyPairSync } from "node:crypto";
 import { promisify } from "node:util";
 
@@ -8,11 +8,10 @@ export type RsaGenerator = (bits: number) => Promise<Uint8Array>;
 
 const generate = promisify(generateKeyPair);
 
-/** On a thread of libuv's pool. */
 export const generateRsaOnPool: RsaGenerator = async (bits) =>
   (await generate("rsa", optionsFor(bits))).privateKey;
 
-/** On the calling thread, which does nothing else meanwhile. */
+/** Blocks the calling thread. */
 export function generateRsaHere(bits: number): Uint8Array {
   return generateKeyPairSync("rsa", optionsFor(bits)).privateKey;
 }

@@ -8,8 +8,8 @@ const pool = new Uint8Array(POOL_BYTES);
 let used = POOL_BYTES;
 
 /**
- * `length` random bytes that own their memory, outside V8's heap: the garbage collector copies small arrays
- * inside it, and no wiping reaches the copies. @throws when the operating system has no entropy to give
+ * Random bytes in a dedicated buffer outside V8's heap, where the garbage collector would leave copies that
+ * cannot be wiped. @throws if the operating system has no entropy
  */
 export function randomBytes(length: number): Uint8Array {
   const bytes = new Uint8Array(new ArrayBuffer(length));
@@ -17,7 +17,6 @@ export function randomBytes(length: number): Uint8Array {
   return bytes;
 }
 
-/** Fills `target` with random bytes. */
 export function fillRandom(target: Uint8Array): void {
   const length = target.length;
   if (length > POOL_BYTES / 8) {

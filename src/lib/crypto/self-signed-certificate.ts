@@ -27,16 +27,15 @@ export interface MadeCertificate {
   certificatePem: string;
   /** PKCS #8. */
   keyPem: string;
-  /** The certificate's own bytes. */
   der: Uint8Array;
 }
 
 export const DAY_MS = 86_400_000;
 export const SERIAL_BYTES = 16;
-/** Servers and clients of TLS. */
+/** The serverAuth and clientAuth extended key usages. */
 export const TLS_PURPOSES = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
 
-/** ECDSA P-256. Valid from a day ago on: clocks differ (vault#11150). */
+/** ECDSA P-256, backdated a day for clock skew (vault#11150). */
 export async function makeSelfSignedCertificate(options: CertificateOptions): Promise<MadeCertificate> {
   const { names, validDays = 365, commonName = names[0] ?? "coffer" } = options;
   const key = await makeKey({ type: "ec", bits: 256 });

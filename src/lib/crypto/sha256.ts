@@ -1,7 +1,6 @@
 // SHA-256 (FIPS 180-4), and HMAC (RFC 2104) and HKDF (RFC 5869) with it.
 import { createHash, createHmac, hash } from "node:crypto";
 
-/** SHA-256 of `bytes`, 32 bytes. */
 export function sha256(bytes: Uint8Array | string): Uint8Array {
   return hash("sha256", bytes, "buffer");
 }
@@ -14,7 +13,7 @@ export function sha256Prefix(bytes: Uint8Array, length: number): Uint8Array {
   return prefix;
 }
 
-/** SHA-256 of `bytes` as base64url: a third of the time of a digest in bytes, made outside the heap. */
+/** SHA-256 of `bytes` as base64url: a third of the time of a digest in bytes, allocated outside the heap. */
 export function sha256Text(bytes: Uint8Array): string {
   return hash("sha256", bytes, "base64url");
 }
@@ -34,7 +33,6 @@ export function sha256Stream(): Sha256Stream {
   };
 }
 
-/** HMAC-SHA256, 32 bytes (RFC 2104). */
 export function hmacSha256(key: Uint8Array, message: Uint8Array | string): Uint8Array {
   return createHmac("sha256", key).update(message).digest();
 }

@@ -13,7 +13,7 @@ export class X25519Key {
     this.#privateKey = privateKey;
   }
 
-  /** @throws RangeError for a public key that is none */
+  /** @throws RangeError for an invalid public key */
   secretWith(theirs: Uint8Array): Uint8Array {
     if (theirs.length !== KEY_BYTES) throw new RangeError("a public key of Curve25519 has 32 bytes");
     const x = Buffer.from(theirs).toString("base64url");
@@ -26,7 +26,7 @@ export class X25519Key {
   }
 }
 
-/** A key from the secret and both public keys, for either party the same (HKDF with SHA-256, RFC 5869). */
+/** Derives the same key for both parties from the secret and both public keys (HKDF-SHA256, RFC 5869). */
 export function keyOfSecret(secret: Uint8Array, ours: Uint8Array, theirs: Uint8Array): Uint8Array {
   const [salt = ours, info = theirs] = [ours, theirs].sort(Buffer.compare);
   return new Uint8Array(hkdfSync("sha256", secret, salt, info, KEY_BYTES));

@@ -1,12 +1,12 @@
-// XChaCha20-Poly1305 (draft-irtf-cfrg-xchacha-03) on OpenSSL's ChaCha20-Poly1305, whose nonce has 96 bits:
-// the first 128 of 192 bits make a key of their own, under which the others are the nonce.
+// XChaCha20-Poly1305 (draft-irtf-cfrg-xchacha-03) on top of OpenSSL's ChaCha20-Poly1305: the first 128 bits
+// of the 192-bit nonce derive a subkey, and the rest form the short nonce.
 import { hchacha } from "@noble/ciphers/chacha.js";
 
 export const LONG_NONCE_BYTES = 24;
 const HASHED_BYTES = 16;
 const SIGMA = wordsOf(new TextEncoder().encode("expand 32-byte k"));
 
-/** The key and the nonce of ChaCha20 that stand for those of XChaCha20. */
+/** Derives the ChaCha20 subkey and nonce. */
 export function shortened(key: Uint8Array, nonce: Uint8Array): { key: Uint8Array; nonce: Uint8Array } {
   const words = new Uint32Array(8);
   hchacha(SIGMA, wordsOf(key), wordsOf(nonce.subarray(0, HASHED_BYTES)), words);

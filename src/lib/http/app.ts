@@ -1,5 +1,5 @@
-// The Hono app of a listener. Its routes are found by the path as it came, so that no reading of a URL can
-// differ from the one that is decided on.
+// A listener's Hono app. Routes match the raw path, so routing and authorization cannot read a URL
+// differently.
 import type { HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
 import type { Logger } from "#lib/base/logger.ts";
@@ -14,11 +14,11 @@ import { type ResponseHeaderOptions, ResponseHeaders } from "./response-headers.
 import { closeAfterwards, leaveUnread } from "./streamed-body.ts";
 
 export interface AppOptions {
-  /** Answers every request that no route takes. It checks the framing itself. */
+  /** Handles every request that matches no route. It checks the framing itself. */
   respond: ExchangeHandler;
-  /** By Hono's patterns, the first that fits wins. One with `/*` also takes the path of the folder itself. */
+  /** Hono patterns; the first match wins. A pattern with `/*` also matches its parent path. */
   routes?: ReadonlyMap<string, ExchangeHandler>;
-  /** Writes a refusal. @param target of the request line */
+  /** Builds an error response. @param target from the request line */
   rejection(error: unknown, target: string | undefined): HttpResponse;
   headers: ResponseHeaderOptions;
   logger: Logger;
@@ -27,7 +27,7 @@ export interface AppOptions {
   /** Waits until `crossOrigin` reflects every acknowledged change. Never rejects. */
   refreshCrossOrigin?: (() => MaybePromise<unknown>) | undefined;
   requestLog?: RequestLog;
-  /** Called with the status of every answer. */
+  /** Called with the status of every response. */
   responded?(status: number, url: string | undefined): void;
 }
 
@@ -82,7 +82,7 @@ class Responder {
 
   #preflight(exchange: Exchange): HttpResponse | undefined {
     const { crossOrigin } = this.#options;
-    // Only browsers name an origin: for all others nothing is looked up.
+    // Only browsers send an origin, so other clients skip the lookup.
     const { origin } = exchange.incoming.headers;
     const rules = origin ? crossOrigin?.(origin) : undefined;
     return rules && evaluateOrigin(exchange, rules);
@@ -92,7 +92,7 @@ class Responder {
     const { incoming, outgoing } = exchange;
     logRejection(error, incoming.method, this.#options.logger);
     if (error instanceof FramingError) closeAfterwards(incoming, outgoing);
-    // The client's next connection may lead to another node, as through a Service of Kubernetes.
+    // The client's next connection may lead to another node, as through a Kubernetes Service.
     if (error instanceof VaultError && error.code === "sealed") outgoing.shouldKeepAlive = false;
     return this.#responseOf(exchange, this.#options.rejection(error, incoming.url));
   }
@@ -116,7 +116,7 @@ function wellFramed(exchange: Exchange): Exchange {
   return exchange;
 }
 
-/** A refusal is the client's business. Any other error is a bug or damage, and the operator must see it. */
+/** A rejection concerns only the client. Any other error is a bug or corruption, and must be logged. */
 function logRejection(error: unknown, method: string | undefined, logger: Logger): void {
   if (error instanceof VaultError) {
     if (error.cause !== undefined)

@@ -1,31 +1,31 @@
-// One budget for the large bodies that a node holds, until their requests are answered. Who finds it used up
-// waits for his turn, and his client with him, as nothing of the body is read before. All threads share it.
+// A memory budget, shared by all threads, for the large bodies of requests in flight. When it is exhausted,
+// requests queue with their bodies unread, which applies backpressure to clients.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 
-/** Ends the hold on a part of the budget. A second call has no effect. */
+/** Returns the bytes to the budget. Idempotent. */
 export type Release = () => void;
 
 /** In KiB, so that 32 bits are enough. */
 const TAKEN = 0;
-/** How often something was given back. */
+/** Counts releases. */
 const RETURNS = 1;
 const WORDS = 2;
 
 const KIB = 1024;
 /**
- * Parsed and answered, a body takes up to five times its bytes. With this budget a node of 130 MiB stays
- * below the 512 MiB that containers usually have.
+ * Parsing and serving a body takes up to five times its size. This budget keeps a 130 MiB node below the
+ * usual container limit of 512 MiB.
  */
 export const BUDGET_BYTES = 48 * KIB * KIB;
 const WAIT_MS = 30_000;
-/** Each waits with a connection of its own. */
+/** Each waiting request holds a connection. */
 const MAX_WAITING = 1024;
-/** By then some of those that are in front have their answers. */
+/** Enough for some of the requests ahead to finish. */
 const RETRY_AFTER_SECONDS = 5;
 
 export interface BodyBudgetOptions {
-  /** Made by `memory`, for all threads. */
+  /** Created by `memory`, and shared by all threads. */
   readonly memory: SharedArrayBuffer;
   readonly bytes?: number;
   readonly waitMs?: number;
@@ -49,9 +49,8 @@ export class BodyBudget {
   }
 
   /**
-   * A body that is larger than the budget takes all of it.
-   * @param isGone the client has left: its turn passes to the next one
-   * @throws VaultError too_many_requests after a while without a turn
+   * A body larger than the budget takes all of it. @param isGone whether the client has disconnected
+   * @throws VaultError too_many_requests if the wait times out
    */
   take(bytes: number, isGone: () => boolean): MaybePromise<Release> {
     const kib = this.#sizeOf(bytes);
@@ -64,13 +63,13 @@ export class BodyBudget {
     return turn;
   }
 
-  /** For bytes that are there already. @returns `undefined` when they have no room */
+  /** For bytes already received. @returns `undefined` if they do not fit */
   takeNow(bytes: number): Release | undefined {
     const kib = this.#sizeOf(bytes);
     return this.#tryTake(kib) ? this.#releaseOf(kib) : undefined;
   }
 
-  /** All wait equally long, so nobody's time ends before that of those in front. */
+  /** All waits are equally long, so no request times out before those ahead of it. */
   async #inTurn(kib: number, endsAtMs: number, isGone: () => boolean): Promise<Release> {
     for (;;) {
       const seen = Atomics.load(this.#words, RETURNS);

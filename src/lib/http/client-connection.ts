@@ -1,4 +1,4 @@
-// The client of a request, with its certificate: as the connection shows them, or a trusted proxy's headers.
+// A request's client address and certificate, from the connection or a trusted proxy's headers.
 import type { IncomingMessage } from "node:http";
 import type { Http2ServerRequest } from "node:http2";
 import type { Socket } from "node:net";
@@ -24,7 +24,7 @@ const NOBODY: ForwardedForRules = {
   rejectsNotPresent: true,
 };
 
-/** Each socket is asked for its peer only once: over TLS this takes as much time as a whole read. */
+/** Caches each socket's peer: over TLS, the lookup takes as long as a whole read request. */
 export class Connections {
   readonly #forwardedFor: ForwardedFor;
   readonly #certificateHeader: CertificateHeaderRules | undefined;
@@ -66,9 +66,9 @@ export class Connections {
   }
 }
 
-/** The peer of a connection, with the certificate that it has shown. */
+/** The peer of a connection, with the certificate that it presented. */
 export function peerOf(socket: Socket | TLSSocket): Connection {
-  // Not by `in`: the socket that HTTP/2 shows is a proxy object, which has no member until it is read.
+  // Avoids `in`: an HTTP/2 socket is a proxy object, which has no member until it is read.
   const certificate = (socket as Partial<TLSSocket>).getPeerX509Certificate?.();
   const { address: remoteAddress, port: remotePort } = clientOf(socket);
   const address = { remoteAddress: plainAddress(remoteAddress), remotePort };
@@ -103,14 +103,14 @@ interface CertificateHeaderRules {
   name: string;
   /** Applied in this order; the result is DER in base64. */
   decoders: readonly CertificateDecoder[];
-  /** Whether the header counts in requests that were not forwarded, or not by a trusted proxy. */
+  /** Whether to use the header in requests that no trusted proxy forwarded. */
   keptWhenNotForwarded: boolean;
   keptWhenUnauthorized: boolean;
 }
 
 const WHAT = "the client certificate header";
 
-/** Whether the certificate in the header counts, instead of the connection's own. */
+/** Whether the header's certificate replaces the connection's. */
 function isTrusted(rules: CertificateHeaderRules, forwarding: Forwarding): boolean {
   if (forwarding === "forwarded") return true;
   return forwarding === "direct" ? rules.keptWhenNotForwarded : rules.keptWhenUnauthorized;

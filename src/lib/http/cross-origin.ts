@@ -1,26 +1,24 @@
-// Requests from pages of other origins (CORS), answered as Vault does: the origin alone decides, before the
-// request is read, and a preflight gets its whole answer here.
+// CORS as in Vault: only the origin decides, before the request is read. Preflights are served here.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Exchange, HttpResponse } from "./exchange.ts";
 import { checkFraming } from "./framing.ts";
 
 export interface CrossOriginRules {
-  /** As browsers write them; `*` alone: all. */
+  /** As browsers send them; a lone `*` allows all. */
   readonly origins: readonly string[];
   /** Names of headers that pages may send. */
   readonly headers: readonly string[];
 }
 
 const METHODS = ["DELETE", "GET", "OPTIONS", "POST", "PUT", "PATCH", "LIST", "SCAN", "RECOVER"];
-/** How long browsers may keep the answer to a preflight. */
+/** How long browsers may cache a preflight response. */
 const MAX_AGE_SECONDS = 300;
-/** An empty body, not none: without one the answer would have no length and come in chunks. */
+/** Without a body, even an empty one, the response would have no length and be chunked. */
 const PREFLIGHT_RESPONSE: HttpResponse = { status: 200, contentType: undefined, body: new Uint8Array(0) };
 
 /**
- * Refuses origins that are not allowed. For others it sets the headers that let a browser show the answer to
- * the page, also when that is a refusal.
- * @returns the answer to a preflight, else nothing
+ * Rejects a disallowed origin, or sets the CORS headers, which error responses need too.
+ * @returns the response to a preflight, else nothing
  * @throws VaultError permission_denied, unsupported_operation, FramingError
  */
 export function evaluateOrigin(
@@ -30,9 +28,9 @@ export function evaluateOrigin(
   const { host, "transfer-encoding": transferEncoding } = incoming.headers;
   checkFraming(incoming, { host, transferEncoding });
   const { origin = "", "access-control-request-method": method = "" } = incoming.headers;
-  // HTTP/2 has the host elsewhere.
+  // HTTP/2 sends the host as `:authority`.
   const ownHost = incoming.headers[":authority"] ?? host;
-  // Browsers name the origin with every write, also where the page comes from this server.
+  // Browsers send an origin with every write, even a same-origin one.
   if (ownHost !== undefined && URL.parse(origin)?.host === ownHost) return undefined;
   if (!origins.includes(origin) && origins[0] !== "*")
     throw new VaultError("permission_denied", "origin not allowed");

@@ -1,4 +1,4 @@
-// Time limits of promises. All have the same length, so the oldest ends first, and one timer is enough.
+// Promise timeouts. All have the same length, so the oldest expires first and one timer is enough.
 import { ChurnMap } from "#lib/base/churn-map.ts";
 
 interface Wait {
@@ -8,7 +8,7 @@ interface Wait {
 
 export class Deadlines {
   readonly #lengthMs: number;
-  /** In the order in which they began. */
+  /** Oldest first. */
   readonly #waits = new ChurnMap<number, Wait>();
   #begun = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -17,7 +17,7 @@ export class Deadlines {
     this.#lengthMs = lengthMs;
   }
 
-  /** After the time limit the promise rejects with `late`'s error. The work itself goes on unnoticed. */
+  /** Rejects with `late`'s error at the time limit. The work itself is not canceled. */
   within<T>(work: Promise<T>, late: () => Error): Promise<T> {
     return new Promise((resolve, reject) => {
       const wait = ++this.#begun;

@@ -1,4 +1,4 @@
-// One request and its answer, as any program of this server sees them.
+// A request and its response, as every listener's handlers see them.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 
@@ -12,9 +12,9 @@ export interface HttpResponse {
   contentType: string | undefined;
   body: Uint8Array | ReadableStream<Uint8Array> | undefined;
   headers?: Readonly<Record<string, string>> | undefined;
-  /** Each in a `Set-Cookie` header of its own: they cannot be joined. */
+  /** Each needs a separate `Set-Cookie` header: they cannot be joined. */
   cookies?: readonly string[] | undefined;
 }
 
-/** Answers one request. @throws VaultError for every refusal */
+/** Serves one request. @throws VaultError to reject it */
 export type ExchangeHandler = (exchange: Exchange) => MaybePromise<HttpResponse>;

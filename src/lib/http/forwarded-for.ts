@@ -12,7 +12,7 @@ export interface ForwardedForRules {
   rejectsNotPresent: boolean;
 }
 
-/** `forwarded`: the proxy's header counts. */
+/** `forwarded`: the proxy's header is trusted. */
 export type Forwarding = "direct" | "unauthorized" | "forwarded";
 
 interface ClientAddress {
@@ -36,10 +36,10 @@ export class ForwardedFor {
     return this.#trusted !== undefined;
   }
 
-  /** @param peer as `plainAddress` gives it. @throws VaultError invalid_request when the rules refuse */
+  /** @param peer from `plainAddress`. @throws VaultError invalid_request if the rules reject the request */
   clientOf(peer: string, forwardedFor: readonly string[]): ClientAddress {
     if (!this.#trusted) return { address: peer, forwarding: "direct" };
-    // Empty elements of a list count for nothing (RFC 9110 §5.6.1.2).
+    // Empty elements of a list are ignored (RFC 9110 §5.6.1.2).
     const hops = forwardedFor.flatMap((line) => line.split(",")).flatMap((hop) => hop.trim() || []);
     if (hops.length === 0) {
       if (this.#rules.rejectsNotPresent)

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { VaultError } from "#lib/base/vault-error.ts";
 
-/** The borders of the request are ambiguous. It is refused, and nothing more is read from the connection. */
+/** The request's boundaries are ambiguous. It is rejected, and the connection is not read further. */
 export class FramingError extends VaultError {
   constructor(message: string) {
     super("invalid_request", message);
@@ -13,10 +13,7 @@ interface FramingHeaders {
   readonly transferEncoding: string | undefined;
 }
 
-/**
- * Refuses what a proxy in front could cut differently: so requests are smuggled (RFC 9112 §11.2).
- * @throws FramingError
- */
+/** Rejects framing that a proxy could parse differently (smuggling, RFC 9112 §11.2). @throws FramingError */
 export function checkFraming(incoming: IncomingMessage, { host, transferEncoding }: FramingHeaders): void {
   if (incoming.httpVersionMajor !== 1) return;
   if (host === undefined && incoming.httpVersionMinor > 0) throw new FramingError("missing Host header");
@@ -29,8 +26,8 @@ export function checkFraming(incoming: IncomingMessage, { host, transferEncoding
 const IPV6_HOST = /^\[[0-9A-Fa-f:.]+\](?::\d{1,5})?$/;
 
 /**
- * Writes an IPv6 address in the Host header in its shortest form. There are many spellings (RFC 4291 §2.2),
- * and the Hono adapter accepts only that one. It refuses what is no address.
+ * Rewrites an IPv6 Host to its shortest form (RFC 4291 §2.2), the only one that the Hono adapter accepts. The
+ * adapter rejects invalid addresses.
  */
 export function shortenHostAddress({ headers }: IncomingMessage): void {
   // `:authority` is the Host header of HTTP/2.

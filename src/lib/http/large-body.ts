@@ -1,5 +1,5 @@
-// A body of more than SMALL_BODY_BYTES waits until there is room. Nothing is read before, and its time limit
-// begins then. It holds its room until the request is answered, since what was made of it takes memory too.
+// A body over SMALL_BODY_BYTES stays unread until the body budget has room; its time limit starts then. It
+// holds that room until the response is sent, since the parsed body takes memory too.
 import type { Http2ServerRequest } from "node:http2";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { BodyBudget } from "./body-budget.ts";
@@ -13,7 +13,6 @@ import {
 } from "./read-body.ts";
 import { limitsItself } from "./streamed-body.ts";
 
-/** Whether the client has said so. */
 export function declaresLargeBody({ incoming }: Pick<Exchange, "incoming">): boolean {
   return (declaredLength(incoming) ?? 0) > SMALL_BODY_BYTES;
 }
@@ -33,12 +32,12 @@ export function waitForRoom(exchange: Exchange, bytes: number, budget: BodyBudge
   );
 }
 
-/** A client that sent `Expect: 100-continue` only now hears that it may send the body. */
+/** Sends `100 Continue` to a client that is waiting for it. */
 export function goOn({ incoming, outgoing }: Exchange): void {
   if (incoming.headers.expect !== undefined) outgoing.writeContinue();
 }
 
-/** The whole body, for a program that asks nothing else before it reads one. @throws VaultError */
+/** Reads the whole body, for a handler that needs no earlier checks. @throws VaultError */
 export function readInTurn(
   exchange: Exchange,
   limit: BodyLimit,

@@ -1,8 +1,7 @@
-// LIST, SCAN, HELP and RECOVER over HTTP/1. Node's parser has a fixed set of methods and refuses these before
-// any handler runs, but hvac and the curl examples of Vault's documentation send LIST. When the parser stops
-// at such a word, it is restarted and fed the same packet with a known method of equal length. Then the
-// request gets its true method. Other requests are not affected. This relies on Node's internals, so
-// `proveListMethod` tests it at every start.
+// LIST, SCAN, HELP and RECOVER over HTTP/1. Node's parser rejects these methods, but hvac and Vault's curl
+// examples send LIST. When the parser stops at one, it is restarted on the same packet with a known method of
+// equal length, and the request then gets its real method. Other requests are unaffected. This relies on
+// Node's internals, so `proveListMethod` tests it at every start.
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { assert } from "#lib/base/assert.ts";
@@ -82,7 +81,7 @@ class MethodAdapter {
     try {
       for (let bytes: Buffer | undefined = first; bytes; bytes = this.#feeding.get(socket)) {
         this.#feeding.set(socket, undefined);
-        // As node does without an error: wait until the client has read its answers.
+        // As Node does without an error, waits until the client has read its responses.
         if (socket.isPaused()) {
           this.#feedLater(socket, bytes);
           return;
@@ -112,7 +111,7 @@ class MethodAdapter {
       else rejectConnection(unknownMethod(bytes), socket);
       return false;
     }
-    // The packet is a copy that node made for the error.
+    // The packet is Node's copy for the error, so it may be modified.
     bytes.write(rescue.standIn, "latin1");
     if (socket.parser)
       restartParser(socket.parser, {
@@ -144,8 +143,8 @@ const LINES = ["LIST /1", "GET /2", "LIST /3", "LIST /4"];
 let proof: Promise<void> | undefined;
 
 /**
- * Sends LISTs and GETs in one packet to a server of its own, once a thread. With other internals of Node the
- * server must not start, or clients that send LIST would fail later. @throws InvariantError
+ * Self-test, once per thread: sends LISTs and GETs in one packet to a temporary server. If Node's internals
+ * have changed, the server must fail at startup, not on a client's LIST. @throws InvariantError
  */
 export function proveListMethod(): Promise<void> {
   proof ??= prove();

@@ -1,4 +1,3 @@
-// Begins to listen on a port or a socket file.
 import type { ListenOptions, Server } from "node:net";
 
 /** @returns the port; 0 for a socket file. @throws the system's error when the address is taken */

@@ -48,7 +48,7 @@ export interface ListenerOptions {
   webSockets?: UpgradeOptions;
   /** `undefined`: connections begin with TLS or HTTP. */
   proxyProtocol?: ProxyProtocolRules | undefined;
-  /** Called once, when a client sends such a header although connections begin with TLS or HTTP. */
+  /** Called once if a client sends a PROXY header although the protocol is off. */
   onProxyHeader?: () => void;
   /** Instead of host and port. */
   socketPath?: string;
@@ -65,15 +65,15 @@ const WINDOW_BYTES = 1024 * 1024;
 /** Concurrent requests of one HTTP/2 connection. */
 const MAX_STREAMS = 256;
 /**
- * Memory for answers that a client has not read yet. Beyond it node refuses further requests and ends the
- * connection, so it is enough for the largest secret on every stream.
+ * Memory for unread responses. Beyond it Node rejects requests and closes the connection, so it must fit the
+ * largest secret on every stream.
  */
 const MAX_SESSION_MIB = 2 * MAX_STREAMS;
-/** Of a listener in one thread. Further ones are closed before a byte is read. */
+/** Per listener and thread. Further connections are closed unread. */
 const MAX_CONNECTIONS = 16_384;
-/** Then the system asks a silent client. One that has vanished would keep its stream open for ever. */
+/** Idle time before TCP keep-alive probes. Without them a vanished client would hold its stream forever. */
 const KEEP_ALIVE_MS = 60_000;
-/** How long a connection may make no progress with its last bytes, once the client has ended its side. */
+/** How long a half-closed connection may stall while sending its last bytes. */
 const LAST_BYTES_MS = 5000;
 /** A slow request is noticed at most this long after its deadline. */
 const MAX_CHECK_INTERVAL_MS = 1000;
@@ -100,11 +100,11 @@ export class Listener {
     else if (onProxyHeader && options.tls)
       noticeProxyHeaderBeforeTls(this.#server, onProxyHeader, readHeaderTimeoutMs);
     else if (onProxyHeader) noticeProxyHeader(this.#server, onProxyHeader);
-    // Also of those whose header has not come yet.
+    // Also tracks connections whose PROXY header has not arrived.
     this.#connections = new OpenConnections(this.#server);
   }
 
-  /** @returns the port, for when 0 was asked. @throws the system's error when the address is taken */
+  /** @returns the bound port. @throws the system's error if the address is in use */
   async listen(): Promise<number> {
     await proveListMethod();
     const { host, port, socketPath, isAlone = false } = this.#options;
@@ -113,14 +113,14 @@ export class Listener {
   }
 
   /**
-   * New connections use what is given here; those that are open stay.
-   * @throws the TLS library's error when certificate and key do not fit; the old ones stay in use
+   * Applies to new connections only.
+   * @throws the TLS library's error if certificate and key do not match; the old ones stay in use
    */
   setTls(tls: TlsOptions): void {
     if ("setSecureContext" in this.#server) this.#server.setSecureContext(secureContextOf(tls));
   }
 
-  /** Finishes the requests under way and accepts no others. What is busy at the deadline is cut. */
+  /** Finishes requests in flight and accepts no others. Connections still busy at the deadline are closed. */
   close(deadlineMs: number): Promise<void> {
     return drain(
       this.#server as Server,
@@ -133,7 +133,7 @@ export class Listener {
     const server = this.#server as Server;
     const { writeTimeoutMs = 0 } = this.#options;
     const listener = getRequestListener(app.fetch as never, {
-      // For requests without Host, which the app refuses. The name has no effect.
+      // For requests without Host, which the app rejects. The name has no effect.
       hostname: "coffer",
       errorHandler: respondToMalformed,
       // The app deals with unread bodies itself (streamed-body.ts).
@@ -159,14 +159,14 @@ export class Listener {
         return;
       }
       outgoing.whenFirst(() => {
-        // The client may have left: what it has sent behind a request under way is not begun any more.
+        // The client may have disconnected, so requests that it pipelined are not started.
         if (incoming.socket.readableEnded) incoming.socket.destroySoon();
         else begin({ incoming, outgoing });
       });
     };
     if (writeTimeoutMs > 0) server.on("request", (_, outgoing) => limitWriting(outgoing, writeTimeoutMs));
     server.on("request", attend);
-    // The reader of the request asks for the body when it needs it.
+    // The handler sends `100 Continue` when it needs the body.
     server.on("checkContinue", (incoming: IncomingMessage, outgoing: ServerResponse) => {
       server.emit("request", incoming, outgoing);
     });
@@ -179,12 +179,12 @@ export class Listener {
       this.#sessions.add(session);
       session.setLocalWindowSize(WINDOW_BYTES);
       session.once("close", () => this.#sessions.delete(session));
-      // Requests under way are finished first.
+      // Requests in flight are finished first.
       session.setTimeout(this.#options.idleTimeoutMs, () => session.close());
     });
   }
 
-  /** The client may still read its answer, or has left. Over TLS node would not notice a reset either. */
+  /** A half-closed client may still be reading, or be gone. Over TLS, Node does not notice a reset either. */
   #endHalfClosed(): void {
     const server = this.#server as Server;
     const timeoutMs = Math.min(LAST_BYTES_MS, this.#options.idleTimeoutMs);
@@ -193,7 +193,7 @@ export class Listener {
     };
     respondToHalfClosed(server);
     server.on("secureConnection", (socket: TLSSocket) => {
-      // A session of HTTP/2 ends as a whole.
+      // An HTTP/2 session closes as a whole.
       socket.allowHalfOpen = socket.alpnProtocol !== "h2";
       limit(socket);
     });
@@ -210,9 +210,9 @@ function makeServer(options: ListenerOptions): AnyServer {
     requestTimeout: readTimeoutMs,
     keepAliveTimeout: idleTimeoutMs,
     connectionsCheckingInterval: Math.min(MAX_CHECK_INTERVAL_MS, Math.ceil(readHeaderTimeoutMs / 4)),
-    // The app refuses it itself, in JSON.
+    // The app rejects it itself, in JSON.
     requireHostHeader: false,
-    // Options of the command line cannot weaken it.
+    // Command-line options cannot weaken this.
     httpValidation: "strict",
     optimizeEmptyRequests: true,
     keepAlive: true,
@@ -229,7 +229,7 @@ function makeServer(options: ListenerOptions): AnyServer {
         http1Options: http1,
       } as SecureServerOptions)
     : createServer(http1);
-  // Node would drop further headers silently. The app counts and refuses them.
+  // Node would drop further headers silently. The app counts and rejects them.
   (server as Server).maxHeadersCount = 0;
   return server;
 }
@@ -239,12 +239,12 @@ function http2OptionsOf(tls: TlsOptions): SecureServerOptions {
     ...secureContextOf(tls),
     allowHTTP1: true,
     Http2ServerResponse: Http2Response,
-    // Else the first answer waits 40 ms for the client to acknowledge the session tickets of TLS 1.3.
+    // Otherwise the first response waits 40 ms for the client to acknowledge TLS 1.3 session tickets.
     noDelay: true,
     requestCert: tls.requestClientCertificate,
     rejectUnauthorized: tls.requireClientCertificate,
     maxSessionMemory: MAX_SESSION_MIB,
-    // Above MAX_HEADERS, so that the app refuses first.
+    // Above MAX_HEADERS, so that the app rejects first.
     maxHeaderListPairs: MAX_HEADERS * 16,
     settings: {
       maxConcurrentStreams: MAX_STREAMS,
@@ -257,7 +257,7 @@ function http2OptionsOf(tls: TlsOptions): SecureServerOptions {
 
 const HOST = /^(?:[A-Za-z0-9._-]*|\[[0-9A-Fa-f:.]+\])(?::\d{1,5})?$/;
 
-/** Any other text is refused, and the connection closed: the rest of it may be a smuggled request. */
+/** An invalid Host is rejected and the connection closed: the rest may be a smuggled request. */
 function isHost(host: string | undefined): boolean {
   return host === undefined || HOST.test(host);
 }

@@ -1,5 +1,5 @@
-// Undocumented members of Node's HTTP classes that this folder uses. To be looked at with an update of Node;
-// `proveListMethod` tries those of the parser at every start, and the tests of this folder the others.
+// Undocumented members of Node's HTTP classes. Review them when updating Node. `proveListMethod` checks the
+// parser's at every start, and this directory's tests check the rest.
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 
@@ -22,7 +22,7 @@ interface Parser {
 
 export type HttpSocket = Socket & {
   parser?: Parser | null | undefined;
-  /** The response under way. */
+  /** The response in progress. */
   _httpMessage?: ServerResponse | null;
   /** Below a TLS socket. */
   _parent?: Socket;
@@ -66,12 +66,12 @@ function connectionsOf(server: Server): unknown {
   return symbol && (server as unknown as Record<symbol, unknown>)[symbol];
 }
 
-/** A client may end its side after its request, as `nc -N` and socat do, and still gets the answer. */
+/** A client that half-closes after its request, as `nc -N` and socat do, still gets the response. */
 export function respondToHalfClosed(server: Server): void {
   Object.assign(server, { httpAllowHalfOpen: true });
 }
 
-/** The listener by which a server hears of a connection's errors. */
+/** The server's listener for a connection's errors. */
 export function errorListenerOf(socket: Socket): ((error: Error) => void) | undefined {
   const found = socket.listeners("error").find((listener) => listener.name === "socketOnError");
   return found as ((error: Error) => void) | undefined;

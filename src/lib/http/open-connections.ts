@@ -1,6 +1,5 @@
-// The open connections of a listener, and how they end when it closes. A client that has sent nothing or half
-// a request must not delay a stop, but node counts it as busy, and does not know those in their TLS
-// handshake.
+// Tracks a listener's connections and closes them at shutdown. A client that sent nothing or half a request
+// must not delay it, but Node counts it as busy and does not track connections in their TLS handshake.
 import { Server as HttpServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { ServerHttp2Session } from "node:http2";
 import { Server as NetServer, type Socket } from "node:net";
@@ -19,7 +18,7 @@ export class OpenConnections {
     server.on("secureConnection", (socket: TLSSocket) => keep(this.#secured, socket));
   }
 
-  /** Ends those that have no request under way and have sent nothing since the last call. */
+  /** Closes connections that have no request in flight and have sent nothing since the last call. */
   endSilent(): void {
     const secured = new Set([...this.#secured].map(nameOf));
     const plain = [...this.#accepted].filter((socket) => !secured.has(nameOf(socket)));
@@ -52,20 +51,20 @@ const SWEEP_MS = 100;
 /** The caller keeps it up to date. */
 interface OpenOnListener {
   readonly connections: OpenConnections;
-  /** Of HTTP/2. */
+  /** HTTP/2 sessions. */
   readonly sessions: ReadonlySet<ServerHttp2Session>;
 }
 
 /**
- * Closes a listener that shares its port. Closing it at once would reset the connections in the kernel's
- * queue, so it accepts connections until two turns of the event loop bring none.
+ * Closes a listener that shares its port. Closing immediately would reset the connections in the kernel's
+ * queue, so it keeps accepting until two event loop turns bring none.
  */
 export async function drain(
   server: Server,
   { connections, sessions }: OpenOnListener,
   deadlineMs: number,
 ): Promise<void> {
-  // Called before the listener that answers, because most answers are written at once.
+  // Runs before the request handler, because most responses are written synchronously.
   server.prependListener("request", closeAfterwards);
   await untilQuiet(server);
   const closed = new Promise<void>((resolve) => {
@@ -74,7 +73,7 @@ export async function drain(
   const closeSessions = (): void => {
     for (const session of sessions) if (!session.closed) session.close();
   };
-  // Later, as the next request may be on its way. Its answer tells the client that it is the last.
+  // Delayed, since another request may be on its way. Its response tells the client that it is the last.
   const sweep = setInterval(() => {
     server.closeIdleConnections();
     connections.endSilent();

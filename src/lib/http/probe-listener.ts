@@ -1,4 +1,4 @@
-// The port of a program that has no other: it answers the probes of its pod.
+// Serves Kubernetes probes for a process that has no other listener.
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { buildApp } from "./app.ts";
@@ -12,7 +12,6 @@ const IDLE_MS = 120_000;
 export interface ProbeOptions {
   readonly host: string;
   readonly port: number;
-  /** Whether the program does its work. */
   readonly isReady: () => boolean;
   readonly logger: Logger;
 }

@@ -5,14 +5,14 @@ import type { HttpSocket } from "./node-internals.ts";
 import type { ParserError } from "./reject-connection.ts";
 
 export interface ProxyProtocolRules {
-  /** Whose header counts: all, or `authorizedCidrs`. Others are refused, or served as if without one. */
+  /** Whose header is trusted. Other peers are rejected, or served as if they had sent none. */
   readonly behavior: "use_always" | "allow_authorized" | "deny_unauthorized";
   readonly authorizedCidrs: readonly string[];
 }
 
 const clients = new WeakMap<Socket, NamedClient>();
 
-/** The client that a load balancer has named for this connection; else whoever is connected. */
+/** The client that a load balancer named for this connection, or else the socket's peer. */
 export function clientOf(socket: Socket): NamedClient {
   const named = clients.get((socket as HttpSocket)._parent ?? socket);
   return named ?? { address: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
@@ -36,7 +36,7 @@ export function readProxyHeaders(server: Server, rules: ProxyProtocolRules, time
   });
 }
 
-/** @returns what the listeners of `server` do with a new connection. They hear of none any more */
+/** Detaches the connection listeners of `server`. @returns a function that calls them */
 function takeConnections(server: Server): (socket: Socket) => void {
   const listeners = server.listeners("connection");
   server.removeAllListeners("connection");
@@ -46,8 +46,8 @@ function takeConnections(server: Server): (socket: Socket) => void {
 }
 
 /**
- * Behind TLS nobody sees how a refused connection began. So after one that was no TLS, the next is read
- * first: a load balancer always comes back. @param note called once for a header where none is expected
+ * TLS hides how a rejected connection began. So after one that was not TLS, this inspects the next: a load
+ * balancer always reconnects. @param note called once for an unexpected header
  */
 export function noticeProxyHeaderBeforeTls(server: Server, note: () => void, timeoutMs: number): void {
   const serve = takeConnections(server);
@@ -74,7 +74,7 @@ export function noticeProxyHeaderBeforeTls(server: Server, note: () => void, tim
   });
 }
 
-/** @param note called once, when a client begins with such a header although none is expected */
+/** @param note called once for an unexpected header */
 export function noticeProxyHeader(server: Server, note: () => void): void {
   const look = ({ rawPacket }: ParserError): void => {
     const header = rawPacket && readProxyHeader(rawPacket);
@@ -89,7 +89,7 @@ function isIncluded(list: BlockList | undefined, { remoteAddress = "" }: Socket)
   return list === undefined || includesAddress(list, remoteAddress);
 }
 
-/** Ends connections whose header is malformed or late. */
+/** Closes connections whose header is malformed or late. */
 function awaitHeader(socket: Socket, timeoutMs: number, begin: (header: ProxyHeader) => void): void {
   let bytes = Buffer.alloc(0);
   const end = (): void => void socket.destroy();
@@ -122,7 +122,7 @@ interface NamedClient {
 interface ProxyHeader {
   /** 0: the connection begins without a header. */
   readonly length: number;
-  /** `undefined`: the proxy speaks for itself, as in a health check, or does not know the client. */
+  /** `undefined` if the proxy connects for itself, as in a health check, or does not know the client. */
   readonly client: NamedClient | undefined;
 }
 
@@ -157,7 +157,7 @@ function readText(bytes: Buffer): ProxyHeader | "incomplete" | "malformed" {
   return Number(port) > 65_535 ? "malformed" : { length, client: { address, port: Number(port) } };
 }
 
-/** Command and version, family and transport, as they stand in the 13th and 14th byte. */
+/** Values of byte 13 (command and version) and byte 14 (family and transport). */
 const LOCAL = 0x20;
 const PROXY = 0x21;
 const TCP4 = 0x11;

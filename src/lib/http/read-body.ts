@@ -1,5 +1,5 @@
-// Reads a request's body within a limit. A body that is too long is refused by its declared length, or else
-// as soon as the limit is passed. Nothing of a refused body is kept.
+// Reads a request body within a limit. An oversized body is rejected by its declared length, or as soon as it
+// exceeds the limit, and is discarded.
 import type { IncomingMessage } from "node:http";
 import type { Http2ServerRequest } from "node:http2";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -8,9 +8,9 @@ import { FramingError } from "./framing.ts";
 import type { HttpSocket } from "./node-internals.ts";
 
 /**
- * The declared size of a chunked body's first chunk. Node does not tell it, so one above the limit would be
- * waited for until the timeout. While the request is announced, the parser's packet still shows it.
- * @returns undefined: it comes in a later packet; then limit and timeouts hold
+ * The declared size of a chunked body's first chunk, so that an oversized one is rejected without waiting for
+ * the timeout. Node does not expose it, but the parser's packet shows it during the `request` event.
+ * @returns undefined if it comes in a later packet; the limit and timeouts then apply
  */
 function firstChunkSize(incoming: IncomingMessage): number | undefined {
   const packet = (incoming.socket as HttpSocket).parser?.getCurrentBuffer?.()?.toString("latin1") ?? "";
@@ -32,7 +32,7 @@ class GatheredBytes {
   #buffer: Uint8Array;
   #length = 0;
 
-  /** @param expected how many there will be; 0: not known */
+  /** @param expected the byte count; 0 if unknown */
   constructor(expected: number) {
     this.#buffer = expected > 0 ? new Uint8Array(expected) : NOTHING;
   }
@@ -66,13 +66,12 @@ class GatheredBytes {
   }
 }
 
-/** What a connection needs anyway. More is only read when the caller of `readBody` has agreed to it. */
+/** What a connection buffers anyway. More is read only once the caller of `readBody` agrees. */
 export const SMALL_BODY_BYTES = 65_536;
 
-/** The most bytes that a body may have. */
 export interface BodyLimit {
   readonly bytes: number;
-  /** Follows the number in the refusal. */
+  /** Follows the number in the rejection. */
   readonly reason?: string;
 }
 
@@ -80,14 +79,11 @@ export interface BodyReading<T> {
   readonly limit: BodyLimit;
   /** Gets the whole body. */
   readonly parse: (body: Uint8Array) => MaybePromise<T>;
-  /**
-   * Called when a body without a length is more than small. Nothing more is read until it agrees.
-   * @returns the limit from then on
-   */
+  /** Called when a body of unknown length outgrows SMALL_BODY_BYTES. Reading pauses for the new limit. */
   readonly grown?: () => MaybePromise<BodyLimit>;
 }
 
-/** @throws VaultError too_large, invalid_request (the client broke off), and those of `grown` and `parse` */
+/** @throws VaultError too_large, invalid_request (the client aborted), and those of `grown` and `parse` */
 export function readBody<T>(incoming: IncomingMessage, reading: BodyReading<T>): MaybePromise<T> {
   const whole = wholeBody(incoming);
   if (!whole) return gatherBody(incoming, reading);
@@ -111,7 +107,7 @@ function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyR
     const fail = (error: unknown): void => {
       isRejected = true;
       body.forget();
-      // A client that still sends would not read the answer.
+      // A client that still sends would not read the response.
       incoming.resume();
       reject(error);
     };
@@ -145,7 +141,7 @@ function gatherBody<T>(incoming: IncomingMessage, { limit, parse, grown }: BodyR
   });
 }
 
-/** Refuses a body by its declared length, before it is read. @throws VaultError too_large, FramingError */
+/** Rejects a body by its declared length, before it is read. @throws VaultError too_large, FramingError */
 export function checkDeclaredLength(incoming: IncomingMessage, limit: BodyLimit): void {
   const isChunked = incoming.headers["transfer-encoding"] !== undefined;
   const declared = isChunked ? firstChunkSize(incoming) : declaredLength(incoming);
@@ -155,13 +151,12 @@ export function checkDeclaredLength(incoming: IncomingMessage, limit: BodyLimit)
     : new FramingError("malformed request: chunk size");
 }
 
-/** `undefined`: the body ends when it ends. */
+/** `undefined` if the length is unknown. */
 export function declaredLength({ headers }: IncomingMessage): number | undefined {
   const declared = headers["content-length"];
   return declared === undefined || headers["transfer-encoding"] !== undefined ? undefined : Number(declared);
 }
 
-/** Whether the request has a body at all. */
 export function hasBody(incoming: IncomingMessage): boolean {
   const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
   if (stream) return !stream.endAfterHeaders;

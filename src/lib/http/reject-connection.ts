@@ -1,5 +1,5 @@
-// Refusals of requests that never reach the app. After a parse error nothing on the connection can be
-// trusted, so it gets one answer and is closed.
+// Rejects requests that never reach the app. After a parse error nothing on the connection can be trusted, so
+// it gets one response and is closed.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { RequestError } from "@hono/node-server";
@@ -24,10 +24,10 @@ const MALFORMED: Rejection = [400, "Bad Request", "malformed request"];
 /** The text of Go's server, which clients look for. */
 const PLAIN_ON_TLS: Rejection = [400, "Bad Request", "Client sent an HTTP request to an HTTPS server."];
 const CONNECT: Rejection = [405, "Method Not Allowed", "unsupported operation"];
-/** How long a client that may still be sending has for reading the answer. */
+/** How long a client that is still sending has to read the response. */
 const LINGER_MS = 2000;
 
-/** The error of node's HTTP parser. */
+/** The error of Node's HTTP parser. */
 export interface ParserError extends Error {
   code?: string;
   /** The packet at which it stopped; `bytesParsed` is the position in it. */
@@ -35,15 +35,15 @@ export interface ParserError extends Error {
   bytesParsed?: number;
 }
 
-/** A broken parser reports an error with every further packet; only the first is answered. */
+/** A broken parser reports an error with every further packet; only the first gets a response. */
 const rejected = new WeakSet<Socket>();
 
-/** Answers a request that node could not parse, if the client understands it, and closes the connection. */
+/** Responds to an unparsable request, if the client speaks HTTP, and closes the connection. */
 export function rejectConnection(error: ParserError, socket: HttpSocket): void {
   const { code } = error;
   if (rejected.has(socket) || (code === TOO_LATE && isUploading(socket))) return;
   rejected.add(socket);
-  // Clients open connections in advance. An answer to nothing could be taken for that to their next request.
+  // Clients open connections in advance, and could mistake this response for that of their next request.
   if (code === TOO_LATE && socket.bytesRead === 0) {
     socket.destroy();
     return;
@@ -65,26 +65,26 @@ function isUploading({ parser }: HttpSocket): boolean {
   return parser?.incoming ? hasOwnLimits(parser.incoming) : false;
 }
 
-/** Text that does not begin with a letter is no method but another protocol, such as TLS on a plain port. */
+/** Input that does not begin with a letter is another protocol, such as TLS on a plaintext port. */
 function rejectionOf({ code = "", rawPacket, bytesParsed = 0 }: ParserError): Rejection {
   const stoppedAt = rawPacket?.[bytesParsed] ?? 0;
   const isWord = stoppedAt >= 0x41 && stoppedAt <= 0x5a;
   return code === "HPE_INVALID_METHOD" && !isWord ? MALFORMED : (REJECTIONS[code] ?? MALFORMED);
 }
 
-/** Node gives away the connection of a CONNECT request, so its answer is written by hand. */
+/** Node detaches the socket of a CONNECT request, so the response is written manually. */
 export function rejectConnect({ httpVersionMajor }: IncomingMessage, place: Socket | ServerResponse): void {
   if (httpVersionMajor === 1) say(CONNECT, place as Socket);
   else rejectStream(CONNECT, place as ServerResponse);
 }
 
-/** Only the stream of HTTP/2 ends; its connection stays open. */
+/** Closes only the HTTP/2 stream; its connection stays open. */
 function rejectStream([status, , message]: Rejection, outgoing: ServerResponse): void {
   outgoing.writeHead(status, HEADERS);
   outgoing.end(bodyOf(message));
 }
 
-/** Writes the refusal after the answers to earlier requests of the connection, never in the middle of one. */
+/** Writes the rejection after the connection's earlier responses, never in the middle of one. */
 function inTurn(rejection: Rejection, socket: HttpSocket): void {
   const responding = socket._httpMessage;
   const receiving = socket.parser?.incoming;
@@ -105,7 +105,7 @@ function say([status, phrase, message]: Rejection, socket: Socket): void {
   const body = bodyOf(message);
   const deadline = setTimeout(() => socket.destroy(), LINGER_MS);
   socket.once("close", () => clearTimeout(deadline));
-  // Node removes its own listener from a connection that it gives away. Then a reset would end the process.
+  // Node removes its error listener from a detached socket, so a reset would crash the process.
   socket.on("error", () => socket.destroy());
   socket.end(
     `HTTP/1.1 ${status} ${phrase}\r\nCache-Control: no-store\r\nContent-Type: application/json\r\n` +
@@ -124,13 +124,13 @@ export function rejectExpectation(_incoming: IncomingMessage, outgoing: ServerRe
   outgoing.end(body);
 }
 
-/** Refusals of the Hono adapter before the app is called: Host headers and targets that make no URL. */
+/** The Hono adapter's errors for Host headers and targets that do not form a URL. */
 const MALFORMED_URLS: Readonly<Record<string, string>> = {
   "Backslash in request path": PLAIN_BACKSLASH,
   "Invalid host header": "invalid Host header",
 };
 
-/** The response to a request that the Hono adapter refused: the same as the app would give. */
+/** The response to a request that the Hono adapter rejected: the same as the app would give. */
 export function respondToMalformed(error: unknown): Response {
   const isRejection = error instanceof RequestError;
   const message = isRejection ? (MALFORMED_URLS[error.message] ?? "malformed request") : "internal error";

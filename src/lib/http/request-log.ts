@@ -1,5 +1,4 @@
-// A line in the log for each request that was answered, where log_requests_level asks for it: with the
-// members that Vault's line has.
+// Logs each completed request with Vault's fields, if log_requests_level is set.
 import type { IncomingMessage } from "node:http";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { Logger, LogLevel } from "#lib/base/logger.ts";
@@ -11,7 +10,7 @@ import { rawPathOf } from "./request-target.ts";
 /** Known once the request is read. */
 interface ReadRequest {
   readonly id: string;
-  /** As a trusted proxy names the client. */
+  /** The client, as a trusted proxy names it. */
   readonly connection: { readonly remoteAddress: string; readonly remotePort: number };
 }
 
@@ -31,7 +30,7 @@ export class RequestLog {
     if (this.level !== undefined) this.#requests.set(incoming, request);
   }
 
-  /** @param respond never fails: refusals are responses too */
+  /** @param respond never fails: rejections are responses too */
   follow(incoming: IncomingMessage, respond: () => MaybePromise<Response>): MaybePromise<Response> {
     const { level } = this;
     if (level === undefined) return respond();
@@ -52,7 +51,7 @@ export class RequestLog {
   }
 }
 
-/** Of a request that could not be read, the connection's. */
+/** Falls back to the socket's address for an unreadable request. */
 function addressOf({ socket }: IncomingMessage, request: ReadRequest | undefined): string {
   if (request)
     return formatHostPort({ host: request.connection.remoteAddress, port: request.connection.remotePort });

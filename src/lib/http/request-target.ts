@@ -1,8 +1,8 @@
-// The target of a request line (RFC 9112 §3.2): its parts as they came, and the canonical path of it.
+// Splits a request target (RFC 9112 §3.2) into its raw parts, and derives the canonical path.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { MAX_PATH_BYTES } from "./limits.ts";
 
-/** Without the query, and without scheme and host of the absolute form: this server is no proxy. */
+/** Without the query, and without scheme and host of the absolute form: this server is not a proxy. */
 export function rawPathOf(target: string): string {
   const query = target.indexOf("?");
   const path = query < 0 ? target : target.slice(0, query);
@@ -18,13 +18,13 @@ export function rawQueryOf(target: string): string {
   return at < 0 ? "" : target.slice(at + 1);
 }
 
-/** Path and query as they came, without scheme and host. */
+/** Path and query as received, without scheme and host. */
 export function originFormOf(target: string): string {
   const at = target.indexOf("?");
   return at < 0 ? rawPathOf(target) : rawPathOf(target) + target.slice(at);
 }
 
-/** Decodes percent-escapes to UTF-8, once and strictly. @param what names the text in refusals */
+/** Decodes percent-escapes to UTF-8, once and strictly. @param what names the text in rejections */
 export function percentDecode(raw: string, what: string): string {
   for (let at = raw.indexOf("%"); at >= 0; at = raw.indexOf("%", at + 1)) {
     if (!isHexDigit(raw.charCodeAt(at + 1)) || !isHexDigit(raw.charCodeAt(at + 2))) {
@@ -43,14 +43,14 @@ function isHexDigit(letter: number): boolean {
   return (letter >= 0x30 && letter <= 0x39) || (lower >= 0x61 && lower <= 0x66);
 }
 
-/** Browsers and some proxies make a slash of it. With an escape it is a letter of a name, as in Vault. */
+/** Browsers and some proxies turn a backslash into a slash. Escaped, it is literal, as in Vault. */
 export const PLAIN_BACKSLASH = "non-canonical path: a backslash must be escaped";
 
 const EMPTY_SEGMENT = "non-canonical path: empty path segment";
 
 /**
- * Some clients (vault-ruby, node-vault) append a path with a leading slash to `/v1/`. They are redirected to
- * the path without empty segments, as Vault does it, and only the request that follows is decided on.
+ * Some clients (vault-ruby, node-vault) append a path with a leading slash to `/v1/`. As in Vault, they are
+ * redirected to the path without empty segments, and only the redirected request is authorized.
  */
 export class EmptySegmentError extends VaultError {
   constructor() {
@@ -69,11 +69,11 @@ const SIMPLE = /^[A-Za-z0-9_\-~!$&'()*+,;=:@/. ]*$/;
 const ENCODED_TWICE = /%(?:2e|2f|5c|00|25)/i;
 
 /**
- * The one path of a request: router, policies, storage and audit get this value and no other, or policies
- * could be evaded (CVE-2026-3605). A path that could be read in two ways is refused, never repaired.
- * @param raw the URL's path as it came, with percent-escapes
- * @param endsWithBase64 whether the decoded path ends with a value in which slashes are letters
- * @throws VaultError invalid_request, EmptySegmentError when the client may try again without empty segments
+ * The only path that the router, policies, storage and audit see; otherwise policies could be evaded
+ * (CVE-2026-3605). An ambiguous path is rejected, never repaired.
+ * @param raw the path as received, with percent-escapes
+ * @param endsWithBase64 whether the decoded path ends with a value in which slashes are literal
+ * @throws VaultError invalid_request, or EmptySegmentError if the client may retry without empty segments
  */
 export function canonicalPath(raw: string, endsWithBase64: (path: string) => boolean = () => false): string {
   const path = raw.includes("%") ? percentDecode(raw, "path") : raw;
@@ -93,7 +93,7 @@ function hasEmptySegment(path: string): boolean {
   return path.includes("//") || path.startsWith("/");
 }
 
-/** A backslash is a letter of a name, but some programs read it as a slash. */
+/** A backslash is literal here, but some programs read it as a slash. */
 const BETWEEN_SEGMENTS = /[/\\]/;
 const HAS_DOTS = /(?:^|[/\\])\.\.?(?:[/\\]|$)/;
 

@@ -1,11 +1,8 @@
-// The headers of a listener's answers. Few combinations occur, so each is put together once and then shared.
+// A listener's response headers. Few combinations occur, so each is built once and shared.
 import type { IncomingHttpHeaders } from "node:http";
 import type { HttpResponse } from "./exchange.ts";
 
-/**
- * Custom headers: names to values, by `default`, by class (`2xx` … `5xx`) or by status number. The most
- * specific rule wins.
- */
+/** Custom headers by `default`, class (`2xx` … `5xx`) or status code. The most specific rule wins. */
 export type ResponseHeaderRules = ReadonlyMap<string, Readonly<Record<string, string>>>;
 
 export const NO_HEADER_RULES: ResponseHeaderRules = new Map();
@@ -21,17 +18,17 @@ const ALWAYS: Headers = {
 export interface ResponseHeaderOptions {
   /** A function, since a reload of the configuration changes them. */
   rules(): ResponseHeaderRules;
-  /** Sent with every answer, such as the name of the node. */
+  /** Sent with every response, such as the name of the node. */
   node: Headers;
-  /** Name of a request's header that its answer repeats. */
+  /** A request header that the response echoes. */
   repeated?: string;
 }
 
 export class ResponseHeaders {
   readonly #options: ResponseHeaderOptions;
-  /** As node names it. */
+  /** The header's name in Node's spelling. */
   readonly #repeated: string;
-  /** The rules that `#json` and `#bare` were made from. */
+  /** The rules that `#json` and `#bare` were built from. */
   #rules: ResponseHeaderRules = NO_HEADER_RULES;
   #json: Record<number, Headers> = {};
   #bare: Record<number, Headers> = {};
@@ -46,7 +43,7 @@ export class ResponseHeaders {
     const shared = this.#shared(status, contentType);
     const repeated = requested[this.#repeated];
     if (!headers && repeated === undefined) return shared;
-    // The answer's own headers win over the listener's.
+    // The response's own headers win over the listener's.
     const name = this.#options.repeated ?? "";
     return merged([shared, headers ?? {}, repeated === undefined ? {} : { [name]: String(repeated) }]);
   }

@@ -1,27 +1,28 @@
-// Responses that leave in fewer packets and system calls than node's own.
+// Responses that leave in fewer packets and system calls than Node's own.
 import { ServerResponse } from "node:http";
 import { type Http2ServerRequest, Http2ServerResponse, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import { baseResponse, type ResponseInternals } from "./node-internals.ts";
 import { TurnQueue } from "./turn-queue.ts";
 
-/** For longer answers the copy takes more time than it saves. */
+/** For longer responses the copy takes more time than it saves. */
 const MAX_JOINED_BYTES = 16_384;
 
-/** Answers of one turn of the event loop are written together (turn-queue.ts). */
+/** Responses of one turn of the event loop are written together (turn-queue.ts). */
 const leaving = new TurnQueue<() => void>({ schedule: process.nextTick, take: (leave) => leave() });
 
 /**
  * An HTTP/1 response in one write. Node joins headers with text but not with bytes, and bodies are bytes
- * because secrets must not become strings. A second buffer makes a small answer's system call a sixth slower.
+ * because secrets must not become strings. A second buffer makes a small response's system call a sixth
+ * slower.
  */
 export class JoinedResponse extends ServerResponse {
   #isEnding = false;
   #begin: (() => void) | undefined;
 
   /**
-   * Calls `begin` once all earlier answers of the connection are written. Usually that is at once. With
-   * pipelining a client may send a read right after a write, and must get what was written (RFC 9112 §9.3.2).
+   * Calls `begin` once the connection's earlier responses are written, usually immediately. A client may
+   * pipeline a read after a write, and must see what it wrote (RFC 9112 §9.3.2).
    */
   whenFirst(begin: () => void): void {
     if (this.socket === null) this.#begin = begin;
@@ -35,7 +36,7 @@ export class JoinedResponse extends ServerResponse {
   }
 
   override end(...given: unknown[]): this {
-    // The parser may end the connection before this turn is over.
+    // The parser may close the connection before this turn is over.
     if (!this.shouldKeepAlive) return super.end(...(given as []));
     leaving.add(() => {
       this.#isEnding = true;
@@ -57,7 +58,7 @@ export class JoinedResponse extends ServerResponse {
     whole.write(header, "latin1");
     whole.set(data, header.length);
     internals._headerSent = true;
-    // The rest of a longer answer must not overtake its beginning.
+    // The rest of a longer response must not overtake its beginning.
     if (!this.#isEnding) return internals._writeRaw(whole, null, callback, whole.length);
     leaving.add(() => internals._writeRaw(whole, null, callback, whole.length));
     return true;
@@ -65,7 +66,7 @@ export class JoinedResponse extends ServerResponse {
 }
 
 /**
- * An HTTP/2 response without trailers. By default node asks for them after the last bytes, and then needs
+ * An HTTP/2 response without trailers. By default Node asks for them after the last bytes, and then needs
  * another packet to end the stream, which takes a sixth of a read's time.
  */
 export class Http2Response<

@@ -1,8 +1,6 @@
-// Bodies that are not read as a whole: uploads that a handler reads in chunks, and bodies that nobody reads.
-//
-// An upload may take any time, but each chunk must come in time. Node's time limit for the whole request is
-// ignored from the first chunk that a handler reads. Until then it holds, because the client may not be
-// identified yet.
+// Bodies that are streamed to a handler, or never read. An upload may take any time, but each chunk must
+// arrive in time. Node's whole-request timeout applies until a handler reads the first chunk, because the
+// client may still be unauthenticated.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { constants, type Http2ServerRequest } from "node:http2";
 import type { Socket } from "node:net";
@@ -10,16 +8,15 @@ import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { Deadlines } from "./deadlines.ts";
 import { hasBody } from "./read-body.ts";
 
-/** Requests whose body has time limits of its own, in place of Node's for the whole request. */
+/** Requests whose per-chunk timeout replaces Node's whole-request timeout. */
 const limited = new WeakSet<IncomingMessage>();
 
 /**
- * @param silence limits the time until the next chunk. After it the iterator throws VaultError timed_out; it
- * throws
- *   invalid_request when the client ends the request early
+ * @param silence limits the wait for each chunk
+ * @throws VaultError timed_out, or invalid_request if the client aborts, from the iterator
  */
 export function streamedBody(incoming: IncomingMessage, silence: Deadlines): AsyncIterable<Uint8Array> {
-  // A handler that stops reading still answers, so the connection must stay open.
+  // A handler that stops reading still responds, so the connection must stay open.
   const chunks: AsyncIterator<Uint8Array> = incoming.iterator({ destroyOnReturn: false });
   return {
     [Symbol.asyncIterator]: () => ({
@@ -48,25 +45,25 @@ function brokenOff(): never {
   throwInvalidRequest("the request body ended early");
 }
 
-/** A shorter rest of a body is skipped, and the connection stays open. */
+/** A remainder up to this size is skipped, and the connection stays open. */
 const MAX_PASSED_OVER_BYTES = 65_536;
-/** To close at once would reset the connection, and a client that still sends would lose the answer. */
+/** Closing immediately would reset the connection, and a client still sending would lose the response. */
 const LINGER_MS = 2000;
 
-/** To be called before an answer is written while the body has not arrived, as after a refusal. */
+/** Call before responding to a request whose body has not fully arrived, as after a rejection. */
 export function leaveUnread(incoming: IncomingMessage, outgoing: ServerResponse): void {
   if (incoming.complete || !hasBody(incoming)) return;
   const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
   if (stream) outgoing.once("finish", () => stream.close(constants.NGHTTP2_NO_ERROR));
-  // Nothing limits the time of an upload's rest any more, so it is not skipped.
+  // The rest of an upload has no time limit, so it is not skipped.
   else if (!isShort(incoming) || hasOwnLimits(incoming)) closeAfterwards(incoming, outgoing);
 }
 
-/** Reads no further request from the connection and closes it after the answer. */
+/** Reads no further request from the connection and closes it after the response. */
 export function closeAfterwards(incoming: IncomingMessage, outgoing: ServerResponse): void {
   outgoing.shouldKeepAlive = false;
   const { socket } = incoming;
-  // Node calls it after the last answer of a connection.
+  // Node calls it after the last response of a connection.
   socket.destroySoon = () => linger(socket);
   if (incoming.listenerCount("data") === 0) incoming.resume();
 }

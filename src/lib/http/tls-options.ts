@@ -12,17 +12,16 @@ export interface TlsOptions {
   passphrase?: string;
   minVersion: "TLSv1.2" | "TLSv1.3";
   maxVersion: "TLSv1.2" | "TLSv1.3";
-  /** Names of OpenSSL, separated by colons. */
+  /** Colon-separated OpenSSL names. */
   ciphers?: string;
   /** Key exchange groups, likewise. */
   groups?: string;
   clientCa?: Uint8Array;
-  /** Whether clients are asked for a certificate, and refused without a valid one. */
+  /** Whether clients are asked for a certificate, and rejected without a valid one. */
   requestClientCertificate: boolean;
   requireClientCertificate: boolean;
 }
 
-/** A listener's TLS, as it is configured. */
 export interface TlsFiles extends Pick<TlsOptions, "minVersion" | "maxVersion"> {
   readonly certFile: string;
   readonly keyFile: string;
@@ -61,7 +60,7 @@ function readPemFile(path: string): Uint8Array {
 /** SSL_OP_NO_RENEGOTIATION of OpenSSL. The client's certificate is read once, so it must not change. */
 const NO_RENEGOTIATION = 0x4000_0000;
 
-/** All options each time: a new context has only what it is given, also of the old one's settings. */
+/** Passes every option each time: a new context inherits nothing from the old one. */
 export function secureContextOf(tls: TlsOptions): SecureContextOptions {
   return {
     cert: Buffer.from(tls.certificate),

@@ -1,4 +1,4 @@
-// Forwards a WebSocket connection to the server that has agreed to it.
+// Forwards a WebSocket connection to the server that accepted the upgrade.
 import { type Duplex, pipeline, type Transform } from "node:stream";
 import { endToEndHeaders, type ReceivedHeaders } from "./end-to-end-headers.ts";
 import type { TakeChannel } from "./upgrade.ts";
@@ -9,10 +9,7 @@ export const UPGRADE_HEADERS: readonly [string, string][] = [
   ["upgrade", "websocket"],
 ];
 
-/**
- * @param server the connection after its answer to the upgrade. @param changes what is done to all that it
- * sends
- */
+/** @param server the upgraded connection. @param changes transforms everything that the server sends */
 export function tunnel(
   server: Duplex,
   { headers }: { readonly headers: ReceivedHeaders },
@@ -24,7 +21,7 @@ export function tunnel(
     );
     client.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`);
     client.unshift(head);
-    // If one side is closed, the other one is closed, too.
+    // Closing either side closes the other.
     pipeline(client, server, () => {});
     pipeline([server, ...changes, client], () => {});
   };

@@ -1,6 +1,6 @@
-// Collects work of one turn of the event loop for its end. So requests are read, served and answered stage by
-// stage, and the processor finds each stage's code in its caches. Under load this nearly halves the time of a
-// request (Harizopoulos and Ailamaki, "A case for staged database systems").
+// Batches work until the end of an event loop turn. Requests are then read, served and written stage by
+// stage, which keeps each stage's code in the CPU cache. Under load this nearly halves the time per request
+// (Harizopoulos and Ailamaki, "A case for staged database systems").
 
 export interface TurnQueueOptions<T> {
   /** `setImmediate` runs after all that was read in this turn, `process.nextTick` after the caller. */

@@ -14,7 +14,7 @@ export interface SocketPlace {
 
 /**
  * Deletes the socket of a program that was killed.
- * @throws Error when another program listens there, or when the file is no socket
+ * @throws Error when another program listens there, or when the file is not a socket
  */
 export async function removeStaleSocket(socketPath: string): Promise<void> {
   const found = lstatSync(socketPath, { throwIfNoEntry: false });
@@ -25,7 +25,7 @@ export async function removeStaleSocket(socketPath: string): Promise<void> {
   rmSync(socketPath, { force: true });
 }
 
-/** @throws the system's error when it is neither served nor abandoned, such as for a lack of rights */
+/** @throws the system's error if it is neither served nor stale, such as for missing permissions */
 function isServed(socketPath: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const socket = connect(socketPath, () => {

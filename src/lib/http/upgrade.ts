@@ -1,4 +1,4 @@
-// Requests for a WebSocket (RFC 6455 §4), up to the point where somebody takes the connection over.
+// WebSocket upgrade requests (RFC 6455 §4), up to the point where a handler takes the connection.
 import { type IncomingMessage, type Server, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -11,7 +11,7 @@ export type TakeChannel = (channel: Duplex, head: Buffer) => void;
 export interface UpgradeOptions {
   /** Paths with WebSockets. Elsewhere an offer to change the protocol is ignored (RFC 9110 §7.8). */
   readonly serves: (path: string) => boolean;
-  /** Never rejects. An answer is a refusal. */
+  /** Never throws. Returning a response declines the upgrade. */
   readonly upgrade: (incoming: IncomingMessage) => MaybePromise<HttpResponse | TakeChannel>;
 }
 
@@ -38,7 +38,7 @@ export function handleUpgrades(server: Server, { upgrade }: UpgradeOptions): voi
   });
 }
 
-/** Answers on a connection that Node has given away, and closes it. */
+/** Responds on a socket that Node has detached, and closes it. */
 export function rejectChannel(channel: Duplex, { status, contentType, body, headers }: HttpResponse): void {
   const bytes = body instanceof Uint8Array ? body : new Uint8Array();
   const lines = Object.entries({

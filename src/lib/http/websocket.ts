@@ -8,7 +8,7 @@ import type { TakeChannel } from "./upgrade.ts";
 export interface SocketListener {
   /** It can be written to again. */
   drained(): void;
-  /** A ping was answered. */
+  /** A pong arrived. */
   responded(): void;
   closed(): void;
 }
@@ -21,7 +21,7 @@ export class MessageSocket {
   constructor(socket: WebSocket, channel: Duplex) {
     this.#socket = socket;
     this.#channel = channel;
-    // Errors close the connection, of which the listener is told.
+    // An error closes the connection, and the listener is notified of that.
     socket.on("error", () => {});
   }
 
@@ -31,7 +31,7 @@ export class MessageSocket {
     this.#socket.once("close", closed);
   }
 
-  /** @param frames of `textFrames`. @returns false: it holds enough until it has drained */
+  /** @param frames from `textFrames`. @returns false if the caller should wait until it has drained */
   write(frames: Uint8Array): boolean {
     return this.#socket.readyState !== this.#socket.OPEN || this.#channel.write(frames);
   }
@@ -51,7 +51,7 @@ export class MessageSocket {
 
 const FINAL_TEXT = 0x81;
 
-/** One message for each text, in the form in which servers send them (RFC 6455 §5.2). */
+/** Frames each string as one server message (RFC 6455 §5.2). */
 export function textFrames(texts: readonly string[]): Uint8Array {
   return Buffer.concat(
     texts.flatMap((text) => {
@@ -71,7 +71,7 @@ function frameHead(length: number): Buffer {
   return head;
 }
 
-/** Clients of events have nothing to say. */
+/** Event subscribers send no data. */
 const MAX_RECEIVED_BYTES = 4096;
 
 const sockets = new WebSocketServer({

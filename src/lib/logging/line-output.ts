@@ -1,6 +1,5 @@
-// Writes log lines to standard error, each as a whole. Once Node has opened its own stream there, a pipe no
-// longer waits for its reader: a write fails while the pipe is full. So this waits itself, but not for a
-// reader that has stopped.
+// Writes whole log lines to standard error. Once Node has opened its stream there, writes to a full pipe fail
+// instead of blocking. So this waits itself, but not for a reader that has stopped.
 import { writeSync } from "node:fs";
 import { utf8 } from "#lib/base/bytes.ts";
 import { formatLine, type LogFormat } from "#lib/base/log-line.ts";
@@ -25,7 +24,7 @@ export class LineOutput {
     this.#noteOfLoss = noteOfLoss;
   }
 
-  /** Never throws: a closed or full log must not end the program. */
+  /** Never throws: a closed or full log must not stop the program. */
   write(line: string): void {
     // Without a reader only the first line waits.
     const maxWaitMs = this.#lost === 0 ? MAX_WAIT_MS : 0;
@@ -34,7 +33,7 @@ export class LineOutput {
     else this.#lost++;
   }
 
-  /** @returns whether anybody may read it. What has begun is completed as far as possible */
+  /** Completes a started line as far as possible. @returns whether a reader can see it */
   #writeWhole(text: Uint8Array, maxWaitMs: number): boolean {
     let written = 0;
     for (let waitedMs = 0; written < text.length; ) {

@@ -1,5 +1,4 @@
-// The log file of a program, which may have several threads and may be put aside while they write
-// (log-rotation.ts).
+// A log file that several threads write, and that may be rotated meanwhile (log-rotation.ts).
 import { closeSync, openSync, writeSync } from "node:fs";
 
 export const LOG_FILE_BYTES = Int32Array.BYTES_PER_ELEMENT;
@@ -17,7 +16,7 @@ export class LogFile {
     this.#generation = new Int32Array(memory);
   }
 
-  /** Never throws: a full log must not end the program, and there is nowhere to report it. */
+  /** Never throws: a full log must not stop the program, and there is nowhere to report it. */
   write(line: string): void {
     try {
       writeSync(this.#descriptor(), line);

@@ -13,7 +13,7 @@ export interface RotationLimits {
 }
 
 const CHECK_INTERVAL_MS = 1000;
-/** Until a rotation that has failed is tried again: each failure is a line in the log itself. */
+/** The delay before a failed rotation is retried, since each failure is itself logged. */
 const RETRY_MS = 60_000;
 const OWNER_ONLY = 0o600;
 
@@ -43,7 +43,6 @@ export class LogRotation {
     this.#timer.unref();
   }
 
-  /** Renames the file if it is due. */
   rotateIfDue(): void {
     const { path, limits, logger, wallMs } = this.#options;
     const nowMs = wallMs();

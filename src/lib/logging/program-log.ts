@@ -45,10 +45,7 @@ export class ProgramLog implements Logger, Disposable {
     this.#opened = this.#open(settings);
   }
 
-  /**
-   * Takes other settings, and opens the file anew: it may have been moved away. @throws as the constructor;
-   * the old file stays then
-   */
+  /** Applies new settings and reopens the file, which may have moved. On error the old file stays in use. */
   reload(settings: ProgramLogSettings = this.#settings): void {
     const opened = this.#open(settings);
     this[Symbol.dispose]();

@@ -1,4 +1,4 @@
-// The frame of programs that are started by flags alone: help, one line on what was wrong, an exit code.
+// The entry point of programs configured only by flags: help, a one-line error and an exit code.
 
 /** @param name the command. @param run resolves with what to print, or the help. @returns the exit code */
 export async function runProgram(name: string, run: (program: string) => Promise<string>): Promise<number> {

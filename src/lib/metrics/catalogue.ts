@@ -256,7 +256,7 @@ export interface DescribedMetric {
   readonly help: string;
 }
 
-/** All but the timers of routes. */
+/** All metrics except route timers. */
 export const METRICS: readonly DescribedMetric[] = [
   ...metricsOf("summary", TIMERS),
   ...metricsOf("counter", COUNTERS),

@@ -27,7 +27,7 @@ export class Counter {
     return this.#total - this.#beforeInterval;
   }
 
-  /** An interval has ended. */
+  /** Closes the current interval. */
   turn(): void {
     this.#lastInterval = this.#total - this.#beforeInterval;
     this.#beforeInterval = this.#total;

@@ -1,4 +1,4 @@
-// The injector's metrics, under the names that dashboards for vault-k8s ask for.
+// The injector's metrics, under the names that dashboards for vault-k8s expect.
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 
 export type InjectionType = "init_only" | "sidecar_only" | "init_and_sidecar";
@@ -32,7 +32,7 @@ export class InjectionMetrics {
     registers: [this.#registry],
   });
 
-  /** @returns what to call when the review is answered */
+  /** @returns a function to call when the admission review completes */
   began(): () => void {
     const startedAt = performance.now();
     this.#waiting.inc();

@@ -1,6 +1,6 @@
-// All instruments of one thread. Callers ask for a handle once and keep it: the same name and labels give the
-// same instrument. Series are bounded: labels never hold values that a client may choose freely, and where
-// they hold names that many users may create (mounts, policies), the excess counts together, as dropped.
+// All instruments of one thread. The same name and labels give the same handle, which callers keep.
+// Cardinality is bounded: labels never hold values that a client chooses freely, and excess series for
+// user-created names (mounts, policies) are merged and counted as dropped.
 import { type CounterName, HISTOGRAMS, type HistogramName, type TimerName } from "./catalogue.ts";
 import { Counter } from "./counter.ts";
 import { Histogram } from "./histogram.ts";
@@ -15,7 +15,7 @@ interface Series<N extends string, I> {
 
 interface SeriesSetOptions<N extends string, I> {
   make(name: N): I;
-  /** Most series of one name; the excess is measured together. */
+  /** Maximum series per name; the excess is merged. */
   maxOfName: number;
   /** A series was requested that is not kept. */
   onDropped(): void;
@@ -56,16 +56,16 @@ class SeriesSet<N extends string, I> {
   }
 }
 
-/** Of one name on one thread, as in the configuration's `maximum_gauge_cardinality`. */
+/** Per name and thread, like `maximum_gauge_cardinality`. */
 const MAX_SERIES = 500;
-/** The recent past for which a timer knows quantiles: between one and two of this many intervals. */
+/** A timer's quantiles cover between one and two times this many intervals. */
 const INTERVALS_OF_A_HISTOGRAM = 3;
 const NO_LABELS: Labels = {};
 
 export type GaugeSource = () => Iterable<GaugeReading>;
 
 export interface MeterOptions {
-  /** Most series of one name. */
+  /** Maximum series per name. */
   maxSeries?: number;
   /** A gauge or tally could not be computed: it is left out, all others are shown. */
   onFailure?: (error: unknown) => void;
@@ -115,7 +115,7 @@ export class Meter {
     this.#tallies.push(collect);
   }
 
-  /** An interval has ended: every ten seconds, at the same time on all threads. */
+  /** Closes the current interval. Called every ten seconds, on all threads together. */
   turn(): void {
     this.#collectTallies();
     this.#intervals++;

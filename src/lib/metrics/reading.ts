@@ -1,4 +1,4 @@
-// The metrics of a thread at one moment, as plain data: sent to the thread that answers a scrape.
+// The metrics of a thread at one moment, as plain data: sent to the thread that serves a scrape.
 import type { RecentBuckets } from "./buckets.ts";
 import type { CounterName, GaugeName, HistogramName, TimerName } from "./catalogue.ts";
 import { addTallies, type IntervalTally } from "./timer.ts";
@@ -29,7 +29,7 @@ export interface TimerReading {
   readonly count: number;
   readonly sum: number;
   readonly recent: RecentBuckets;
-  /** Of the last whole interval. */
+  /** Covers the last whole interval. */
   readonly tally: IntervalTally;
 }
 
@@ -47,7 +47,7 @@ export interface Reading {
   readonly histograms: readonly HistogramReading[];
 }
 
-/** One text for a name and its labels, whatever their order. */
+/** One key for a name and its labels, whatever their order. */
 export function seriesKey(name: string, labels: Labels): string {
   const names = Object.keys(labels);
   if (names.length === 0) return name;

@@ -30,7 +30,7 @@ const NONE: RecentBuckets = { firstBucket: 0, counts: new Uint32Array(0) };
 export class Timer {
   #count = 0;
   #sum = 0;
-  /** For the interval under way. */
+  /** For the current interval. */
   #startCount = 0;
   #startSum = 0;
   #sumOfSquares = 0;
@@ -62,12 +62,12 @@ export class Timer {
     return this.#sum;
   }
 
-  /** Of the last whole interval. Undefined: none has ended yet. */
+  /** The last whole interval; undefined before the first. */
   get lastTally(): IntervalTally | undefined {
     return this.#lastTally;
   }
 
-  /** For the interval under way. */
+  /** The current interval. */
   get tally(): IntervalTally {
     const count = this.#count - this.#startCount;
     return {
@@ -84,7 +84,7 @@ export class Timer {
     return both === undefined ? NONE : trimmed(both);
   }
 
-  /** An interval has ended. @param ages whether the histogram that was filled is now the one before */
+  /** Closes the current interval. @param ages whether to rotate the two histograms too */
   turn(ages: boolean): void {
     this.#lastTally = this.tally;
     this.#startCount = this.#count;

@@ -45,7 +45,7 @@ function itemsOf(data: Json): SecretFile {
     const [collection = ""] = Array.isArray(item.collectionIds) ? item.collectionIds : [];
     const folder = names.get(textIn(item, "folderId")) ?? names.get(collection) ?? "";
     const own = listIn(item, "fields").filter(({ type }) => type !== LINKED);
-    // Each item type has its values in an object of its own, and Bitwarden keeps adding types.
+    // Each item type has its values in a separate object, and Bitwarden keeps adding types.
     const typed = Object.entries(item).flatMap(([part, value]) =>
       part !== "secureNote" && isRecord(value) ? Object.entries(value) : [],
     );
@@ -66,7 +66,7 @@ function itemsOf(data: Json): SecretFile {
 function filledIn(name: string, value: unknown): (readonly [string, unknown])[] {
   if (name === "uris" && Array.isArray(value))
     return value.filter(isRecord).map((one) => ["url", one.uri] as const);
-  // Passkeys cannot be used outside of the program that made them.
+  // Passkeys cannot be used outside of the program that created them.
   return name === "fido2Credentials" || (Array.isArray(value) && value.length === 0) ? [] : [[name, value]];
 }
 
@@ -80,7 +80,7 @@ const HMAC = { name: "HMAC", hash: "SHA-256" };
 
 /** PBKDF2, then HKDF's second step for each key. The salt is the text itself, not what it decodes to. */
 async function keysOf(password: string, data: Json): Promise<Keys> {
-  // Browsers offer it on pages with TLS only.
+  // Browsers offer it only in secure contexts.
   const { subtle } = globalThis.crypto;
   if (!subtle) throw new UnreadableFile("needs HTTPS");
   const iterations = data.kdfIterations;

@@ -60,7 +60,7 @@ export function firstColumnOf(header: readonly string[]): FirstColumn | undefine
   const [first = "", ...others] = header.map(normalized);
   if (LABEL_COLUMN.test(first)) return "names";
   const hasValues = others.some((one) => VALUE_COLUMN.test(one));
-  // Beside `Secret` or `Name`, a `Key` may be an API key.
+  // Next to `Secret` or `Name`, a `Key` may be an API key.
   if (first === "key" || first === "secret")
     return hasValues && !others.some(isTitleColumn) ? "names" : undefined;
   if (mayHoldSecrets(first)) return hasValues ? undefined : "values";

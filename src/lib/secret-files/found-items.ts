@@ -1,4 +1,4 @@
-// Collects the items of an export as secrets, each with a path of its own.
+// Collects the items of an export as secrets, each with a unique path.
 import { checkLimit, LIMITS } from "./limits.ts";
 import type { FoundSecret, LeftOut, SecretFile } from "./secret-file.ts";
 
@@ -41,7 +41,7 @@ export class FoundItems {
     if (isSplit) this.#splitPaths.push(path);
   }
 
-  /** @param data is kept as it is, also what is empty. @returns the path that the secret got */
+  /** @param data is kept unchanged, including empty values. @returns the secret's path */
   addSecret(path: string, data: FoundSecret["data"]): string {
     checkLimit(path.length, LIMITS.path);
     const names = path.split("/").map(segment).filter(Boolean);
@@ -95,7 +95,7 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-/** As the server takes it: a name without slashes, and neither "." nor "..". */
+/** A valid path segment: no slashes, and neither "." nor "..". */
 function segment(name: string): string {
   const plain = name
     .replace(/[\p{Cc}/]+/gu, "-")

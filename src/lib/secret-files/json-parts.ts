@@ -1,4 +1,4 @@
-// Reads parts of JSON whose form nobody guarantees.
+// Reads parts of untrusted JSON.
 import { UnreadableFile } from "./secret-file.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -18,7 +18,7 @@ export function listIn(data: Json, name: string): readonly Json[] {
   return Array.isArray(value) ? value.filter(isRecord) : [];
 }
 
-/** "" for what is no text. */
+/** "" for anything but a string. */
 export function textIn(data: Json, name: string): string {
   const value = data[name];
   return typeof value === "string" ? value : "";

@@ -10,7 +10,7 @@ export function readOnePassword(data: Json): SecretFile {
   const found = new FoundItems("1Password");
   for (const vault of listIn(data, "accounts").flatMap((account) => listIn(account, "vaults"))) {
     const folder = textIn(recordIn(vault, "attrs"), "name").replaceAll("/", "-");
-    // Old versions have each item in an object of its own.
+    // Old versions have each item in a wrapper object.
     for (const item of listIn(vault, "items").map((one) => (isRecord(one.item) ? one.item : one)))
       addItem(found, folder, item);
   }

@@ -1,7 +1,7 @@
 // What a file of secrets contains, and why one cannot be read.
 
 export interface SecretFile {
-  /** Where it comes from, as people call it. */
+  /** The display name of the source format. */
   readonly format: string;
   readonly secrets: readonly FoundSecret[];
   readonly leftOut: readonly LeftOut[];
@@ -63,7 +63,7 @@ export interface ReadOptions {
   readonly firstColumn?: FirstColumn | undefined;
 }
 
-/** Says nothing of the content, which is secret. */
+/** Never quotes the content, which is secret. */
 export class UnreadableFile extends Error {
   readonly fault: Fault;
   /** Such as "line 3", or the limit that is exceeded; empty if unknown. */

@@ -16,7 +16,7 @@ const DELIMITERS = [",", ";", "\t"];
 /** The number of rows in which the start of the table is looked for. */
 const SAMPLE_ROWS = 50;
 const KEEPASS_HEADER = '"Account","Login Name","Password","Web Site","Comments"';
-/** Excel names the delimiter in a line of its own. */
+/** Excel names the delimiter in a separate line. */
 export const DELIMITER_LINE = /^sep=([^\w\s"]|\t)(?=\r?\n)/;
 
 export function parseTable(source: string, options: ReadOptions): Table {

@@ -1,4 +1,4 @@
-// Reads single files of a ZIP archive. Browsers and Node bring the decompression along.
+// Reads single files of a ZIP archive, with the decompression built into browsers and Node.
 import { checkLimit, LIMITS } from "./limits.ts";
 import { UnreadableFile } from "./secret-file.ts";
 

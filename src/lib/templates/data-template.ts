@@ -1,5 +1,4 @@
-// Templates over given data, with Sprig's functions under their own names: what Kubernetes operators call the
-// template of a Secret.
+// Kubernetes Secret templates: rendered over given data, with Sprig's functions under unprefixed names.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { readJson } from "./encodings/json-reader.ts";
 import { BUILTINS } from "./functions/builtins.ts";
@@ -29,7 +28,7 @@ import { toBuffer, toBytes } from "./text/byte-text.ts";
 import type { TemplateFunction } from "./values/value.ts";
 import { Dict } from "./values/value.ts";
 
-/** Each call has another result. */
+/** Functions whose result changes with each call. */
 const CHANGING: Functions = {
   ...SPRIG_RANDOM,
   ...SPRIG_CLOCK,
@@ -59,7 +58,7 @@ const FUNCTIONS: ReadonlyMap<string, TemplateFunction> = new Map(
 );
 
 export interface DataTemplateOptions {
-  /** For whom it is rendered. Each gets random values of its own, the same while template and data are. */
+  /** Each owner gets separate random values, which are stable while template and data are unchanged. */
   readonly owner?: string | undefined;
   /** Used in messages. */
   readonly name: string;
@@ -69,7 +68,7 @@ export interface DataTemplateOptions {
   readonly errorOnMissingKey?: boolean;
 }
 
-/** Otherwise a Secret would change whenever somebody looks at it, and restart its programs. */
+/** Without this cache a Secret would change at every reconciliation, and restart its workloads. */
 const RESULTS = new ResultCache<Uint8Array>();
 
 /** Values can be any bytes, like Go's strings. */

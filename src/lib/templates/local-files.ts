@@ -23,7 +23,7 @@ export class LocalFiles implements TemplateFiles {
   readonly #folder: string;
   readonly #sandbox: string | undefined;
 
-  /** @param folder where relative paths start. @param sandbox the only folder that `file` may read from */
+  /** @param folder the base of relative paths. @param sandbox the only directory that `file` may read */
   constructor(folder: string, sandbox?: string) {
     this.#folder = folder;
     this.#sandbox = sandbox;
@@ -45,7 +45,7 @@ export class LocalFiles implements TemplateFiles {
     return real;
   }
 
-  /** Creates missing folders. Refuses to write through links. */
+  /** Creates missing directories. Never writes through links. */
   write(path: string, content: Uint8Array, options: FileOptions): void {
     const file = resolve(this.#folder, path);
     const folder = dirname(file);

@@ -2,7 +2,7 @@
 import type { VaultDependency, VaultResponse } from "./vault/dependency.ts";
 
 export interface TemplatePorts {
-  /** Vault's answer; undefined until it has arrived. */
+  /** Vault's response; undefined until it has arrived. */
   vaultResponse(dependency: VaultDependency): VaultResponse | undefined;
   environmentVariable(name: string): string | undefined;
   files: TemplateFiles;

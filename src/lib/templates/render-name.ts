@@ -1,4 +1,4 @@
-// Renders names and other texts of new accounts from templates.
+// Renders usernames and other strings for new accounts from templates.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { NameFacts, NameTemplate } from "./name-template.ts";
 
@@ -10,10 +10,7 @@ export async function renderName(template: string, facts: NameFacts, wallMs: num
   return await render("username template", template, (parsed) => parsed.render(facts, wallMs));
 }
 
-/**
- * For longer texts than names. @param field that contains the template, for error messages. @throws
- * VaultError invalid_request
- */
+/** For output longer than a name. @param field names the template in errors. @throws VaultError */
 export async function renderText(
   field: string,
   template: string,

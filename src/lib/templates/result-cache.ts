@@ -1,5 +1,4 @@
-// Results that contain random values, such as a salt: they are kept, since a file or Secret would otherwise
-// change with each rendering.
+// Caches results with random parts, such as a salt, so that a file or Secret is stable across renderings.
 import { digestOf } from "#lib/crypto/hash-function.ts";
 
 const MAX_KEPT = 10_000;
@@ -13,7 +12,7 @@ export class ResultCache<T> {
     const key = Buffer.from(digestOf("sha2-256", Buffer.from(source))).toString("base64");
     const known = this.#results.get(key);
     const result = known ?? make();
-    // The one that was used longest ago leaves first.
+    // Evicts the least recently used entry first.
     this.#results.delete(key);
     const [oldest] = this.#results.keys();
     if (this.#results.size >= MAX_KEPT && oldest !== undefined) this.#results.delete(oldest);

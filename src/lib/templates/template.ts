@@ -43,7 +43,7 @@ export interface TemplateOptions {
 export interface Rendering {
   /** Complete only if nothing is missing. */
   output: Uint8Array;
-  /** Requests that Vault has not answered yet, each once. */
+  /** Unique requests that have no response yet. */
   missing: readonly VaultDependency[];
 }
 

@@ -1,5 +1,4 @@
-// The seal of a symmetric key in Alibaba Cloud's key service. Its ciphertext names key and version; older
-// versions go on decrypting.
+// The Alibaba Cloud KMS seal. A ciphertext names its symmetric key and version; old versions still decrypt.
 
 import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import {
@@ -21,12 +20,12 @@ import type { AliCloudKmsSettings } from "./alicloudkms-settings.ts";
 const API_VERSION = "2016-01-20";
 const CIPHERTEXT = /^[\x21-\x7e]{1,8192}$/;
 const FOREIGN_CIPHERTEXT = /^(InvalidParameter|InvalidCiphertext)/;
-/** Answers for a key of another account or region, and for one that these credentials may not use. */
+/** Error codes for a key in another account or region, or one that these credentials may not use. */
 const OUT_OF_REACH = /^Forbidden\.(KeyNotFound|NoPermission)$/;
 
 export const ALICLOUDKMS: SealKind = { type: "alicloudkms", unsealsBy: "itself" };
 
-/** @param context its way out is closed with the seal */
+/** @param context its egress is closed with the seal */
 export function openAliCloudKmsSeal(
   settings: AliCloudKmsSettings,
   context: CloudContext,
@@ -45,7 +44,7 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
     this.#account = new CloudAccount(aliCloudCredentialSource(settings.credentials, context), context);
   }
 
-  /** Adopts other settings. Blobs that another key has wrapped are old then. */
+  /** Applies new settings. Blobs wrapped by another key then need rewrapping. */
   reload(settings: AliCloudKmsSettings): void {
     this.#settings = settings;
     this.#account.reload(aliCloudCredentialSource(settings.credentials, this.#context));
@@ -89,7 +88,7 @@ class AliCloudKmsKey implements RemoteKey<AliCloudKmsSettings> {
     this.#context.egress.close();
   }
 
-  /** A refusal of the configured key's own ciphertext may pass; the refusal of another key's will not. */
+  /** An error for the configured key's ciphertext may be transient; for another key's it is permanent. */
   async #isForeign(error: unknown, keyId: string): Promise<boolean> {
     if (!(error instanceof ServiceRejection)) return false;
     if (FOREIGN_CIPHERTEXT.test(error.code)) return true;

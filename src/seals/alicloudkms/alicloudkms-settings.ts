@@ -1,4 +1,4 @@
-// seal "alicloudkms": a key in Alibaba Cloud's key service protects the root key.
+// seal "alicloudkms": a key in Alibaba Cloud KMS protects the root key.
 import {
   ALICLOUD_CREDENTIAL_KEYS,
   readAliCloudCredentials,

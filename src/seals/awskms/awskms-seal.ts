@@ -1,5 +1,5 @@
-// The seal of a symmetric key in AWS' key service. Its ciphertext names the key, and the service keeps older
-// versions of a rotated key to itself; an alias that points to another key looks like a new key here.
+// The AWS KMS seal. A ciphertext names its symmetric key, and KMS hides the versions of a rotated key. An
+// alias that points to another key looks like a new key here.
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
 import {
   type AwsCredentials,
@@ -25,12 +25,12 @@ import type { AwsKmsSettings } from "./awskms-settings.ts";
 
 const STANDARD_REGION = "us-east-1";
 const FOREIGN_CIPHERTEXT = ["InvalidCiphertextException", "IncorrectKeyException"];
-/** Answers for a key of another account or region, and for one that these credentials may not use. */
+/** Error codes for a key in another account or region, or one that these credentials may not use. */
 const OUT_OF_REACH = ["AccessDeniedException", "NotFoundException"];
 
 export const AWSKMS: SealKind = { type: "awskms", unsealsBy: "itself" };
 
-/** @param context its way out is closed with the seal */
+/** @param context its egress is closed with the seal */
 export function openAwsKmsSeal(
   settings: AwsKmsSettings,
   context: CloudContext,
@@ -49,7 +49,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
     this.#account = new CloudAccount(this.#sourceOf(settings), context);
   }
 
-  /** Adopts other settings. Blobs that another key has wrapped are old then. */
+  /** Applies new settings. Blobs wrapped by another key then need rewrapping. */
   reload(settings: AwsKmsSettings): void {
     this.#settings = settings;
     this.#account.reload(this.#sourceOf(settings));
@@ -95,7 +95,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
     this.#context.egress.close();
   }
 
-  /** A refusal of the configured key's own ciphertext may pass; the refusal of another key's will not. */
+  /** An error for the configured key's ciphertext may be transient; for another key's it is permanent. */
   async #isForeign(error: unknown, keyId: string): Promise<boolean> {
     if (!(error instanceof ServiceRejection)) return false;
     if (FOREIGN_CIPHERTEXT.includes(error.code)) return true;

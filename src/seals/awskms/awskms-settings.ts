@@ -1,4 +1,4 @@
-// seal "awskms": a key in AWS' key service protects the root key.
+// seal "awskms": a key in AWS KMS protects the root key.
 import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
 import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import {

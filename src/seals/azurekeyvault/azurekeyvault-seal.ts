@@ -1,4 +1,4 @@
-// The seal of an RSA key in Azure Key Vault that wraps data keys. Its versions work until disabled.
+// The Azure Key Vault seal: an RSA key wraps data keys. Its versions work until disabled.
 
 import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
@@ -20,7 +20,7 @@ const CIPHERTEXT = /^[\w-]{1,8192}$/;
 const VERSION = /\/keys\/([0-9A-Za-z-]{1,127})\/([0-9A-Za-z]{1,64})$/;
 const KEY_ID = /^[0-9A-Za-z-]{1,127}\/[0-9A-Za-z]{1,64}$/;
 
-/** @param context its way out is closed with the seal */
+/** @param context its egress is closed with the seal */
 export function openAzureKeyVaultSeal(
   settings: AzureKeyVaultSettings,
   context: CloudContext,

@@ -13,7 +13,7 @@ import { SEAL_KEYS } from "../seal-keys.ts";
 
 export type AzureKeyVaultSettings = SettingsOf<typeof readAzureKeyVaultSeal>;
 
-/** Domain of key vaults, and host of the authority, by the names of Azure's tools. */
+/** The Key Vault domain and authority host of each Azure cloud, by the names that Azure's tools use. */
 const CLOUDS = {
   azurepubliccloud: ["vault.azure.net", "login.microsoftonline.com"],
   azureusgovernmentcloud: ["vault.usgovcloudapi.net", "login.microsoftonline.us"],

@@ -1,4 +1,4 @@
-// The seal of a key in Google Cloud's key service. It decrypts with whichever version has encrypted.
+// The Google Cloud KMS seal. KMS decrypts with whichever key version encrypted.
 
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
@@ -21,7 +21,7 @@ const SCOPE = "https://www.googleapis.com/auth/cloudkms";
 
 export const GCPCKMS: SealKind = { type: "gcpckms", unsealsBy: "itself" };
 
-/** @param context its way out is closed with the seal */
+/** @param context its egress is closed with the seal */
 export function openGcpCkmsSeal(
   settings: GcpCkmsSettings,
   context: CloudContext,

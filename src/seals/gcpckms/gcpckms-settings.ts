@@ -1,4 +1,4 @@
-// seal "gcpckms": a key in Google Cloud's key service protects the root key.
+// seal "gcpckms": a key in Google Cloud KMS protects the root key.
 import { GCP_CREDENTIAL_KEYS, readGcpCredentials } from "#integrations/cloud-config/gcp-credentials.ts";
 import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import {

@@ -1,4 +1,4 @@
-// The seal of an AES key that a KMIP server keeps.
+// The KMIP seal, with an AES key on a KMIP server.
 
 import {
   readResponse,
@@ -34,7 +34,9 @@ const IV_BYTES = 12;
 const TAG_BYTES = 16;
 /** Encrypt and Decrypt came with 1.2. */
 const LEAST_VERSION = 2;
-/** Since 1.4 the tag has a field of its own. Before, it ends the data; some servers do so still. */
+/**
+ * Since 1.4 the tag has a separate field. Before that it follows the data, as it still does on some servers.
+ */
 const TAG_FIELD_SINCE = 4;
 const PARAMETERS = item.structure(
   "cryptographicParameters",
@@ -43,13 +45,13 @@ const PARAMETERS = item.structure(
   item.integer("ivLength", IV_BYTES),
   item.integer("tagLength", TAG_BYTES),
 );
-/** No other attempt helps: another key has encrypted, or the key is gone. */
+/** Permanent failures: another key encrypted the data, or the key is gone. */
 const FOREIGN: readonly number[] = [REASON.itemNotFound, REASON.cryptographicFailure];
 
 class KmipKey implements RemoteKey<KmipSettings> {
   #keyId: string;
   #link: ServerLink;
-  /** The newest one that the server speaks, once it was asked. */
+  /** The newest version that the server supports, once discovered. */
   #version: Version | undefined;
 
   constructor(settings: KmipSettings) {
@@ -68,7 +70,7 @@ class KmipKey implements RemoteKey<KmipSettings> {
     return { keyId, ciphertext: encodeBase64(concatBytes(iv, dataOf(response), tag)) };
   }
 
-  /** By the key that has encrypted, whatever key the settings name today. */
+  /** Uses the key that encrypted, not the one configured now. */
   async decrypt({ keyId, ciphertext }: WrappedDataKey): Promise<Uint8Array> {
     const bytes = decodeBase64(ciphertext) ?? EMPTY_BYTES;
     const hasTagField = (await this.#speaks()) >= TAG_FIELD_SINCE;
@@ -110,7 +112,7 @@ class KmipKey implements RemoteKey<KmipSettings> {
   async #speaks(): Promise<Version> {
     if (this.#version !== undefined) return this.#version;
     const wanted = VERSIONS.filter((version) => version >= LEAST_VERSION);
-    // In 1.1, which brought this question.
+    // Sent as KMIP 1.1, which introduced version discovery.
     const request = writeRequest(1, OPERATION.discoverVersions, wanted.map(versionItem));
     const response = readResponse(await this.#link.send(request));
     const spoken = response.items.map((one) => numberOf(one, "protocolVersionMinor"));

@@ -62,7 +62,7 @@ export function readKmipSeal(stanza: Stanza<Key>) {
     .word("tls12_ciphers")
     ?.split(",")
     .map((name) => name.trim());
-  /** As OpenSSL names them. `undefined`: the usual ones. */
+  /** OpenSSL names; `undefined` for the defaults. */
   const ciphers = suites && opensslCipherNames(suites);
   if (suites && !ciphers) stanza.error("tls12_ciphers", "contains an unknown or insecure cipher suite");
   const tls: TlsSettings = {

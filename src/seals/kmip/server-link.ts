@@ -1,5 +1,5 @@
-// Asks a KMIP server, one question after the other. The connection stays open for a moment: a seal asks
-// several times in a row, and then not for hours.
+// Sends requests to a KMIP server, one at a time. The connection lingers briefly, because a seal sends
+// several requests in a row and then none for hours.
 import { isIP } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { MessageReader } from "#integrations/kmip/message/message-reader.ts";
@@ -30,7 +30,7 @@ export class ServerLink {
     return response;
   }
 
-  /** Ends the connection. The next question opens another one. */
+  /** Closes the connection. The next request opens another. */
   close(): void {
     this.#open?.socket.destroy();
   }
@@ -47,7 +47,7 @@ export class ServerLink {
       return await responseFrom(chunks);
     } catch (error) {
       this.close();
-      // The server may have closed it just now. To ask twice does no harm.
+      // The server may have just closed it. Requests are safe to repeat.
       if (isReused) return this.#sendNow(message);
       const { host, port } = endpoint;
       throw new Error(`the KMIP server at ${host}:${port}: ${(error as Error).message}`, { cause: error });
@@ -70,7 +70,7 @@ export class ServerLink {
       ...(await loadTlsSettings(tls)),
       ...(ciphers !== undefined && { ciphers }),
     });
-    // Whoever asks is told by the chunks.
+    // The caller gets the error when it reads the chunks.
     socket.on("error", () => {});
     socket.setTimeout(IDLE_MS + this.#settings.timeoutMs, () => socket.destroy());
     this.#open = { socket, chunks: socket[Symbol.asyncIterator]() };

@@ -1,4 +1,4 @@
-// The seal of a key in a hardware module (PKCS#11). The token gets data keys only, never the root key.
+// The PKCS#11 (HSM) seal. The token sees only data keys, never the root key.
 
 import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import {
@@ -104,7 +104,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     this.#current = undefined;
   }
 
-  /** Tokens do not tell a wrong key from a failure of their own: one that works refuses for good. */
+  /** Tokens report a wrong key like any failure, so an error from a working token is permanent. */
   async #isForeign(error: unknown): Promise<boolean> {
     if (!(error instanceof TokenError)) return false;
     if (error.failure !== "refused") return error.failure === "no such key";
@@ -173,9 +173,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     return { mechanism: usual, key: found.address, hmacKey: ofHmac?.address, publicHalf: undefined };
   }
 
-  /**
-   * Of several keys with one label, all nodes take the same: two of them may have made one at the same time.
-   */
+  /** All nodes pick the same key among those with one label: two nodes may generate one concurrently. */
   async #findKey(
     wanted: KeyAddress,
     types: readonly NewKey["type"][],

@@ -1,4 +1,4 @@
-// seal "pkcs11": a key in a hardware module protects the root key.
+// seal "pkcs11": a key in an HSM protects the root key.
 
 import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
 import type { KeyAddress, TokenAddress, TokenHash } from "#integrations/pkcs11/token-work.ts";
@@ -90,19 +90,19 @@ export function readPkcs11Seal(stanza: Stanza<Key>) {
   if (!pin) stanza.error("pin", "is required");
   const key = readKeyAddress(stanza, "key_label", "key_id");
   if (!key) stanza.error("key_label", "is required unless key_id is set");
-  /** For AES-CBC, which does not notice changes itself. */
+  /** For AES-CBC, which does not detect tampering. */
   const hmacKey = readKeyAddress(stanza, "hmac_key_label", "hmac_key_id");
   const mechanism = stanza.value("mechanism", toMechanism);
   if (mechanism === "aes-cbc-pad" && !hmacKey)
     stanza.error("hmac_key_label", "is required with AES-CBC unless hmac_key_id is set");
   stanza.value("hmac_mechanism", toHmacMechanism);
   const settings = {
-    /** `undefined`: as the type of the key suggests. */
+    /** `undefined`: derived from the key type. */
     mechanism,
     oaepHash: stanza.wordOf("rsa_oaep_hash", OAEP_HASHES) ?? "sha256",
-    /** Makes the keys that are missing. */
+    /** Whether to generate missing keys. */
     makesKeys: stanza.flag("generate_key") ?? false,
-    /** The token encrypts by RSA, although its public key would do anywhere. */
+    /** Whether RSA encryption runs in the token instead of locally with the public key. */
     encryptsInToken: encryptsInToken(stanza),
   };
   if (!library || !pin || !key) return undefined;

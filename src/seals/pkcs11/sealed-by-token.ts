@@ -1,5 +1,5 @@
-// What a token has encrypted, as text, with all that opens it whatever the settings are by then:
-// mechanism.iv.box, and for AES-CBC .hmac.key-of-the-hmac, each of them but the first in base64.
+// The text format of a token's ciphertext, which is self-contained so that settings may change:
+// mechanism.iv.box, plus .hmac.key-of-the-hmac for AES-CBC. All parts but the first are base64.
 
 import type { KeyAddress, TokenHash } from "#integrations/pkcs11/token-work.ts";
 import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
@@ -27,7 +27,7 @@ export function isSealedText(text: string): boolean {
   return isWhole && parts.every((part) => part === "" || isBase64Ciphertext(part));
 }
 
-/** @param text as `isSealedText` has found it */
+/** @param text accepted by `isSealedText` */
 export function readSealed(text: string): SealedByToken {
   const [mechanism, ...parts] = text.split(".");
   const [iv, box, code, keyId] = parts.map((part) => decodeBase64(part) ?? new Uint8Array());
@@ -44,7 +44,7 @@ export function keyIdOf({ label = "", id = "" }: KeyAddress): string {
   return `${label}:${id}`;
 }
 
-/** `undefined`: no token's key has such a name. */
+/** `undefined` if `keyId` does not name a token's key. */
 export function addressOf(keyId: string): KeyAddress | undefined {
   const [, label = "", id = ""] = /^(.*):((?:[0-9a-f]{2})*)$/s.exec(keyId) ?? [];
   if (label === "" && id === "") return undefined;
@@ -54,10 +54,7 @@ export function addressOf(keyId: string): KeyAddress | undefined {
 const GCM_IV_BYTES = 12;
 const LEAST_RSA_BYTES = 256;
 
-/**
- * What OpenBao's seal has written: it encrypts the root key itself, which with AES gives 76 bytes, the nonce
- * first. @param settings of the same seal
- */
+/** Reads OpenBao's format, which encrypts the root key directly: with AES 76 bytes, nonce first. */
 export function sealedByOpenBao(
   { ciphertext: bytes, keyId }: { readonly ciphertext: Uint8Array; readonly keyId: string },
   { key, oaepHash }: { readonly key: KeyAddress; readonly oaepHash: TokenHash },

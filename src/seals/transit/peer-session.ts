@@ -1,5 +1,6 @@
 // An authenticated session with the peer: a client and a token that is renewed, replaced by a new login, or
-// read again when its file changes. A refused token is read again once a call, so a new one needs no restart.
+// read again when its file changes. A rejected token is read again once a call, so a new one needs no
+// restart.
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
@@ -33,11 +34,11 @@ export interface PeerDependencies {
 
 const CHECK_INTERVAL_MS = 1000;
 const RETRY_MS = 5000;
-/** A peer may be away for a day: the same reason is logged this often. */
+/** A peer may be down for a day, so the same reason is logged only this often. */
 const LOG_AGAIN_MS = 600_000;
 /** Deadline of a whole call, redirects included. */
 const TIMEOUT_MS = 10_000;
-/** Far above any answer of a transit engine to one small item. */
+/** Far above any response of a transit engine to one small item. */
 const MAX_RESPONSE_BYTES = 64 * 1024;
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -68,7 +69,7 @@ export class PeerSession {
   }
 
   /**
-   * Posts JSON. @returns the answer's body, which the caller must wipe. @throws CredentialError, ApiError,
+   * Posts JSON. @returns the response's body, which the caller must wipe. @throws CredentialError, ApiError,
    * TransportError
    */
   async send(path: string, body: Uint8Array): Promise<Uint8Array> {
@@ -93,7 +94,7 @@ export class PeerSession {
     this.#token?.secret.wipe();
     this.#token = undefined;
     this.#obtaining = undefined;
-    // Calls under way end with the old connections: their callers try again.
+    // Calls in flight fail with the old connections, and their callers retry.
     before.close();
   }
 
@@ -221,7 +222,7 @@ export class PeerSession {
     if (isShort && token.life === undefined) this.#warnOfTheEnd({ ...token, life });
   }
 
-  /** Unless it was replaced meanwhile. */
+  /** Stores the updated token, unless it was replaced meanwhile. */
   #keep(before: PeerToken, after: PeerToken): void {
     if (this.#token === before) this.#token = after;
   }

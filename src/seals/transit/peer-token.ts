@@ -1,5 +1,4 @@
-// A token for the peer and its lifetime. Times are of the monotonic clock: a token's lifetime is given in
-// seconds from now.
+// The peer's token and its lifetime. Times use the monotonic clock, since a TTL is relative to now.
 import { Secret } from "#lib/base/secret.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -18,7 +17,7 @@ export interface PeerToken {
   readonly secret: Secret;
   /** Whether it came from a login: then the next one does too. */
   readonly isFromLogin: boolean;
-  /** Share of the first grant: a renewal that gives less than half of it is near the maximum lifetime. */
+  /** The first TTL granted. A renewal for less than half of it is near the max TTL. */
   readonly firstGrantMs: number;
   /** `undefined` while it could not be looked up. */
   readonly life: TokenLife | undefined;

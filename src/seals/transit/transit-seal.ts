@@ -1,4 +1,4 @@
-// The seal of another cluster's transit engine.
+// The transit seal, which uses another cluster's transit engine.
 import { ApiError } from "#lib/client/response.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { EnvelopeSeal } from "../envelope-seal.ts";
@@ -81,7 +81,7 @@ class TransitKey implements RemoteKey<TransitSettings> {
     return describePeerFailure(error);
   }
 
-  /** Adopts new credentials and certificates; the peer and its key stay. */
+  /** Applies new credentials and certificates; the peer and its key stay. */
   reload(settings: TransitSettings): void {
     this.#session.reload(settings);
   }

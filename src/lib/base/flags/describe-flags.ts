@@ -1,4 +1,4 @@
-// Flags as help texts list them.
+// Formats flags for help output.
 import { wrapWords } from "../wrap-words.ts";
 import type { FlagSet } from "./flag.ts";
 
@@ -17,7 +17,6 @@ export function flagSection(title: string, flags: FlagSet): string {
 
 const WIDTH = 78;
 
-/** Breaks a text into lines that begin with `indent`. */
 export function wrapText(text: string, indent: string): string {
   const lines = wrapWords(text, WIDTH - indent.length);
   return lines.map((line) => `${indent}${line}\n`).join("");

@@ -1,13 +1,13 @@
-// One command-line flag: how its text becomes a value, and what help says about it.
+// A command-line flag: its parser and its help text.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { describeDurationFault, parseDurationSeconds } from "#lib/base/duration.ts";
 
 export interface Flag<T> {
   readonly help: string;
-  /** Stands for the value in help texts; `undefined` when the flag needs no value. */
+  /** Names the value in help output; `undefined` if the flag takes none. */
   readonly placeholder: string | undefined;
   readonly aliases: readonly string[];
-  /** The value when the flag is not given. */
+  /** The default value. */
   readonly absent: T;
   /** Values that completion offers. */
   readonly choices: readonly string[];
@@ -52,7 +52,7 @@ export function integerFlag(help: string, options?: FlagOptions): Flag<number | 
   return flagOf({ help, absent: undefined, parse: parseInteger }, "<int>", options);
 }
 
-/** Kept as text for the server; bare digits get their unit, seconds. */
+/** Kept as a string for the server; a bare number means seconds. */
 export function durationFlag(help: string, options?: FlagOptions): Flag<string | undefined> {
   return flagOf({ help, absent: undefined, parse: parseDuration }, "<duration>", options);
 }
@@ -73,7 +73,7 @@ export function namesFlag(help: string, options?: FlagOptions): Flag<readonly st
   return flagOf<readonly string[]>({ help, absent: [], parse }, "<string>", options);
 }
 
-/** `key=value`, several times. */
+/** Repeatable `key=value`. */
 export function pairsFlag(help: string, options?: FlagOptions): Flag<Readonly<Record<string, string>>> {
   return flagOf<Readonly<Record<string, string>>>(
     { help, absent: {}, parse: parsePair },
@@ -82,7 +82,7 @@ export function pairsFlag(help: string, options?: FlagOptions): Flag<Readonly<Re
   );
 }
 
-/** @throws Error for other texts than Go's booleans */
+/** @throws Error unless `text` is one of Go's booleans */
 export function readBoolean(text: string): boolean {
   const value = parseBoolean(text);
   if (value === undefined) throw new Error("expected true or false");

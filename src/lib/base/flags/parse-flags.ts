@@ -3,7 +3,7 @@
 import { nearestWord } from "../nearest-word.ts";
 import type { FlagSet, FlagValues } from "./flag.ts";
 
-/** A fault in the typed words. The message is one line. */
+/** A usage error, with a one-line message. */
 export class FlagError extends Error {}
 
 export interface ParsedFlags<F extends FlagSet> {
@@ -19,12 +19,12 @@ export interface ParsedFlags<F extends FlagSet> {
 const TYPOGRAPHIC_DASH = /^[\u2010-\u2015\u2212]+([a-z])/;
 
 export interface WrittenFlag {
-  /** Empty for a word that is no flag. */
+  /** Empty for a word that is not a flag. */
   readonly name: string;
   readonly value: string | undefined;
 }
 
-/** Takes `-name`, `--name` and both with `=value` apart. */
+/** Splits `-name` or `--name`, with an optional `=value`. */
 export function splitFlag(word: string): WrittenFlag {
   const [, name = "", value] = /^--?([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
   return { name, value };

@@ -1,9 +1,9 @@
-// The syntax tree of HCL 1 and JSON texts: every node has its position, so that later errors can name a line.
+// The syntax tree of HCL 1 and JSON. Every node has a position, so that later errors can name a line.
 
 export interface HclPosition {
   /** The file, or the caller's name for the text; empty without one. */
   readonly source: string;
-  /** Counted from 1; 0 for a value that came from no text (an environment variable). */
+  /** Counted from 1; 0 for a value from an environment variable. */
   readonly line: number;
   /** Counted from 1, in UTF-16 units. */
   readonly column: number;
@@ -69,7 +69,7 @@ export interface HclItem {
  */
 export type HclErrorKind = "syntax" | "duplicate" | "limit" | "value";
 
-/** The reason why a text was refused, and the position. `reason` never repeats a value of the text. */
+/** A parse or conversion error with its position. `reason` never repeats an input value. */
 export class HclError extends Error {
   readonly kind: HclErrorKind;
   readonly position: HclPosition;
@@ -104,7 +104,7 @@ export interface HclLimits {
 
 export const HCL_LIMITS: HclLimits = { maxLength: 1024 * 1024, maxDepth: 64, maxItems: 100_000 };
 
-/** Counts the items of a text while it is parsed. @throws HclError of kind `limit` */
+/** Counts the items of a string while it is parsed. @throws HclError of kind `limit` */
 export class HclBudget {
   readonly #limits: HclLimits;
   #depth = 0;
@@ -133,12 +133,12 @@ export class HclBudget {
   }
 }
 
-// Vault 1.21 refuses an argument given twice in one object: two readers could disagree on which one counts.
-// Repeated blocks are not arguments; they add up.
+// Vault 1.21 rejects an argument given twice in one object, since two parsers could disagree on its value.
+// Repeated blocks are allowed.
 export class ArgumentNames {
   readonly #seen = new Set<string>();
 
-  /** @throws HclError of kind `duplicate`, in Vault's words */
+  /** @throws HclError of kind `duplicate`, with Vault's message */
   add(key: HclKey): void {
     if (this.#seen.has(key.name)) {
       const { line, column } = key.position;

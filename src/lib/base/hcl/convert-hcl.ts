@@ -1,5 +1,5 @@
-// Converts an HCL value to the expected type. Lenient like Vault: text may be a number; a number or a boolean
-// may stand in quotes.
+// Converts HCL values to types. As in Vault, a number may replace a string, and numbers and booleans may be
+// quoted.
 import { parseBoolean } from "../boolean-text.ts";
 import { HclError, type HclList, type HclValue } from "./ast.ts";
 
@@ -19,7 +19,7 @@ export function toFlag(value: HclValue): boolean {
   return flag;
 }
 
-/** Exact, or refused. @throws HclError of kind `value` */
+/** @throws HclError of kind `value` unless the value is an exact integer */
 export function toInteger(value: HclValue): number {
   const number = value.kind === "number" ? value.value : value.kind === "string" ? decimal(value.value) : NaN;
   if (!Number.isInteger(number)) throw unfit(value, "must be a whole number");
@@ -27,7 +27,7 @@ export function toInteger(value: HclValue): number {
   return number;
 }
 
-/** A list of texts. @throws HclError of kind `value` */
+/** @throws HclError of kind `value` */
 export function toTexts(value: HclValue): readonly string[] {
   return toList(value).values.map(toText);
 }

@@ -1,4 +1,4 @@
-// A position in a text with its line and column; the parsers of HCL and JSON both use it.
+// A position in a string with its line and column; the parsers of HCL and JSON both use it.
 import { HclError, type HclPosition } from "./ast.ts";
 
 export class Cursor {
@@ -7,7 +7,7 @@ export class Cursor {
   #offset = 0;
   #line = 1;
   #lineStart = 0;
-  /** Kept instead of searched for, so that one endless line costs no more than many short ones. */
+  /** Cached, so that one very long line costs no more than many short ones. */
   #nextNewline: number;
 
   constructor(text: string, source: string) {
@@ -43,7 +43,7 @@ export class Cursor {
     this.moveTo(this.#offset + length);
   }
 
-  /** Moves past spaces, tabs and ends of lines: the blanks of HCL and JSON alike. */
+  /** Skips spaces, tabs and line breaks. */
   skipBlanks(): void {
     let offset = this.#offset;
     let code = this.text.charCodeAt(offset);
@@ -54,7 +54,6 @@ export class Cursor {
     this.moveTo(offset);
   }
 
-  /** Moves to the end of the line. */
   skipLine(): void {
     this.#offset = Math.min(this.#nextNewline, this.text.length);
   }

@@ -17,7 +17,7 @@ export interface HclBlock {
   readonly position: HclPosition;
 }
 
-/** Stands for a block that nobody has written. */
+/** A placeholder for an omitted block. */
 export function emptyBlock(position: HclPosition, labels: readonly string[] = []): HclBlock {
   return { labels, object: { kind: "object", items: [], position }, position };
 }
@@ -67,8 +67,7 @@ function objectsOf(value: HclValue): HclObject[] {
   });
 }
 
-// Reads one object through typed getters and remembers which names were read, so that the rest can be
-// reported as unknown.
+// Typed getters for one object. Tracks the names read, so that the rest can be reported as unknown.
 export class HclReader {
   readonly object: HclObject;
   readonly #itemsByName = new Map<string, HclItem[]>();
@@ -126,7 +125,6 @@ export class HclReader {
     return this.#itemsByName.get(name)?.at(-1)?.keys[0].position ?? this.position;
   }
 
-  /** Items that were never read. */
   unread(): readonly HclItem[] {
     return this.object.items.filter((item) => !this.#read.has(item.keys[0].name));
   }

@@ -90,10 +90,7 @@ function isCharacter(lead: string, code: number): boolean {
 
 const OPENING = /<<(-?)([\p{L}\p{Nd}_]+)\n/uy;
 
-/**
- * HCL's <<ANCHOR and <<-ANCHOR: whole lines up to one that holds only the anchor. Reads from `<<` to the end
- * of the closing line. @throws HclError
- */
+/** Reads a heredoc (<<ANCHOR or <<-ANCHOR) through the line that holds only the anchor. @throws HclError */
 export function readHeredoc(cursor: Cursor): string {
   const start = cursor.offset;
   OPENING.lastIndex = start;
@@ -134,10 +131,7 @@ function endOfLine(text: string, from: number): number {
 export const NUMBER_PATTERN =
   /-?(?:0[xX][0-9a-fA-F]+|\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)|\.\d+(?:[eE][+-]?\d+)?/y;
 
-/**
- * HCL's numbers: decimal, 0x…, octal with a leading zero as in C, fractions and exponents. The number that
- * `text`, matched by NUMBER_PATTERN, stands for; `undefined` when there is none.
- */
+/** The value of a NUMBER_PATTERN match, if any: decimal, 0x…, C-style octal, fraction or exponent. */
 export function numberOf(text: string): number | undefined {
   const negative = text.startsWith("-");
   const digits = negative ? text.slice(1) : text;

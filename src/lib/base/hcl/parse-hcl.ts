@@ -1,19 +1,18 @@
-// Parses HCL 1 (or JSON) text to a tree with positions: the dialect of Vault's configuration and policies.
-// Own code, because the available parsers read HCL 2, which refuses quoted keys, or are 1.6 MB of Go.
+// Parses HCL 1 or JSON, the dialect of Vault's configuration and policies, to a tree with positions. The
+// available parsers either read HCL 2, which rejects quoted keys, or are 1.6 MB of Go.
 import { HCL_LIMITS, HclBudget, HclError, type HclLimits, type HclObject } from "./ast.ts";
 import { Cursor } from "./cursor.ts";
 import { parseHclText } from "./hcl-parser.ts";
 import { parseJsonText } from "./json-parser.ts";
 
 export interface ParseHclOptions extends Partial<HclLimits> {
-  /** Part of every position: a file's name. */
+  /** The file name, included in every position. */
   readonly source?: string;
 }
 
 /**
- * An empty text is an empty object. A text whose first character is `{` is JSON. CRLF and a lone CR count as
- * LF; a byte order mark is skipped.
- * @throws HclError
+ * Empty input is an empty object, and input that starts with `{` is JSON. CRLF and a lone CR count as LF; a
+ * byte order mark is skipped. @throws HclError
  */
 export function parseHcl(text: string, options: ParseHclOptions = {}): HclObject {
   const limits = { ...HCL_LIMITS, ...options };

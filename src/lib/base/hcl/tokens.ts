@@ -1,4 +1,4 @@
-// Cuts HCL text into tokens, with one token of lookahead. Comments and white space are dropped here.
+// The HCL lexer, with one token of lookahead. Drops comments and white space.
 import { HclError, type HclPosition } from "./ast.ts";
 import type { Cursor } from "./cursor.ts";
 import { NUMBER_PATTERN, numberOf, readHeredoc, readQuotedString } from "./literals.ts";

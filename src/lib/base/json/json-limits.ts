@@ -27,10 +27,7 @@ export const DEFAULT_JSON_LIMITS: JsonLimits = {
   maxMemoryBytes: 34_078_720,
 };
 
-/**
- * The reason why a document is refused. `shape`: its structure is not allowed, such as too deep; `size`: more
- * of something than is allowed.
- */
+/** `shape`: a disallowed structure, such as too deep. `size`: a count or length exceeds its limit. */
 export type JsonErrorKind = "syntax" | "duplicate" | "shape" | "size";
 
 /** The message names the rule or the limit, never a value. */

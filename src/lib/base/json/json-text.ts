@@ -32,7 +32,7 @@ export class JsonText {
     return this;
   }
 
-  /** `,"name":value` for each member: for an object that has been opened. */
+  /** Appends `,"name":value` for each member to an open object. */
   furtherMembers(members: Readonly<Record<string, JsonValue | undefined>>): this {
     for (const name of Object.keys(members)) {
       const member = members[name];

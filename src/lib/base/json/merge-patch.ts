@@ -1,6 +1,5 @@
 // JSON Merge Patch (RFC 7396) on values from `parseKeepingNumbers`: numbers that no double can hold survive.
 
-/** A parsed JSON object. */
 export type JsonMembers = { readonly [name: string]: unknown };
 
 const isRawNumber = (JSON as unknown as { isRawJSON(value: unknown): boolean }).isRawJSON;
@@ -10,7 +9,7 @@ export function isMembers(value: unknown): value is JsonMembers {
   return typeof value === "object" && value !== null && !Array.isArray(value) && !isRawNumber(value);
 }
 
-/** `target` with `patch` applied: null removes, objects merge, all else replaces. Changes neither of them. */
+/** Applies `patch` to a copy of `target`: null removes, objects merge, all else replaces. */
 export function mergePatch(target: unknown, patch: unknown): unknown {
   if (!isMembers(patch)) return patch;
   // No prototype: a member may be called `__proto__`.

@@ -1,5 +1,4 @@
-// Most texts of an answer are short and plain, and the same names are repeated: checking their characters
-// costs less than a call of JSON.stringify.
+// Most response strings are short and plain, and names repeat: checking characters beats JSON.stringify.
 
 const MAX_PLAIN = 64;
 const MAX_NAMES = 1024;

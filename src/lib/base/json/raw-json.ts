@@ -8,7 +8,6 @@ export interface JsonObject {
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Valid JSON text as bytes. */
 export class RawJson {
   readonly bytes: Uint8Array;
 

@@ -130,11 +130,7 @@ const MAX_PLAIN_NAME = 32;
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/**
- * The text of a scanned string. Nearly all names are short and plain, and a decoder's call costs more.
- * @param start of the opening quote
- * @param end after the closing one
- */
+/** Decodes a scanned string, quotes included. Most names are short and plain, so it avoids the decoder. */
 export function nameText(bytes: Uint8Array, start: number, end: number): string {
   if (end - start <= MAX_PLAIN_NAME + 2) {
     const plain = plainText(bytes, start + 1);

@@ -6,7 +6,7 @@ export interface Curve {
   name: CurveName;
   order: bigint;
   orderBits: number;
-  /** Of a coordinate, and of a number below the order. */
+  /** The size of a coordinate, and of a scalar. */
   bytes: number;
 }
 
@@ -38,7 +38,7 @@ export const CURVES: Readonly<Record<CurveName, Curve>> = {
   },
 };
 
-/** Of an uncompressed point: 4 ‖ x ‖ y (SEC 1 §2.3.4). */
+/** Parses an uncompressed point: 4 ‖ x ‖ y (SEC 1 §2.3.4). */
 export function pointOf(bytes: Uint8Array): Point {
   const half = (bytes.length - 1) / 2;
   return { x: bigOf(bytes.subarray(1, 1 + half)), y: bigOf(bytes.subarray(1 + half)) };

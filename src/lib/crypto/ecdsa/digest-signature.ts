@@ -1,6 +1,6 @@
-// ECDSA over a digest that comes from elsewhere (FIPS 186-5 §6.4): node:crypto signs only what it has hashed
-// itself. Points are multiplied by OpenSSL, through ECDH, in constant time; the rest is arithmetic modulo the
-// group's order, in which the private key and the nonce appear only blinded by fresh random numbers.
+// ECDSA over a precomputed digest (FIPS 186-5 §6.4), which node:crypto does not support. OpenSSL multiplies
+// points in constant time, through ECDH. The rest is arithmetic modulo the group order, in which the private
+// key and the nonce are always blinded by fresh random numbers.
 import { createECDH } from "node:crypto";
 import { concatBytes } from "#lib/base/bytes.ts";
 import { type AsymmetricKey, opensslCurve } from "../asymmetric-key.ts";
@@ -59,7 +59,7 @@ function secretOf(key: AsymmetricKey): bigint {
   return secret;
 }
 
-/** With the library's arithmetic: nothing here is secret. */
+/** Uses the library's arithmetic: nothing here is secret. */
 export async function verifyEcdsaDigest(
   key: AsymmetricKey,
   digest: Uint8Array,

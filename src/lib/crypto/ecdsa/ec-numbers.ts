@@ -7,7 +7,7 @@ import { CURVES, pointOf } from "./curve-point.ts";
 export interface EcNumbers {
   x: bigint;
   y: bigint;
-  /** Absent: the public half alone. */
+  /** Absent for a public key. */
   d?: bigint;
 }
 

@@ -1,5 +1,5 @@
 // ECDSA over NIST's curves (FIPS 186-5 §6), as DER (RFC 3279 §2.2.3) or as r ‖ s of fixed length (RFC 7515
-// appendix A.3). P-384 and P-521 take a millisecond or two: theirs run on a thread of libuv's pool.
+// appendix A.3). P-384 and P-521 take a millisecond or two: they run on libuv's thread pool.
 import { sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";

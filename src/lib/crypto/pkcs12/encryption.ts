@@ -1,5 +1,4 @@
-// How PKCS #12 files protect their content by a password: PBES2 (RFC 8018 §6.2), and the ways before it (RFC
-// 7292 appendices B, C).
+// Password-based encryption in PKCS #12: PBES2 (RFC 8018 §6.2) and legacy schemes (RFC 7292 B, C).
 import { createCipheriv, createDecipheriv, pbkdf2Sync } from "node:crypto";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { digestOf, type HashName, hmacOf } from "../hash-function.ts";
@@ -7,7 +6,7 @@ import { randomBytes } from "../secure-random.ts";
 import { type DerValue, derValues, oidText } from "../x509/der.ts";
 import { integer, NULL, objectId, octetString, sequence } from "../x509/write-der.ts";
 
-/** Somebody may bring a file that asks for years of work. */
+/** A crafted file could demand years of work. */
 const MAX_ROUNDS = 1_000_000;
 export const ROUNDS = 2048;
 const SALT_BYTES = 16;
@@ -43,8 +42,8 @@ export function required<T>(value: T | undefined): T {
 }
 
 /**
- * @param algorithm content of the AlgorithmIdentifier. @throws RangeError for one that is not known,
- * OpenSSL's error for another password
+ * @param algorithm AlgorithmIdentifier content
+ * @throws RangeError for an unknown algorithm, OpenSSL's error for a wrong password
  */
 export function decrypted(algorithm: Uint8Array, data: Uint8Array, password: string): Uint8Array {
   const [id, parameters] = derValues(algorithm);
@@ -87,7 +86,7 @@ function oldKey(name: string, parameters: Uint8Array, password: string) {
   return { cipher: "des-ede3-cbc", key, iv: deriveKey(secret, { ...use, purpose: 2, length: 8 }) };
 }
 
-/** By PBES2 with AES-256 and SHA-256, as OpenSSL 3 does. @returns AlgorithmIdentifier and encrypted data */
+/** PBES2 with AES-256 and SHA-256, as OpenSSL 3 does. @returns AlgorithmIdentifier and encrypted data */
 export function encrypted(data: Uint8Array, password: string): readonly [Uint8Array, Uint8Array] {
   const [salt, iv] = [randomBytes(SALT_BYTES), randomBytes(16)];
   const key = pbkdf2Sync(utf8(password), salt, ROUNDS, 32, "sha256");
@@ -138,7 +137,7 @@ function stretched(bytes: Uint8Array, block: number): Uint8Array {
   return Uint8Array.from({ length }, (_, at) => bytes[at % bytes.length] ?? 0);
 }
 
-/** The sum of two numbers and one, in as many bytes. */
+/** Adds two numbers plus one, at a fixed width. */
 function addTo(number: Uint8Array, other: Uint8Array): void {
   let carry = 1;
   for (let at = number.length - 1; at >= 0; at--) {
@@ -148,7 +147,7 @@ function addTo(number: Uint8Array, other: Uint8Array): void {
   }
 }
 
-/** By which a reader sees that the password is right. */
+/** Integrity MAC; it also lets a reader verify the password. */
 export function macOf(
   content: Uint8Array,
   password: Uint8Array,

@@ -10,7 +10,7 @@ import { decrypted, encrypted, macOf, numberOf, passwordBytes, ROUNDS, required 
 
 export interface KeyStore {
   readonly key: AsymmetricKey | undefined;
-  /** DER. The key's own one is the first. */
+  /** DER, leaf first. */
   readonly certificates: readonly Uint8Array[];
 }
 
@@ -49,7 +49,7 @@ export function readKeyStore(file: Uint8Array, password: string): KeyStore {
   return { key, certificates };
 }
 
-/** The content of a ContentInfo of the type `data`. Long texts may be in pieces. */
+/** The content of a ContentInfo of the type `data`. Long content may be chunked. */
 function dataOf(info: DerValue | undefined): Uint8Array {
   const [type, inner] = partsOf(info);
   if (oidText(contentOf(type)) !== DATA) throw new RangeError("the file is not protected by a password");
@@ -66,7 +66,7 @@ function checkPassword(safe: Uint8Array, mac: DerValue, password: string): void 
   const hash = HASHES[oidText(contentOf(partsOf(algorithm)[0]))];
   if (!hash) throw new RangeError("the file's checksum has an unknown form");
   const use = { hash, salt: contentOf(salt), rounds: rounds ? numberOf(rounds) : 1 };
-  // Without a password some programs write an empty one, and others none.
+  // Programs encode a missing password either as "" or as no bytes.
   const tried = password === "" ? [passwordBytes(""), new Uint8Array()] : [passwordBytes(password)];
   if (!tried.some((bytes) => sameBytes(macOf(safe, bytes, use), contentOf(expected))))
     throw new RangeError("the password is wrong");
@@ -104,7 +104,7 @@ function certificateIn(value: DerValue): Uint8Array {
   return octetsOf(derValue(contentOf(certificate)));
 }
 
-/** With AES-256 for the key. Without a key, the certificates are those that a program is to trust. */
+/** Encrypts the key with AES-256. Without a key, the result is a trust store. */
 export function writeKeyStore({ key, certificates }: KeyStore, password: string): Uint8Array {
   const [own = new Uint8Array()] = certificates;
   const ofKey = attribute(LOCAL_KEY_ID, octetString(digestOf("sha1", own)));

@@ -1,5 +1,4 @@
-// Encodes a digest before RSA signs it (RFC 8017 §9), for digests that come from elsewhere: node:crypto signs
-// only messages that it has hashed itself.
+// Encodes a precomputed digest for RSA signing (RFC 8017 §9), which node:crypto does not support.
 import { concatBytes, decodeHex, sameBytes } from "#lib/base/bytes.ts";
 import { describeHash, digestOf, type HashName } from "../hash-function.ts";
 import { randomBytes } from "../secure-random.ts";

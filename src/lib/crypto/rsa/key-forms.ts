@@ -13,7 +13,7 @@ export function writeRsa(key: AsymmetricKey, half: KeyHalf, type: RsaForm): Uint
   return type === "pkcs8" ? undefined : key.publicHalf.export({ format: "der", type });
 }
 
-/** `undefined`: the bytes are no such half of an RSA key, or in another form. */
+/** `undefined` if the bytes are not this half of an RSA key in this form. */
 export function readRsa(der: Uint8Array, half: KeyHalf, type: RsaForm): AsymmetricKey | undefined {
   const source = { key: Buffer.from(der), format: "der" } as const;
   try {

@@ -43,7 +43,7 @@ export async function decryptOaep(
   }
 }
 
-/** On a thread of libuv's pool, by Web Cryptography: node:crypto's function would block the event loop. */
+/** Uses Web Crypto, which runs on libuv's pool: node:crypto would block the event loop. */
 async function decrypt(
   key: AsymmetricKey,
   ciphertext: Uint8Array<ArrayBuffer>,
@@ -55,7 +55,7 @@ async function decrypt(
   return new Uint8Array(await webcrypto.subtle.decrypt({ name: "RSA-OAEP" }, webKey, ciphertext));
 }
 
-/** On this thread. @throws OpenSSL's error when it is not encrypted to this key */
+/** @throws OpenSSL's error if it is not encrypted to this key */
 export function decryptOaepSync(key: AsymmetricKey, ciphertext: Uint8Array, hash: OaepHash): Uint8Array {
   const padding = constants.RSA_PKCS1_OAEP_PADDING;
   return privateDecrypt({ key: key.privateHalf, oaepHash: hash, padding }, ciphertext);

@@ -1,6 +1,5 @@
-// RSA encryption by PKCS #1 v1.5 (RFC 8017 §7.2), for programs and hardware that know no other. OpenSSL
-// answers a ciphertext with invalid padding by random bytes that depend on it: an error would let an attacker
-// decrypt step by step (§7.2.2).
+// RSA PKCS #1 v1.5 encryption (RFC 8017 §7.2), for legacy clients and hardware. For invalid padding OpenSSL
+// returns pseudorandom bytes (implicit rejection): an error would be a padding oracle (§7.2.2).
 import { constants, privateDecrypt, publicEncrypt } from "node:crypto";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
 import { modulusBits } from "./rsa-numbers.ts";
@@ -17,7 +16,7 @@ export function encryptPkcs1(key: AsymmetricKey, message: Uint8Array): Uint8Arra
   return publicEncrypt({ key: key.publicHalf, padding }, message);
 }
 
-/** `undefined`: the ciphertext has another length than those of this key. */
+/** `undefined` if the ciphertext has the wrong length for this key. */
 export function decryptPkcs1(key: AsymmetricKey, ciphertext: Uint8Array): Uint8Array | undefined {
   if (ciphertext.length !== modulusBits(key) / 8) return undefined;
   return privateDecrypt({ key: key.privateHalf, padding }, ciphertext);

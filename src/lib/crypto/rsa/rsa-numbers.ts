@@ -14,7 +14,7 @@ export interface RsaNumbers extends RsaPublicNumbers {
   q: bigint;
   dp: bigint;
   dq: bigint;
-  /** Of q modulo p. */
+  /** The inverse of q modulo p. */
   qInverse: bigint;
 }
 
@@ -77,7 +77,6 @@ function write(value: bigint): string {
   return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
-/** Length of an RSA key's modulus. */
 export function modulusBits(key: AsymmetricKey): number {
   return key.publicHalf.asymmetricKeyDetails?.modulusLength ?? 0;
 }

@@ -1,5 +1,5 @@
-// RSA signatures (RFC 8017 §8): PSS and PKCS #1 v1.5. Operations of the private key run on a thread of
-// libuv's pool, so that one of 3 ms blocks no event loop; callers limit how many run at once.
+// RSA signatures (RFC 8017 §8): PSS and PKCS #1 v1.5. Private-key operations take about 3 ms and run on
+// libuv's pool; callers limit their concurrency.
 import { constants, decapsulate, publicDecrypt, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import { sameBytes } from "#lib/base/bytes.ts";
@@ -66,8 +66,8 @@ function encodedDigest(
 }
 
 /**
- * The raw private operation. node:crypto runs it on a thread of its own in one place only: RSASVE, a key
- * encapsulation whose recovery is exactly that (NIST SP 800-56B §7.2.1.3). OpenSSL blinds it too.
+ * The raw private-key operation. node:crypto runs it off-thread only as RSASVE key recovery (NIST SP 800-56B
+ * §7.2.1.3), which OpenSSL also blinds.
  */
 async function rawPrivate(key: AsymmetricKey, encoded: Uint8Array): Promise<Uint8Array> {
   return new Uint8Array(await decapsulateAsync(key.privateHalf, encoded));

@@ -1,4 +1,4 @@
-// Combining. Shamir's scheme has no integrity: too few, wrong or mixed shares give a wrong secret without an
+// Shamir's scheme has no integrity check: too few, wrong or mixed shares give a wrong secret without an
 // error, so the caller must verify the result (here: by decrypting with it).
 import { addWeighted, weightAtZero } from "./field.ts";
 import { ShamirError, type ShamirProblem } from "./share-counts.ts";

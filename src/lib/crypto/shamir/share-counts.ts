@@ -1,7 +1,6 @@
 // The parts of Shamir's scheme that hold no secret: errors, counts and coordinates.
 import { assert } from "#lib/base/assert.ts";
 
-/** The defect of a split or of a set of shares. */
 export type ShamirProblem =
   | "share-counts"
   | "empty-secret"
@@ -11,7 +10,7 @@ export type ShamirProblem =
   | "zero-coordinate"
   | "duplicate-coordinate";
 
-/** Shares that cannot be made or combined. The message never holds a byte of them. */
+/** Shares that cannot be created or combined. The message never holds a byte of them. */
 export class ShamirError extends Error {
   readonly problem: ShamirProblem;
 
@@ -32,9 +31,8 @@ export interface ShareCounts {
 }
 
 /**
- * 1 of 1, or 2 ≤ threshold ≤ shares ≤ 255. Messages are those that Vault's clients see after `invalid seal
- * configuration: `.
- * @throws ShamirError share-counts
+ * Allows 1 of 1, or 2 ≤ threshold ≤ shares ≤ 255. Messages match Vault's after `invalid seal configuration:
+ * `. @throws ShamirError share-counts
  */
 export function checkShareCounts({ shares, threshold }: ShareCounts): void {
   assert(Number.isInteger(shares) && Number.isInteger(threshold), "share counts are whole numbers");

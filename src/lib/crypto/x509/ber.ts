@@ -1,4 +1,4 @@
-// BER (X.690 §8) as DER: some programs write lengths that are open, with two zeros at the end of the value.
+// Converts BER (X.690 §8) to DER: some programs write indefinite lengths, terminated by two zeros.
 import { derValue } from "./der.ts";
 import { writeDer } from "./write-der.ts";
 
@@ -7,7 +7,7 @@ const OPEN = 0x80;
 /** Signed messages have about ten levels. */
 const MAX_DEPTH = 32;
 
-/** The first value, with all of its lengths written out. @throws RangeError when the bytes are no BER */
+/** The first value, with definite lengths. @throws RangeError for invalid BER */
 export function derOf(ber: Uint8Array): Uint8Array {
   return valueAt(ber, 0, 0).der;
 }

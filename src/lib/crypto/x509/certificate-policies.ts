@@ -1,5 +1,5 @@
-// Whether a chain has the policies that its CAs demand (RFC 5280 §6.1, RFC 9618). Any policy will do here, so
-// of each level only the policies count that the next certificate may name.
+// Validates a chain's certificate policies (RFC 5280 §6.1, RFC 9618). Any policy is acceptable here, so each
+// level tracks only the policies that the next certificate may assert.
 import { sameBytes } from "#lib/base/bytes.ts";
 import { type Certificate, extensionValue } from "./certificate.ts";
 import { type DerValue, derValue, derValues, oidText } from "./der.ts";
@@ -13,13 +13,13 @@ interface PolicyFacts {
   readonly policies: readonly string[];
   /** By the policy of the issuer's domain. */
   readonly mappings: ReadonlyMap<string, readonly string[]>;
-  /** After how many further certificates a rule begins to hold. */
+  /** The number of further certificates after which a constraint applies. */
   readonly requireExplicit: number;
   readonly inhibitMapping: number;
   readonly inhibitAny: number;
 }
 
-/** @param chain the client's certificate first, the trusted one, whose own rules do not count, last */
+/** @param chain leaf first and trust anchor last; the anchor's own constraints are ignored */
 export function hasValidPolicies(chain: readonly Certificate[]): boolean {
   const path = chain.slice(0, -1).reverse();
   if (!path.some(({ extensions }) => extensionValue(extensions, "policyConstraints"))) return true;
@@ -60,7 +60,7 @@ function validPolicies(
   return new Set(takesAny && own.includes(ANY) ? [...named, ...expected] : named);
 }
 
-/** What the next certificate may name. */
+/** The policies that the next certificate may assert. */
 function mapped(
   valid: ReadonlySet<string>,
   mappings: PolicyFacts["mappings"],

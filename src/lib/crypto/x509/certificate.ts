@@ -1,5 +1,4 @@
-// A certificate (RFC 5280) as plain facts. OpenSSL reads it first and refuses what is none; this adds what
-// Node does not tell.
+// A parsed certificate (RFC 5280). OpenSSL validates it first; this adds what Node does not expose.
 import { X509Certificate } from "node:crypto";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { readPem } from "#lib/base/pem.ts";
@@ -15,7 +14,7 @@ export interface Extension {
 
 export interface Certificate {
   readonly der: Uint8Array;
-  /** Of the subject; "" when there is none. */
+  /** "" if the subject has none. */
   readonly commonName: string;
   readonly organizations: readonly string[];
   readonly organizationalUnits: readonly string[];
@@ -30,13 +29,13 @@ export interface Certificate {
   readonly extensions: readonly Extension[];
   /** DER, without the outer tag, of the issuer's name. */
   readonly issuer: Uint8Array;
-  /** DER of the subject's name and of its public key: what a successor of the certificate shares with it. */
+  /** DER of the subject's name and public key, which a reissued certificate keeps. */
   readonly subject: Uint8Array;
   readonly publicKey: Uint8Array;
   readonly isCa: boolean;
-  /** How many other CAs may stand between this one and a client. */
+  /** How many intermediate CAs may follow this one. */
   readonly maxPathLength: number;
-  /** Whether TLS clients may use it, or its holder may issue such certificates. */
+  /** Whether it is valid for TLS clients, or may issue such certificates. */
   readonly isForClients: boolean;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -60,7 +59,7 @@ export const EXTENSIONS = {
 } as const;
 const CLIENT_USAGES: readonly string[] = ["1.3.6.1.5.5.7.3.2", "2.5.29.37.0"];
 
-// Tags of RFC 5280's modules, beside those of the universal types.
+// Tags of RFC 5280's modules, in addition to the universal types.
 const VERSION = 0xa0;
 const EXTENSION_LIST = 0xa3;
 const EMAIL = 0x81;
@@ -79,7 +78,7 @@ export function readCertificate(source: Uint8Array | string): Certificate | unde
   }
 }
 
-/** All certificates of a PEM text, whatever stands between them; `undefined` for unreadable ones. */
+/** All certificates in PEM input, ignoring text between them; `undefined` for unreadable ones. */
 export function readCertificates(pem: string | Uint8Array): (Certificate | undefined)[] {
   return readPem(pem)
     .filter(({ label }) => label.endsWith("CERTIFICATE"))
@@ -97,7 +96,7 @@ function onlyOne(pem: string): X509Certificate {
   return own;
 }
 
-/** Files often have the issuers of a certificate behind it. @returns those that issued no other of them */
+/** Files often include the chain. @returns the certificates that issued none of the others */
 export function withoutIssuers(certificates: readonly X509Certificate[]): X509Certificate[] {
   const others = certificates.filter(({ issuer, subject }) => issuer !== subject);
   return certificates.filter(({ subject }) => !others.some(({ issuer }) => issuer === subject));
@@ -181,7 +180,7 @@ export function hexOf(content: Uint8Array): string {
   return content.toHex().replace(/^0+(?=.)/, "");
 }
 
-/** The text that an extension holds; "" when it holds something else. */
+/** An extension's string value; "" for any other type. */
 export function extensionText({ value }: Extension): string {
   try {
     return derText(derValue(value)) ?? "";

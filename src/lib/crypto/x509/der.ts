@@ -1,5 +1,5 @@
-// Reads DER (X.690 §10) as it stands in certificates and revocation lists. @peculiar/x509 takes milliseconds
-// for each certificate, which every login would wait for, and refuses long revocation lists.
+// Reads the DER (X.690 §10) of certificates and CRLs. @peculiar/x509 takes milliseconds per certificate,
+// which would delay every login, and rejects long CRLs.
 
 export interface DerValue {
   /** The identifier octet: class, constructed or not, number. */
@@ -13,7 +13,7 @@ const HIGH_TAG_NUMBER = 0x1f;
 /** A length of four bytes is more than any request holds. */
 const MAX_LENGTH_BYTES = 4;
 
-/** The values that stand one after another. @throws RangeError when the bytes are not DER */
+/** Yields consecutive values. @throws RangeError for invalid DER */
 export function* derValues(bytes: Uint8Array): Generator<DerValue, undefined> {
   let at = 0;
   while (at < bytes.length) {
@@ -70,13 +70,13 @@ const DECODERS: Readonly<Record<number, string>> = {
   12: "utf-8", // UTF8String
   18: "latin1", // NumericString
   19: "latin1", // PrintableString
-  20: "latin1", // TeletexString, as everybody writes it
+  20: "latin1", // TeletexString, as commonly written
   22: "latin1", // IA5String
   26: "latin1", // VisibleString
   30: "utf-16be", // BMPString
 };
 
-/** `undefined`: the value is no text. */
+/** `undefined` if the value is not a string. */
 export function derText({ tag, content }: DerValue): string | undefined {
   const encoding = DECODERS[tag];
   return encoding === undefined ? undefined : new TextDecoder(encoding).decode(content);

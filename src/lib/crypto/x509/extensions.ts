@@ -23,7 +23,7 @@ const FRESHEST_CRL = "2.5.29.46";
 const CPS = "1.3.6.1.5.5.7.2.1";
 const USER_NOTICE = "1.3.6.1.5.5.7.2.2";
 
-/** Bits of the extension for what a key may do. */
+/** Bits of the key usage extension. */
 export const KEY_USAGES = {
   digitalsignature: 0,
   contentcommitment: 1,
@@ -85,13 +85,13 @@ export function authorityInfoExtension(addresses: AuthorityAddresses): Uint8Arra
   return places.length === 0 ? undefined : extension(AUTHORITY_INFO, sequence(...places));
 }
 
-/** Where revocation lists are; `undefined`: nowhere. */
+/** CRL distribution points; `undefined` if there are none. */
 export function crlPointsExtension(
   uris: readonly string[],
   kind: "complete" | "delta" = "complete",
 ): Uint8Array | undefined {
   if (uris.length === 0) return undefined;
-  // Each place is a point of its own: all of them have the same list.
+  // Each URI is a separate distribution point for the same CRL.
   const points = uris.map((uri) => sequence(explicit(0, explicit(0, writeUri(uri)))));
   return extension(kind === "complete" ? CRL_POINTS : FRESHEST_CRL, sequence(...points));
 }
@@ -115,7 +115,7 @@ export function policiesExtension(policies: readonly Policy[]): Uint8Array {
   return extension(EXTENSIONS.certificatePolicies, sequence(...written));
 }
 
-/** Names that a CA may vouch for, or must not (§4.2.1.10). Those of an absent type are not restricted. */
+/** Permitted or excluded names (§4.2.1.10). Names of an absent type are unrestricted. */
 export interface NameLimits {
   readonly domains?: readonly string[];
   /** Mailboxes, hosts, or domains after a dot. */

@@ -49,7 +49,7 @@ export function writeSubjectNames(names: SubjectNames): Uint8Array | undefined {
   return parts.length === 0 ? undefined : sequence(...parts);
 }
 
-/** The names of a distribution point or of an authority's place: addresses of web servers. */
+/** A URI name, for a distribution point or authority information access. */
 export function writeUri(uri: string): Uint8Array {
   return implicit(URI, utf8(uri));
 }

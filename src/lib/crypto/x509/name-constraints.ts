@@ -1,4 +1,4 @@
-// Which names a CA may vouch for (RFC 5280 §4.2.1.10).
+// Name constraints (RFC 5280 §4.2.1.10).
 import { sameBytes } from "#lib/base/bytes.ts";
 import { type Certificate, extensionValue } from "./certificate.ts";
 import { type DerValue, derText, derValue, derValues, oidText } from "./der.ts";
@@ -25,7 +25,7 @@ export function allowsNames(ca: Certificate, below: Certificate): boolean {
       const [inside, outside] = [ofItsType(permitted), ofItsType(excluded)];
       if (inside.length + outside.length === 0) return true;
       const matches = MATCHERS[name.tag];
-      // A constraint that cannot be judged allows nothing, and neither does a name that is none.
+      // An unsupported constraint or a malformed name fails the check.
       if (!matches || isMalformed(name)) return false;
       const isIn = ({ content }: DerValue) => matches(name.content, content);
       const isExcluded = outside.some((base) => isIn(base) || mayStandFor(name, base));
@@ -36,7 +36,7 @@ export function allowsNames(ca: Certificate, below: Certificate): boolean {
   }
 }
 
-/** A CA's constraints as people write them, such as `permitted = [example.org, 10.0.0.0/8]`. */
+/** Formats a CA's constraints, such as `permitted = [example.org, 10.0.0.0/8]`. */
 export function describeConstraints({ extensions }: Certificate): string {
   const constraints = extensionValue(extensions, "nameConstraints");
   const lists = constraints ? Object.entries(constraintsOf(constraints)) : [];
@@ -110,7 +110,7 @@ function namesOf({ extensions, subject }: Certificate): DerValue[] {
   return names;
 }
 
-/** A directory name as it stands among general names, with the tag of its sequence. */
+/** Encodes a directory name as a general name, with its sequence tag. */
 function wrapped(subject: Uint8Array): Uint8Array {
   const length = subject.length;
   return Uint8Array.from([0x30, 0x84, length >>> 24, length >>> 16, length >>> 8, length, ...subject]);
@@ -126,7 +126,7 @@ const MATCHERS: Readonly<Record<number, Matcher>> = {
   [DIRECTORY]: isNameWithin,
 };
 
-/** `*.example.com` stands for names that may be excluded one by one. */
+/** A wildcard such as `*.example.com` may cover an excluded name. */
 function mayStandFor({ tag, content }: DerValue, base: DerValue): boolean {
   const name = textOf(content);
   return tag === DNS && name.startsWith("*.") && isDomainWithin(textOf(base.content), name.slice(2));
@@ -137,7 +137,7 @@ function textOf(content: Uint8Array, letters: "lower case" | "as written" = "low
   return letters === "lower case" ? text.toLowerCase() : text;
 }
 
-/** The domain itself, and all below it. With a dot at its beginning only those below it. */
+/** Matches the domain and its subdomains, or with a leading dot only subdomains. */
 function isDomainWithin(name: string, base: string): boolean {
   if (base === "") return true;
   return name === base || name.endsWith(base.startsWith(".") ? base : `.${base}`);
@@ -185,7 +185,7 @@ function isNameWithin(name: Uint8Array, base: Uint8Array): boolean {
   });
 }
 
-/** Texts are compared without case, and with single blanks (§7.1). */
+/** Strings are compared ignoring case and repeated spaces (§7.1). */
 function comparable(part: Uint8Array): string {
   return [...derValues(part)]
     .map(({ content }) => {

@@ -73,7 +73,7 @@ const SHORT: Readonly<Record<string, string>> = {
   [ATTRIBUTES.postal_code]: "POSTALCODE",
 };
 
-/** As people read it, the last attribute first (RFC 4514 §2.1). */
+/** Formats a name with the last attribute first (RFC 4514 §2.1). */
 export function nameText(name: readonly NameAttribute[]): string {
   const parts = name.map(
     ({ type, value }) => `${SHORT[type] ?? type}=${value.replaceAll(/[\\",+;<>]/g, "\\$&")}`,

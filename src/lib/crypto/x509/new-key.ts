@@ -1,4 +1,4 @@
-// New keys for certificates. Another thread makes RSA keys; the others take less time than the way there.
+// Generates certificate keys. Only RSA is slow enough to be worth another thread.
 import { generateKeyPairSync } from "node:crypto";
 import { AsymmetricKey } from "../asymmetric-key.ts";
 import { generateRsaOnPool, type RsaGenerator } from "../rsa-generation.ts";
@@ -25,7 +25,7 @@ export async function makeKey(
   return common ? noteShape(common, shape) : AsymmetricKey.ofPair(generateKeyPairSync("ec", { namedCurve }));
 }
 
-/** Whether an RSA key has an exponent or modulus that no generator makes: anybody could sign for it. */
+/** Whether an RSA key's exponent or modulus is so weak that signatures can be forged. */
 export function hasWeakNumbers(key: AsymmetricKey): boolean {
   if (key.kind.type !== "rsa") return false;
   const { n, e } = key.publicJwk();

@@ -1,4 +1,4 @@
-// Whether an answer about a certificate (OCSP) is of now, about that one, and from who may give it.
+// Verifies that an OCSP response is current, covers the certificate and has an authorized signer.
 import { AsymmetricKey } from "../asymmetric-key.ts";
 import { type Certificate, extensionValue, readCertificate } from "./certificate.ts";
 import { derValue, derValues, oidText } from "./der.ts";
@@ -16,7 +16,7 @@ import { sequence } from "./write-der.ts";
 export interface OcspQuery {
   readonly certificate: Certificate;
   readonly issuer: Certificate;
-  /** Responders that are trusted besides the issuer and those that it has named. */
+  /** Trusted responders, in addition to the issuer and its delegates. */
   readonly responders: readonly Certificate[];
   readonly nowMs: number;
 }
@@ -24,7 +24,7 @@ export interface OcspQuery {
 export interface ProvenStatus {
   readonly kind: CertificateStatus["kind"];
   readonly thisUpdateMs: number;
-  /** Absent: a newer answer is always to be had. */
+  /** Absent if newer information is always available. */
   readonly nextUpdateMs: number | undefined;
 }
 
@@ -32,10 +32,9 @@ const OCSP_SIGNING = "1.3.6.1.5.5.7.3.9";
 const AUTHORITY_INFO = "1.3.6.1.5.5.7.1.1";
 const OCSP_SERVER = "1.3.6.1.5.5.7.48.1";
 const URI = 0x86;
-/** Clocks of responders may differ. */
 const SKEW_MS = 300_000;
 
-/** @returns DER of the question */
+/** @returns DER */
 export function questionAbout({
   certificate,
   issuer,
@@ -43,7 +42,7 @@ export function questionAbout({
   return writeOcspRequest(issuerOf(issuer), Uint8Array.fromHex(evenHex(certificate.serialNumber)));
 }
 
-/** @returns the status, or why the answer proves nothing */
+/** @returns the status, or why the response proves nothing */
 export function provenStatus(result: Uint8Array, query: OcspQuery): ProvenStatus | string {
   const response = readOcspResponse(result);
   if (!response) return "the response is malformed or unsuccessful";
@@ -64,7 +63,7 @@ export function provenStatus(result: Uint8Array, query: OcspQuery): ProvenStatus
   return { kind: status.kind, thisUpdateMs, nextUpdateMs };
 }
 
-/** Addresses that a certificate names (RFC 5280 §4.2.2.1). */
+/** The OCSP URLs in a certificate (RFC 5280 §4.2.2.1). */
 export function ocspServersOf({ extensions }: Certificate): string[] {
   const extension = extensions.find(({ oid }) => oid === AUTHORITY_INFO);
   if (!extension) return [];
@@ -79,7 +78,7 @@ export function ocspServersOf({ extensions }: Certificate): string[] {
   }
 }
 
-/** The issuer itself has named it for such answers (RFC 6960 §4.2.2.2). */
+/** Whether the issuer has authorized it as an OCSP signer (RFC 6960 §4.2.2.2). */
 function isDelegate(certificate: Certificate, issuer: Certificate, nowMs: number): boolean {
   const { native, extensions } = certificate;
   const usages = extensionValue(extensions, "extendedKeyUsage");

@@ -1,5 +1,4 @@
-// Questions about single certificates and their answers (OCSP, RFC 6960). Either side is here: our responder,
-// and whoever asks one.
+// OCSP requests and responses (RFC 6960), for both responder and client.
 import { createHash } from "node:crypto";
 import { sameBytes } from "#lib/base/bytes.ts";
 import { hexOf } from "./certificate.ts";
@@ -38,7 +37,7 @@ export interface CertificateId {
   readonly issuerKeyHash: Uint8Array;
   /** Hexadecimal, without leading zeros. */
   readonly serialNumber: string;
-  /** As it was asked; answers repeat it. */
+  /** As in the request; the response echoes it. */
   readonly der: Uint8Array;
 }
 
@@ -63,11 +62,11 @@ function keyBitsOf(publicKey: Uint8Array): Uint8Array {
 
 export interface OcspRequest {
   readonly certificates: readonly CertificateId[];
-  /** Value of the extension; answers repeat it. */
+  /** The nonce extension's value; the response echoes it. */
   readonly nonce: Uint8Array | undefined;
 }
 
-/** `undefined`: the bytes are no request. */
+/** `undefined`: the bytes are not a request. */
 export function readOcspRequest(der: Uint8Array): OcspRequest | undefined {
   try {
     const fields = [...derValues(derValue(derValue(der).content).content)];
@@ -103,7 +102,7 @@ function nonceOf(extensions: Uint8Array): Uint8Array | undefined {
   return undefined;
 }
 
-/** Asks about one certificate. @param serialNumber big-endian. @returns DER */
+/** A request for one certificate. @param serialNumber big-endian. @returns DER */
 export function writeOcspRequest({ name, publicKey }: OcspIssuer, serialNumber: Uint8Array): Uint8Array {
   const sha1 = (bytes: Uint8Array) => octetString(createHash("sha1").update(bytes).digest());
   const id = sequence(
@@ -130,16 +129,12 @@ export interface OcspResponseContent {
   /** SHA-1 of the responder's key. */
   readonly responderKeyId: Uint8Array;
   readonly thisUpdateMs: number;
-  /** Absent: a newer answer is always to be had. */
+  /** Absent if newer information is always available. */
   readonly nextUpdateMs: number | undefined;
   readonly nonce: Uint8Array | undefined;
 }
 
-/**
- * For an issuer that answers itself: clients have its certificate. One in the answer would be taken by Go's
- * for that of a delegate.
- * @returns DER
- */
+/** Signs as the issuer. Omits its certificate, which Go would mistake for a delegate's. @returns DER */
 export async function signOcspResponse(response: OcspResponseContent, signer: Signer): Promise<Uint8Array> {
   const { statuses, responderKeyId, thisUpdateMs, nextUpdateMs, nonce } = response;
   const next = nextUpdateMs === undefined ? [] : [explicit(0, generalizedTime(nextUpdateMs))];
@@ -171,12 +166,12 @@ function statusDer(status: CertificateStatus): Uint8Array {
 
 const FAILURES = { malformed: 1, internal: 2, later: 3, unauthorized: 6 } as const;
 
-/** An answer without a signature (§4.2.1). */
+/** A response without a signature (§4.2.1). */
 export function ocspFailure(failure: keyof typeof FAILURES): Uint8Array {
   return sequence(integer(FAILURES[failure], TAGS.enumerated));
 }
 
-/** The answer of a responder. None of it is proven before the signature was checked. */
+/** Untrusted until its signature is verified. */
 export interface OcspResponse {
   readonly statuses: readonly (StatusOf & {
     readonly thisUpdateMs: number;
@@ -184,11 +179,11 @@ export interface OcspResponse {
   })[];
   /** For `isSignedBy`. */
   readonly signature: Signature;
-  /** DER of those that the responder sent. */
+  /** DER of the certificates that the responder sent. */
   readonly certificates: readonly Uint8Array[];
 }
 
-/** `undefined`: the bytes are no answer, or one that refuses to tell. */
+/** `undefined` for a malformed or unsuccessful response. */
 export function readOcspResponse(der: Uint8Array): OcspResponse | undefined {
   try {
     const [status, bytes] = derValues(derValue(der).content);

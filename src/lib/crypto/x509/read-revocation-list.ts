@@ -1,4 +1,4 @@
-// Reads revocation lists (RFC 5280 §5) with all that is needed to trust one.
+// Reads CRLs (RFC 5280 §5), with everything needed to verify them.
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { readPem } from "#lib/base/pem.ts";
 import { type Extension, hexOf, readExtensions } from "./certificate.ts";
@@ -10,7 +10,7 @@ export interface RevocationList {
   /** DER, without the outer tag, of the issuer's name: as in `Certificate`. */
   readonly issuer: Uint8Array;
   readonly thisUpdateMs: number;
-  /** Absent: the list does not say when it ends. */
+  /** Absent if the CRL has no expiry. */
   readonly nextUpdateMs: number | undefined;
   readonly extensions: readonly Extension[];
   /** For `isSignedBy`. */
@@ -33,16 +33,13 @@ const UTC_TIME = 0x17;
 const GENERALIZED_TIME = 0x18;
 const EXTENSION_LIST = 0xa0;
 
-/** @param source PEM or DER. `undefined`: it is no revocation list, or not the only one. */
+/** @param source PEM or DER. @returns `undefined` unless it holds exactly one CRL */
 export function readRevocationList(source: string | Uint8Array): RevocationList | undefined {
   const lists = readRevocationLists(source);
   return lists.length === 1 ? lists[0] : undefined;
 }
 
-/**
- * All lists of a text, such as those of a root and of its issuers. @param source PEM, or DER, also in base64.
- * @returns nothing when one cannot be read
- */
+/** All CRLs in PEM, DER or base64 input; none if any is unreadable. */
 export function readRevocationLists(source: string | Uint8Array): RevocationList[] {
   const lists = readPem(source).filter(({ label }) => label.endsWith("CRL"));
   const bytes = typeof source === "string" ? decodeBase64(source.replaceAll(/\s/g, "")) : source;
@@ -97,7 +94,7 @@ function* entriesOf(list: Uint8Array): Generator<ReadEntry, void> {
   }
 }
 
-/** Milliseconds since the epoch; `undefined`: the value is no time as certificates have it (§4.1.2.5). */
+/** Unix time in milliseconds; `undefined` if the value is not a certificate time (§4.1.2.5). */
 export function timeOf({ tag, content }: DerValue): number | undefined {
   if (tag !== UTC_TIME && tag !== GENERALIZED_TIME) return undefined;
   const digits = derText({ tag: 22, content }) ?? "";

@@ -1,4 +1,4 @@
-// Certificate requests (PKCS #10, RFC 2986).
+// Certificate signing requests (CSRs; PKCS #10, RFC 2986).
 import { readPem } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "../asymmetric-key.ts";
 import { type Extension, readExtensions } from "./certificate.ts";
@@ -18,7 +18,7 @@ export interface CertificateRequest {
   /** DER of all attributes, one after another. */
   readonly attributes: Uint8Array;
   readonly extensions: readonly Extension[];
-  /** The alternative ones. */
+  /** Subject alternative names. */
   readonly names: SubjectNames;
   /** Whether the requester holds the private key. */
   readonly isSigned: boolean;
@@ -88,7 +88,7 @@ export interface RequestContent {
   readonly publicKey: Uint8Array;
   /** DER of each. */
   readonly extensions: readonly Uint8Array[];
-  /** Those of another request, instead of extensions. */
+  /** Another CSR's attributes, which replace the extensions. */
   readonly attributes?: Uint8Array | undefined;
 }
 

@@ -1,4 +1,4 @@
-// Makes certificates (RFC 5280 §4.1).
+// Signs certificates (RFC 5280 §4.1).
 import type { AsymmetricKey } from "../asymmetric-key.ts";
 import { type Signer, signed, signedSync } from "./signer.ts";
 import { explicit, integer, sequence, time } from "./write-der.ts";
@@ -23,7 +23,7 @@ export function signCertificate(content: CertificateContent, signer: Signer): Pr
   return signed(signer, bodyOf(content, signer.algorithm));
 }
 
-/** On this thread, which RSA keys keep busy for some milliseconds. @returns DER */
+/** Blocks this thread, with RSA keys for some milliseconds. @returns DER */
 export function signCertificateSync(content: CertificateContent, key: AsymmetricKey): Uint8Array {
   return signedSync(key, (algorithm) => bodyOf(content, algorithm));
 }

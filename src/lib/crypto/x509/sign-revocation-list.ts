@@ -1,5 +1,4 @@
-// Makes revocation lists (RFC 5280 §5). Entries are DER from the beginning, so that a long list is not built
-// anew for each further one.
+// Signs CRLs (RFC 5280 §5). Entries are kept as DER, so that adding one does not re-encode a long list.
 import { EXTENSIONS } from "./certificate.ts";
 import { extension } from "./extensions.ts";
 import { type Signer, signed } from "./signer.ts";
@@ -40,7 +39,7 @@ export interface RevocationListContent {
   /** DER of the entries, one after another. */
   readonly entries: Uint8Array;
   readonly number: number;
-  /** Number of the complete list to which this one is an addition. */
+  /** For a delta CRL, the number of its base CRL. */
   readonly baseNumber?: number | undefined;
   /** DER of further extensions. */
   readonly extensions?: readonly Uint8Array[];

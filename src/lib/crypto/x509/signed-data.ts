@@ -1,4 +1,4 @@
-// Signed messages of CMS, which was PKCS #7 (RFC 5652 §5): a content, and who has signed it.
+// Verifies CMS (PKCS #7) signed messages (RFC 5652 §5).
 import { hash, type KeyObject, verify } from "node:crypto";
 import { concatBytes, sameBytes } from "#lib/base/bytes.ts";
 import { derOf } from "./ber.ts";
@@ -23,8 +23,8 @@ interface SignedMessage {
 }
 
 /**
- * @param message DER or BER. Certificates in it prove nothing, and are not looked at
- * @returns what one of `trusted` has signed; `undefined`: none has, or it is no such message
+ * The content, if one of `trusted` signed it. Embedded certificates are ignored.
+ * @param message DER or BER
  */
 export function signedContent(message: Uint8Array, trusted: readonly Certificate[]): Uint8Array | undefined {
   let read: SignedMessage | undefined;
@@ -45,7 +45,7 @@ function isSignedWith(
   key: KeyObject,
 ): boolean {
   const { asymmetricKeyType: type } = key;
-  // Old certificates of AWS have keys of DSA, which signs nothing longer than a SHA-1.
+  // Old AWS certificates have DSA keys, which sign nothing longer than a SHA-1 digest.
   if (type !== "dsa" && (type !== "rsa" || name === "sha1")) return false;
   if (!attributes) return verify(name, content, key, signature);
   const digest = digestIn(attributes);

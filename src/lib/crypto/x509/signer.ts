@@ -1,4 +1,4 @@
-// Signatures of certificates, requests and revocation lists (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410).
+// Signatures of certificates, CSRs and CRLs (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410).
 import { constants, hash as digest, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
@@ -20,7 +20,7 @@ const CURVE_BITS: Readonly<Record<string, number>> = {
   secp521r1: 521,
 };
 
-/** OpenSSL is asked once for each key, and not for new ones. */
+/** Caches OpenSSL's result for each key. Generated keys do not need it. */
 const shapes = new WeakMap<AsymmetricKey, KeyShape | undefined>();
 
 export function noteShape(key: AsymmetricKey, shape: KeyShape): AsymmetricKey {
@@ -28,7 +28,7 @@ export function noteShape(key: AsymmetricKey, shape: KeyShape): AsymmetricKey {
   return key;
 }
 
-/** `undefined`: certificates are not made for keys of this type. */
+/** `undefined` for a key type that certificates do not support. */
 export function shapeOf(key: AsymmetricKey): KeyShape | undefined {
   if (!shapes.has(key)) shapes.set(key, readShape(key));
   return shapes.get(key);
@@ -52,7 +52,7 @@ export interface SignatureChoice {
   readonly isPss?: boolean | undefined;
 }
 
-/** A key with its way to sign. */
+/** A key and its signature algorithm. */
 export interface Signer {
   /** DER of the AlgorithmIdentifier. */
   readonly algorithm: Uint8Array;
@@ -110,10 +110,7 @@ export function signerOf(key: AsymmetricKey, { bits: chosen, isPss = false }: Si
   }
 }
 
-/**
- * As `signerOf`, for a key whose private half is elsewhere. It is asked with digests, and its answer
- * verified. @throws RangeError as above
- */
+/** Like `signerOf`, for an external key. Sends it digests and verifies its signatures. @throws RangeError */
 export function managedSignerOf(
   key: AsymmetricKey,
   choice: SignatureChoice,
@@ -150,7 +147,7 @@ export async function signed(signer: Signer, body: Uint8Array): Promise<Uint8Arr
   return sequence(body, signer.algorithm, bitString(await signer.sign(body)));
 }
 
-/** The same on this thread, with the usual hash. @throws RangeError for a key of another type */
+/** Like `signed`, but synchronous and with the default hash. @throws RangeError for an unsupported key */
 export function signedSync(key: AsymmetricKey, bodyFor: (algorithm: Uint8Array) => Uint8Array): Uint8Array {
   const { algorithm } = signerOf(key);
   const shape = shapeOf(key);
@@ -159,7 +156,7 @@ export function signedSync(key: AsymmetricKey, bodyFor: (algorithm: Uint8Array) 
   return sequence(body, algorithm, bitString(sign(hash, body, key.privateHalf)));
 }
 
-/** A signature as it stands in a certificate or request. */
+/** The signature of a certificate or CSR. */
 export interface Signature {
   /** The signed bytes, with their tag. */
   readonly body: Uint8Array;
@@ -168,7 +165,7 @@ export interface Signature {
   readonly bytes: Uint8Array;
 }
 
-/** False for algorithms that are broken, unknown or cannot be read as well. */
+/** Also false for a broken, unknown or unreadable algorithm. */
 export function isSignedBy(signature: Signature, key: AsymmetricKey): boolean {
   try {
     return verifies(signature, key);
@@ -197,7 +194,7 @@ function verifies({ body, algorithm, bytes }: Signature, key: AsymmetricKey): bo
   return false;
 }
 
-/** A signature that stands apart from what it signs: PKCS #1 v1.5 with SHA-256. */
+/** Verifies a detached signature: PKCS #1 v1.5 with SHA-256. */
 export function isRsaSigned(
   content: Uint8Array,
   signature: Uint8Array,
@@ -215,13 +212,13 @@ function isPssSigned({ body, algorithm, bytes }: Signature, key: AsymmetricKey):
   return verify(HASHES[bits], body, { key: key.publicHalf, ...padding }, bytes);
 }
 
-/** A key's name in certificates: the SHA-1 of its bits (RFC 5280 §4.2.1.2, method 1). @param publicKey DER */
+/** The key identifier: the SHA-1 of its bits (RFC 5280 §4.2.1.2, method 1). @param publicKey DER */
 export function keyIdOf(publicKey: Uint8Array): Uint8Array {
   const [, bits] = derValues(derValue(publicKey).content);
   return digest("sha1", bits?.content.subarray(1) ?? new Uint8Array(), "buffer");
 }
 
-/** The name of a CA's key in the certificates that it signs. */
+/** The authority key identifier for certificates that this CA signs. */
 export function keyIdOfCa({
   subjectKeyId,
   publicKey,

@@ -1,4 +1,4 @@
-// Finds the ways from a client's certificate to one that is trusted, and checks each of them (RFC 5280 §6).
+// Builds and validates the chains from a client certificate to a trust anchor (RFC 5280 §6).
 import { sameBytes } from "#lib/base/bytes.ts";
 import { type Certificate, EXTENSIONS } from "./certificate.ts";
 import { hasValidPolicies } from "./certificate-policies.ts";
@@ -14,7 +14,7 @@ export interface ChainSearch {
 }
 
 const MAX_CHAIN_LENGTH = 8;
-/** More would let a client with crafted certificates take much of the processor's time. */
+/** Bounds the CPU time that crafted certificates can consume. */
 const MAX_SIGNATURE_CHECKS = 100;
 
 /** A critical extension that is not understood makes a certificate invalid (RFC 5280 §4.2). */
@@ -24,7 +24,7 @@ const UNDERSTOOD: ReadonlySet<string> = new Set([
   EXTENSIONS.subjectAltName,
   EXTENSIONS.basicConstraints,
   EXTENSIONS.nameConstraints,
-  // Lists are looked at where the mount has them.
+  // CRLs are checked where the mount has them.
   EXTENSIONS.revocationListPlaces,
   EXTENSIONS.certificatePolicies,
   EXTENSIONS.policyMappings,
@@ -50,7 +50,7 @@ function* longer(
 ): Generator<readonly Certificate[], void> {
   const last = chain.at(-1);
   if (!last || chain.length >= MAX_CHAIN_LENGTH) return;
-  // CAs that have issued themselves a new certificate do not make the way longer (§4.2.1.9).
+  // Self-issued certificates do not count toward the path length (§4.2.1.9).
   const casBelow = chain.filter((below, at) => at > 0 && !isSelfIssued(below)).length;
   const next = (issuer: Certificate): boolean => {
     if (chain.includes(issuer) || !mayIssue(issuer, casBelow, search.nowMs)) return false;
@@ -80,7 +80,7 @@ function mayIssue(issuer: Certificate, casBelow: number, nowMs: number): boolean
   return issuer.isCa && casBelow <= issuer.maxPathLength && isUsable(issuer, nowMs);
 }
 
-/** Constraints count for all below, but for CAs that have issued themselves a new certificate (§6.1.3). */
+/** Constraints apply to all certificates below, except self-issued CAs (§6.1.3). */
 function allowsAll(issuer: Certificate, chain: readonly Certificate[]): boolean {
   return chain.every((below, at) => (at > 0 && isSelfIssued(below)) || allowsNames(issuer, below));
 }

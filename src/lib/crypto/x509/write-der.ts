@@ -126,7 +126,7 @@ export function implicit(number: number, content: Uint8Array): Uint8Array {
 
 const YEAR_2050_MS = Date.UTC(2050, 0, 1);
 
-/** As in certificates: two digits of the year until 2049 (RFC 5280 §4.1.2.5). Parts of a second go. */
+/** Uses a two-digit year until 2049 (RFC 5280 §4.1.2.5). Drops fractions of a second. */
 export function time(ms: number): Uint8Array {
   if (ms >= YEAR_2050_MS || ms < Date.UTC(1950, 0, 1)) return generalizedTime(ms);
   return writeDer(TAGS.utcTime, utf8(digitsOf(ms).slice(2)));

@@ -25,15 +25,13 @@ interface Family {
 const QUANTILES = [0.5, 0.9, 0.99];
 const MS_PER_SECOND = 1000;
 
-/**
- * Number of families that are written between two turns of the event loop: no request waits for a long page.
- */
+/** Families written per event loop turn, so that a long scrape does not delay requests. */
 const FAMILIES_OF_A_TURN = 64;
 /** The last line of OpenMetrics. */
 const END = "# EOF\n";
 
 export async function prometheusText(reading: Reading, exposure: Exposure, format: TextFormat) {
-  // Loaded by threads that answer scrapes, at the first one: loading takes longer than everything else here.
+  // Loaded at a thread's first scrape: loading takes longer than everything else here.
   const { AggregatorRegistry, Registry } = await import("prom-client");
   const families = familiesOf(reading, exposure, format);
   const contentType =
@@ -110,7 +108,7 @@ class Families {
 export function textNameOf(dotted: string, type: Family["type"], format: TextFormat): string {
   const name = dotted.replace(/[^a-zA-Z0-9_:]/g, "_");
   if (!isOwn(dotted)) return name;
-  // In OpenMetrics the ending belongs to the samples, and prom-client adds it.
+  // In OpenMetrics the suffix belongs to the samples, and prom-client adds it.
   if (type === "counter") return format === "openmetrics" ? name : `${name}_total`;
   return type === "summary" ? `${name}_seconds` : name;
 }

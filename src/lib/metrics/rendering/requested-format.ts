@@ -2,9 +2,8 @@
 import type { TextFormat } from "./prometheus-text.ts";
 
 export interface FormatRequest {
-  /** The parameter of the query. */
+  /** The query parameter. */
   readonly format?: string | undefined;
-  /** The header. */
   readonly accept?: string | undefined;
 }
 

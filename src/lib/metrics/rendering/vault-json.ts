@@ -52,7 +52,7 @@ function shown<P extends Point>(points: readonly P[]): P[] {
     .sort((a, b) => (a.Name < b.Name ? -1 : a.Name > b.Name ? 1 : 0));
 }
 
-/** Of a counter to which ones were added. */
+/** The aggregate of a counter that was incremented by 1 each time. */
 export function counterMembers(count: number): Omit<Aggregate, keyof Point> {
   const one = count > 0 ? 1 : 0;
   return aggregate({ count, sum: count, sumOfSquares: count, min: one, max: one });

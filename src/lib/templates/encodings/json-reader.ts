@@ -28,7 +28,9 @@ const LITERALS: Readonly<Record<string, readonly [string, Value]>> = {
   n: ["null", null],
 };
 
-/** @param text a byte text. @param keepsNumbers as JsonNumber, for answers of Vault. @throws FunctionError */
+/**
+ * @param text a byte text. @param keepsNumbers as JsonNumber, for responses of Vault. @throws FunctionError
+ */
 export function readJson(text: string, keepsNumbers = false): Value {
   return new JsonReader(text, keepsNumbers).document();
 }

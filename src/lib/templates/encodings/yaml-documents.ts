@@ -58,7 +58,7 @@ const REASONS: readonly Reason[] = [
   { says: /^(Unexpected|All mapping items)/, reason: "did not find expected key", lineOffset: -1 },
 ];
 
-/** @returns nothing for an empty text */
+/** @returns nothing for an empty string */
 export function firstDocument(source: string): { document?: Document; fault?: YamlFault } {
   const lineCounter = new LineCounter();
   for (const document of new Composer(OPTIONS).compose(tokensOf(source, lineCounter))) {

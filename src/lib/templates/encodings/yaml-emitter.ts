@@ -123,7 +123,7 @@ export class YamlEmitter {
 
   #escaped(characters: readonly string[], { indent, isKey }: { indent: number; isKey: boolean }): void {
     let wasSpace = false;
-    // go-yaml escapes all of a text that begins with a byte order mark.
+    // go-yaml escapes all of a string that begins with a byte order mark.
     const escapesAll = characters[0] === "\ufeff";
     for (const [index, character] of characters.entries()) {
       if (character === " " && !escapesAll) {

@@ -23,7 +23,7 @@ export function readYaml(text: string): Value {
 
 class YamlReader {
   readonly #document: Document;
-  /** The length of a text without a line break at its end. */
+  /** The length of a string without a line break at its end. */
   readonly #openEnd: number | undefined;
   /** Aliases that are being resolved. */
   readonly #open = new Set<Node>();
@@ -102,6 +102,6 @@ function scalarValue(node: Scalar): Value {
   if (tag === "float" && typeof value === "bigint") return Number(value);
   if (tag !== undefined && tag !== type)
     throw new FunctionError(`yaml: cannot decode !!${type} as a !!${tag}`);
-  // go-yaml leaves timestamps as texts.
+  // go-yaml leaves timestamps as strings.
   return value;
 }

@@ -1,4 +1,4 @@
-// Which of YAML's styles a text can be written in, by libyaml's rules, which go-yaml v2 follows.
+// Which of YAML's styles a string can be written in, by libyaml's rules, which go-yaml v2 follows.
 
 export type YamlStyle = "plain" | "single" | "double" | "literal";
 

@@ -45,7 +45,7 @@ function filterPem(type: string, text: string): string {
 const isRoot = ({ authorityKeyId, subjectKeyId }: Certificate): boolean =>
   authorityKeyId.length === 0 || sameBytes(authorityKeyId, subjectKeyId);
 
-/** From the certificate that has issued no other up to the root. `undefined`: they are no single chain. */
+/** Orders certificates from leaf to root; `undefined` unless they form a single chain. */
 function chainOf(certificates: readonly Certificate[]): readonly Certificate[] | undefined {
   const issuerOf = (one: Certificate): Certificate | undefined =>
     isRoot(one)
@@ -96,7 +96,7 @@ function certificatesOfStore(password: string, file: string): string {
     : pem;
 }
 
-/** @param most how many of the certificates count. @returns base64 */
+/** @param most how many of the certificates to include. @returns base64 */
 function storeOf(pem: string, keyPem: string | undefined, password: string, most = Infinity): string {
   const certificates = certificatesIn(pem)
     .slice(0, most)

@@ -1,4 +1,4 @@
-// The functions parse… and to…, which convert between texts and values.
+// The functions parse… and to…, which convert between strings and values.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { writeDotenv } from "../encodings/dotenv-writer.ts";
 import { readJson } from "../encodings/json-reader.ts";

@@ -66,7 +66,7 @@ export function trimSet(text: string, set: string): string {
   return parts.slice(start, parts.findLastIndex((character) => !characters.has(character)) + 1).join("");
 }
 
-/** An empty text matches before every character and at the end. */
+/** An empty string matches before every character and at the end. */
 export function replaceText(text: string, from: string, to: string): string {
   return from === "" ? to + joinTexts([...splitText(text, ""), ""], to) : joinTexts(text.split(from), to);
 }

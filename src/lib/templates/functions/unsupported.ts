@@ -33,7 +33,7 @@ const RANDOM: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Of sprig's functions, under their own names. */
+/** Unsupported sprig functions, without the `sprig_` prefix. */
 export const SPRIG_UNSUPPORTED: Functions = rejections(ALWAYS);
 
 export const UNSUPPORTED: Functions = {

@@ -1,4 +1,4 @@
-// Functions that read from Vault. An unanswered dependency is recorded, and empty until the next rendering.
+// Functions that read from Vault. An unfetched dependency is recorded, and empty until the next rendering.
 import { FunctionError } from "../function-error.ts";
 import { toBytes } from "../text/byte-text.ts";
 import { trimSpace } from "../text/letters.ts";
@@ -11,7 +11,7 @@ import { define, defineOpen, type Functions } from "./define.ts";
 
 export type FindResponse = (dependency: VaultDependency) => VaultResponse | undefined;
 
-/** @param findResponse records the dependency and returns its answer, if there is one */
+/** @param findResponse records the dependency and returns its response, if there is one */
 export function vaultFunctions(findResponse: FindResponse): Functions {
   return {
     secret: defineOpen([], "string", (path, ...data) => {

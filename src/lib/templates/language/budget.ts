@@ -6,9 +6,9 @@ import { Dict, List, type Value } from "../values/value.ts";
 
 export interface Limits {
   outputBytes: number;
-  /** Maximum length of a text that a function returns. */
+  /** Maximum length of a string that a function returns. */
   textBytes: number;
-  /** Actions, loop iterations and function calls; long texts and lists count as several. */
+  /** Actions, loop iterations and function calls; long strings and lists count as several. */
   steps: number;
   /** Nested template calls. */
   depth: number;

@@ -41,7 +41,7 @@ class Execution {
       this.#options.budget.leave();
     } catch (error) {
       if (error instanceof FunctionError) this.#evaluator.fail(error.message);
-      // V8 throws this for a stack overflow or a text that is too long.
+      // V8 throws this for a stack overflow or a string that is too long.
       if (error instanceof RangeError) this.#evaluator.fail(`too deep or too large (${error.message})`);
       throw error;
     }

@@ -38,7 +38,7 @@ export function parseTemplate(text: string, options: ParserOptions): Templates {
   return new Parser(text, options).parse();
 }
 
-/** Those of several texts, which can include each other. Later ones replace namesakes, unless empty. */
+/** Merges the templates of several sources. A later non-empty one replaces an earlier one of its name. */
 export function joinTemplates(texts: readonly Templates[]): Templates {
   const joined = new Map<string, ParsedTemplate>();
   for (const [name, template] of texts.flatMap((templates) => [...templates]))

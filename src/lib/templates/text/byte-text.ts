@@ -1,5 +1,5 @@
-// Texts of templates are bytes, as Go's strings are: each character of a byte text stands for one byte of
-// UTF-8. So lengths, positions, slices and the order of keys are as in Go, and invalid UTF-8 is preserved.
+// Template strings are bytes, as in Go: each character of a "byte text" stands for one byte of UTF-8.
+// Lengths, positions, slices and key order thus match Go's, and invalid UTF-8 is preserved.
 
 export interface Rune {
   /** The code point; U+FFFD for an invalid byte. */

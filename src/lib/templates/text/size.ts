@@ -1,7 +1,7 @@
-// Checks the length of a text before a function creates it.
+// Checks the length of a string before a function creates it.
 import { FunctionError } from "../function-error.ts";
 
-/** Maximum length of a text. Configuration files have some kilobytes. */
+/** Maximum length of a string. Configuration files have some kilobytes. */
 export const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 
 /** @throws FunctionError */

@@ -1,4 +1,3 @@
-// Deep copy and deep comparison of values.
 import { Dict, Integer, JsonNumber, List, Struct, type Value } from "./value.ts";
 
 /** A deep copy. */

@@ -12,7 +12,7 @@ export const UTC: Zone = { offsetMinutes: 0, name: "UTC" };
 export interface ParsedTime {
   /** Since the Unix epoch. */
   ms: number;
-  /** Of the second. */
+  /** Within the second. */
   nanosecond: number;
   zone: Zone;
 }

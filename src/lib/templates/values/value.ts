@@ -146,7 +146,7 @@ export type ParameterType =
 
 export interface TemplateFunction {
   readonly parameters: readonly ParameterType[];
-  /** Of any further arguments. */
+  /** The type of any further arguments. */
   readonly rest?: ParameterType;
   call(...values: Value[]): Value;
 }

@@ -1,5 +1,4 @@
-// sprig's functions that make keys and certificates. Keys are of type ECDSA P-256 where sprig makes RSA keys,
-// for which everybody would wait.
+// sprig's key and certificate generators. Keys are ECDSA P-256, since sprig's RSA would block the thread.
 import { decodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
@@ -29,7 +28,7 @@ interface Wanted {
   readonly names?: Value;
   /** PEM. */
   readonly key?: string;
-  /** What another of these functions has made; without it the certificate signs itself. */
+  /** The result of another of these functions; without it the certificate is self-signed. */
   readonly issuer?: Value;
   readonly isCa?: boolean;
 }
