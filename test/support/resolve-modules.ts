@@ -7,7 +7,7 @@ const root = new URL("../..", import.meta.url);
 const { imports } = JSON.parse(readFileSync(new URL("package.json", root), "utf8")) as {
   imports: Readonly<Record<string, string>>;
 };
-/** `#base/` → its folder. */
+/** `#lib/` → its folder. */
 const folders = new Map(
   Object.entries(imports).map(([name, path]) => [name.slice(0, -1), new URL(path.slice(0, -1), root).href]),
 );

@@ -6,7 +6,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "addresses bind the role, the secret id and its tokens": "auth/approle cidr_list token_bound_cidrs",
     "of fifty logins at once with one use left, one gets a token": "auth/approle num_uses",
   },
-  "auth/aws/ec2-login.test.ts": {
+  "unit/auth/aws/ec2-login.test.ts": {
     "an instance that the role is not bound to stays outside":
       "auth/aws bound_account_id bound_ec2_instance_id bound_iam_instance_profile_arn bound_iam_role_arn bound_region bound_subnet_id bound_vpc_id",
     "an empty nonce, or the role, makes the first login the only one": "auth/aws disallow_reauthentication",
@@ -156,13 +156,13 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "tokens of an account that exists last as long as wanted, and as the role allows":
       "kubernetes token_max_ttl",
   },
-  "engines/kv/kv-v2-data.test.ts": {
+  "unit/engines/kv/kv-v2-data.test.ts": {
     "cas_required in ${where} is demanded of every write and patch": "kv cas_required",
   },
-  "engines/kv/kv-v2-metadata.test.ts": {
+  "unit/engines/kv/kv-v2-metadata.test.ts": {
     "metadata's own check-and-set, asked for by the mount or the key": "kv metadata_cas_required",
   },
-  "engines/kv/kv-v2-versions.test.ts": {
+  "unit/engines/kv/kv-v2-versions.test.ts": {
     "a version is deleted when its time has come; undeleted it has the same time once more":
       "kv delete_version_after",
   },
