@@ -6,7 +6,7 @@ import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { BufferPool, draftWrites } from "#storage/log/draft-writes.ts";
 import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
 import { SegmentedLog } from "#storage/log/segmented-log.ts";
-import { TimedDisk } from "#storage/log/thread/timed-disk.ts";
+import { TimedDisk } from "#storage/log/thread/log-thread-loop.ts";
 import { medianShare, type Samples, type Summary, summary } from "./statistics.ts";
 
 export interface AppendOptions {

@@ -1,14 +1,69 @@
 // The output of `coffer operator raft log`: the content of a log's directory except the data of its entries.
 // Reads only, and continues after damage, which it names.
 import { encodeHex } from "#lib/base/bytes.ts";
+import type { HardState } from "#raft/core/log-storage.ts";
 import type { Disk } from "../disk/disk.ts";
-import { describeItems } from "./describe-items.ts";
 import { ACK_BYTES, decodeAcknowledgement } from "./format/ack-slot.ts";
+import type { EntryHead, ItemVisitor, LogStart } from "./format/items.ts";
 import { ACK_SLOT_OFFSETS, SPARE_NAMES, segmentName, segmentOfName } from "./format/layout.ts";
 import { type WalkEnd, walkRecords } from "./format/record.ts";
+import { type RecordLocation, visitItems } from "./format/visit-items.ts";
+import type { SnapshotMark } from "./log-write.ts";
 import { listSegments, startOfLastRun } from "./recovery/list-segments.ts";
 import { scanLog } from "./recovery/scan-log.ts";
 import { newestAcknowledgement, readSegment, type SegmentImage } from "./recovery/segment-image.ts";
+
+/** Describes a record's items without the entry data. @throws LogDamageError, LogFormatError */
+export function describeItems(record: Uint8Array, place: RecordLocation): string[] {
+  const words = new ItemWords();
+  visitItems(record, place, words);
+  return words.lines;
+}
+
+class ItemWords implements ItemVisitor {
+  readonly lines: string[] = [];
+
+  onStart({ last, compacted, checkpoint, hardState }: LogStart): void {
+    const log = `last ${last.index} of term ${last.term}, compacted ${compacted.index} of term ${compacted.term}`;
+    this.lines.push(`start: ${log}, checkpoint ${checkpoint}, ${vote(hardState)}`);
+  }
+
+  onInstall(mark: SnapshotMark): void {
+    this.lines.push(`installed ${snapshot(mark)}`);
+  }
+
+  onHardState(state: HardState): void {
+    this.lines.push(`hard state: ${vote(state)}`);
+  }
+
+  onTruncate(fromIndex: number): void {
+    this.lines.push(`truncate from ${fromIndex}`);
+  }
+
+  onEntry({ index, term, kind, dataBytes }: EntryHead): void {
+    this.lines.push(`entry ${index} of term ${term}: ${kind}, ${dataBytes} bytes`);
+  }
+
+  onSnapshot(mark: SnapshotMark): void {
+    this.lines.push(snapshot(mark));
+  }
+
+  onCheckpoint(index: number): void {
+    this.lines.push(`checkpoint ${index}`);
+  }
+
+  onCompact(index: number, term: number): void {
+    this.lines.push(`compacted to ${index} of term ${term}`);
+  }
+}
+
+function snapshot({ index, term, data }: SnapshotMark): string {
+  return `snapshot ${index} of term ${term}, ${data.length} bytes beside it`;
+}
+
+function vote({ term, vote, commit }: HardState): string {
+  return `term ${term}, vote ${vote}, commit ${commit}`;
+}
 
 /** The start of the last line when a node would refuse the log. */
 export const LOG_REJECTED = "log: would not open";

@@ -2,14 +2,60 @@
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import { encodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
-import type { Entry } from "#raft/core/entry.ts";
+import { type Entry, entriesBytes } from "#raft/core/entry.ts";
 import type { AppendOutcome } from "../ordered-log.ts";
 import type { CommittedEntries } from "./committed-entries.ts";
-import { GroupQueue } from "./group-queue.ts";
 import type { LeaseHolder } from "./lease-holder.ts";
 import { changedMembers } from "./members.ts";
 import type { StoreAccess } from "./store-access.ts";
 import type { StoreLog } from "./store-log.ts";
+
+/** Maximum size of a group. Larger ones would only delay their callers. */
+const GROUP_BYTES = 1024 * 1024;
+
+/** Entries that the leader accepted while a group is being written. They form the next group. */
+class GroupQueue {
+  #waiting: Entry[] = [];
+  #written: readonly Entry[] | undefined;
+  #bytes = 0;
+
+  /** Includes entries that are being written. */
+  get length(): number {
+    return this.#waiting.length + (this.#written?.length ?? 0);
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  add(entries: readonly Entry[]): void {
+    for (const entry of entries) this.#waiting.push(entry);
+    this.#bytes += entriesBytes(entries);
+  }
+
+  /** The next group to write; `undefined` if there is none or one is being written. */
+  take(): readonly Entry[] | undefined {
+    if (this.#written !== undefined || this.#waiting.length === 0) return undefined;
+    let count = 0;
+    for (let bytes = 0; count < this.#waiting.length && bytes < GROUP_BYTES; count++) {
+      bytes += this.#waiting[count]?.data.length ?? 0;
+    }
+    this.#written = this.#waiting.splice(0, count);
+    return this.#written;
+  }
+
+  /** To be called when the group is stored. */
+  written(): void {
+    this.#bytes -= entriesBytes(this.#written ?? []);
+    this.#written = undefined;
+  }
+
+  clear(): void {
+    this.#waiting = [];
+    this.#written = undefined;
+    this.#bytes = 0;
+  }
+}
 
 export interface LogAppenderOptions {
   readonly access: StoreAccess;

@@ -5,20 +5,49 @@
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
-import type { PeerBatch } from "#raft/node/ports.ts";
-import type { AppendOutcome, LogRole, LogUser, OrderedLog, ReadRequest } from "../ordered-log.ts";
+import type { PeerBatch, Transport } from "#raft/node/ports.ts";
+import type {
+  AppendOutcome,
+  LogCheckpoints,
+  LogRole,
+  LogUser,
+  OrderedLog,
+  ReadRequest,
+} from "../ordered-log.ts";
+import type { NodeStart } from "../replicated/replicated-node-options.ts";
 import { CommittedEntries } from "./committed-entries.ts";
 import { LeaderView } from "./leader-view.ts";
 import { LeaseHolder } from "./lease-holder.ts";
 import type { StoredCluster } from "./lease-record.ts";
 import { LogAppender } from "./log-appender.ts";
+import type { LogRepairOptions } from "./log-repair.ts";
 import { divergedError } from "./lost-entries.ts";
-import { NO_CHECKPOINTS } from "./no-checkpoints.ts";
 import { type OwnNote, PeerNotes } from "./peer-notes.ts";
-import type { SharedLogOptions } from "./shared-log-options.ts";
-import { StoreAccess } from "./store-access.ts";
+import { StoreAccess, type StoreAccessOptions } from "./store-access.ts";
 import { type LogReaderKind, type LogUpdate, StoreLog } from "./store-log.ts";
 import { TermStart } from "./term-start.ts";
+
+interface SharedLogOptions
+  extends StoreAccessOptions,
+    Pick<LogRepairOptions, "saveState" | "askForState" | "pull"> {
+  readonly id: number;
+  readonly transport: Transport;
+  readonly start: NodeStart;
+  /** Called with the monotonic time before which no other node can lead. */
+  readonly onLease: (endMs: number) => void;
+  /** Called once, when the store contains a cluster. */
+  readonly onCluster: (cluster: StoredCluster) => void;
+}
+
+/** With a shared store, a node's state is only a cache and needs no checkpoints. */
+const NO_CHECKPOINTS: LogCheckpoints = {
+  last: 0,
+  isShortOfSpace: false,
+  position: () => undefined,
+  bytesAfter: () => 0,
+  record: (_position, _isClean, done) => queueMicrotask(done),
+  settle: (done) => queueMicrotask(done),
+};
 
 const TICK_MS = 25;
 /** When only lease renewals and notes are due. */

@@ -1,16 +1,49 @@
 // Opens a log's directory: after a clean stop, a crash, or a crash during an earlier recovery. Its changes
 // are ordered so that stopping anywhere and starting again leads to the same log.
-import type { Disk } from "../../disk/disk.ts";
-import { HASH_BYTES, segmentName } from "../format/layout.ts";
+import type { Disk, DiskFile } from "../../disk/disk.ts";
+import { HASH_BYTES, PAGE_BYTES, roundUp, segmentName } from "../format/layout.ts";
 import type { ChainLink } from "../format/record.ts";
 import { LogDamageError } from "../log-errors.ts";
 import { LogState } from "../log-state.ts";
 import { beginSegment, type DurablePoint, SegmentFile } from "../segment-file.ts";
 import { SpareSegments } from "../spare-segments.ts";
-import { blankTail } from "./blank-tail.ts";
 import { listSegments, startOfLastRun } from "./list-segments.ts";
 import { type ScannedLog, type ScannedSegment, scanLog } from "./scan-log.ts";
 import { releaseBytes } from "./segment-image.ts";
+
+const ZEROS = new Uint8Array(256 * 1024);
+
+/**
+ * Zeroes what a crash left after `end`; durable once the file is synced. A later record of a group may have
+ * survived an earlier one, and would rejoin the log as soon as the lost one is rewritten.
+ */
+function blankTail(file: DiskFile, segment: Uint8Array, end: number): void {
+  const stop = usedBytes(segment);
+  for (let at = firstToBlank(segment, end); at < stop; at += ZEROS.length) {
+    file.write([ZEROS.subarray(0, Math.min(ZEROS.length, stop - at))], at);
+  }
+}
+
+/**
+ * The log's last page may hold acknowledged data, so it must not be written again; its rest is zeros, written
+ * with that data. Any other bytes there belong to a group that was cut short and never acknowledged.
+ */
+function firstToBlank(segment: Uint8Array, end: number): number {
+  const pageEnd = roundUp(end, PAGE_BYTES);
+  return usedBytes(segment.subarray(end, pageEnd)) === 0 ? pageEnd : end;
+}
+
+/** Length without trailing zeros. */
+function usedBytes(bytes: Uint8Array): number {
+  let length = bytes.length;
+  while (length >= PAGE_BYTES && isZero(bytes.subarray(length - PAGE_BYTES, length))) length -= PAGE_BYTES;
+  while (length > 0 && bytes[length - 1] === 0) length--;
+  return length;
+}
+
+function isZero(page: Uint8Array): boolean {
+  return Buffer.compare(page, ZEROS.subarray(0, page.length)) === 0;
+}
 
 export interface RecoverLogOptions {
   readonly disk: Disk;

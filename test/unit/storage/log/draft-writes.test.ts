@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeItems } from "#storage/log/describe-items.ts";
+import { describeItems } from "#storage/log/describe-log.ts";
 import { BufferPool, draftWrites } from "#storage/log/draft-writes.ts";
 import { bulk, entriesFrom, SMALL_LOG_LIMITS, vote } from "#test/small-log.ts";
 
