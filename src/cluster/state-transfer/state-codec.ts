@@ -22,18 +22,18 @@ export class StatePartError extends Error {
   }
 }
 
-export interface PullQuestion {
+export interface StateRequest {
   readonly atLeast: number;
   readonly clusterId: string;
   readonly lineageId: string;
 }
 
-export function encodePull(question: PullQuestion): Uint8Array {
+export function encodePull(question: StateRequest): Uint8Array {
   return PullRequest.encode(question).finish();
 }
 
 /** `undefined`: it is no question. */
-export function decodePull(bytes: Uint8Array): PullQuestion | undefined {
+export function decodePull(bytes: Uint8Array): StateRequest | undefined {
   try {
     const { atLeast, clusterId, lineageId } = PullRequest.decode(bytes);
     return Number.isSafeInteger(atLeast) ? { atLeast, clusterId, lineageId } : undefined;

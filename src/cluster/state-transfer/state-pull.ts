@@ -7,9 +7,9 @@ import type { StateWrite } from "#storage/state/applied-state.ts";
 import {
   decodePart,
   encodePull,
-  type PullQuestion,
   type ReceivedPart,
   StatePartError,
+  type StateRequest,
 } from "./state-codec.ts";
 import { STATE_PULL_PATH } from "./state-service.ts";
 import { StateVerifier } from "./state-verifier.ts";
@@ -21,7 +21,7 @@ export interface StateSink {
 
 export interface StatePullOptions {
   readonly target: DialTarget;
-  readonly question: PullQuestion;
+  readonly question: StateRequest;
   readonly dial: DialOptions;
   readonly sink: StateSink;
   /** Gives up. */

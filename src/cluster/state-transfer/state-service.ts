@@ -5,7 +5,7 @@ import type { Snapshot } from "#raft/core/log-storage.ts";
 import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
 import { callerOf } from "#raft/grpc/caller.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
-import { decodePull, encodeEnd, encodeHeader, encodeRecords, type PullQuestion } from "./state-codec.ts";
+import { decodePull, encodeEnd, encodeHeader, encodeRecords, type StateRequest } from "./state-codec.ts";
 
 /** A state that does not change any more. */
 export interface FrozenState extends AsyncDisposable {
@@ -17,7 +17,7 @@ export interface StateServiceOptions {
   /** The state as it is now; `undefined` when this node cannot give it away. */
   readonly freeze: () => Promise<FrozenState | undefined>;
   /** Whether the caller means this node's cluster. */
-  readonly isOurs: (question: PullQuestion) => boolean;
+  readonly isOurs: (question: StateRequest) => boolean;
   /** Parts are on their way to `member`. */
   readonly active: (member: number) => void;
 }
@@ -66,7 +66,7 @@ export class StateService {
     }
   }
 
-  async #send(call: Call, { atLeast }: PullQuestion, download: Download): Promise<void> {
+  async #send(call: Call, { atLeast }: StateRequest, download: Download): Promise<void> {
     await using state = await this.#options.freeze();
     if (state === undefined)
       return rejectCall(call, status.UNAVAILABLE, "the state is not complete at the moment");

@@ -2,9 +2,9 @@
 import { decodeBase64, sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutSlashes } from "#lib/base/slashes.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
-import { besideCheck } from "../beside-check.ts";
 import { classifyBy } from "../fault-of.ts";
 import { HttpAccess, type HttpAccessOptions, type StoreRequest, type StoreResponse } from "../http-access.ts";
+import { writeAndCheck } from "../write-and-check.ts";
 
 export interface ConsulStoreOptions extends HttpAccessOptions {
   /** Prefix of all keys. */
@@ -64,7 +64,7 @@ export class ConsulStore implements SharedStore {
   }
 
   create(key: string, value: Uint8Array, after?: StoreRecord): Promise<boolean> {
-    return besideCheck(this, this.#put(key, value, "?cas=0"), after);
+    return writeAndCheck(this, this.#put(key, value, "?cas=0"), after);
   }
 
   async replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {

@@ -7,10 +7,10 @@ import { decodeBase64, EMPTY_BYTES, encodeBase64, utf8, utf8Text } from "#lib/ba
 import type { Pause } from "#lib/base/clock.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { type AwsAccount, awsAccess } from "../aws-access.ts";
-import { besideCheck } from "../beside-check.ts";
 import type { CloudAccess } from "../cloud-access.ts";
 import { classifyBy } from "../fault-of.ts";
 import { MissingTableError } from "../missing-table.ts";
+import { writeAndCheck } from "../write-and-check.ts";
 
 interface DynamodbApiOptions extends AwsAccount {
   readonly address: string;
@@ -174,7 +174,7 @@ export class DynamodbStore implements SharedStore {
       ConditionExpression: "attribute_not_exists(#path)",
       ExpressionAttributeNames: { "#path": "Path" },
     };
-    return besideCheck(this, this.#putIf(key, value, condition), after);
+    return writeAndCheck(this, this.#putIf(key, value, condition), after);
   }
 
   replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {

@@ -128,13 +128,13 @@ export class MysqlStore implements SharedStore {
       const [result] = await this.#pool.execute<Result>(statement, values.map(asBuffer));
       return result;
     } catch (error) {
-      if (this.#tlsFiles.haveChanged()) this.#trustAnew();
+      if (this.#tlsFiles.haveChanged()) this.#reloadTls();
       throw error;
     }
   }
 
   /** The authority of the server was renewed. */
-  #trustAnew(): void {
+  #reloadTls(): void {
     const left = this.#pool;
     try {
       this.#pool = this.#makePool();

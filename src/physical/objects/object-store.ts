@@ -5,9 +5,9 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import type { LeaseTimes, SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
-import { besideCheck } from "../beside-check.ts";
 import { classifyBy, type FaultPatterns } from "../fault-of.ts";
 import type { StoreBody } from "../http-access.ts";
+import { writeAndCheck } from "../write-and-check.ts";
 
 /** Changes with each write of an object. */
 export type ObjectVersion = string;
@@ -112,7 +112,7 @@ export class ObjectStore implements SharedStore {
   }
 
   create(key: string, value: Uint8Array, after?: StoreRecord): Promise<boolean> {
-    return besideCheck(this, this.#write(key, value, "nothing"), after);
+    return writeAndCheck(this, this.#write(key, value, "nothing"), after);
   }
 
   async replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {

@@ -4,13 +4,13 @@
 import type { ReadRequest } from "../ordered-log.ts";
 import type { OutcomeListener } from "./pending-proposals.ts";
 
-interface Question {
+interface PendingRead {
   readonly listener: OutcomeListener;
   readonly gate: number;
 }
 
 interface Round {
-  readonly questions: readonly Question[];
+  readonly reads: readonly PendingRead[];
   readonly startedAtMs: number;
 }
 
@@ -28,7 +28,7 @@ export interface PendingReadsOptions {
 
 export class PendingReads {
   readonly #options: PendingReadsOptions;
-  #queued: Question[] = [];
+  #queued: PendingRead[] = [];
   /** By context, in the order in which they began. */
   readonly #rounds = new Map<number, Round>();
   /** Confirmed, but the state has not reached the index yet; ascending. */
@@ -41,8 +41,8 @@ export class PendingReads {
   /** Reads that wait for a confirmation. */
   get size(): number {
     let size = this.#queued.length;
-    for (const { questions } of this.#rounds.values()) size += questions.length;
-    for (const { questions } of this.#confirmed) size += questions.length;
+    for (const { reads } of this.#rounds.values()) size += reads.length;
+    for (const { reads } of this.#confirmed) size += reads.length;
     return size;
   }
 
@@ -58,9 +58,9 @@ export class PendingReads {
   /** The turn ends: begins a round for its reads. */
   submit(): void {
     if (this.#queued.length === 0 || this.#rounds.size >= MAX_ROUNDS) return;
-    const questions = this.#queued;
+    const reads = this.#queued;
     this.#queued = [];
-    this.#begin(questions);
+    this.#begin(reads);
   }
 
   /** A quorum has confirmed the round: reads may continue once `index` is applied. */
@@ -69,7 +69,7 @@ export class PendingReads {
     // What holds for a round holds for those that began before it, whose own answers may be lost.
     for (const [started, round] of this.#rounds) {
       this.#rounds.delete(started);
-      if (index <= applied) respondToAll(round.questions, true);
+      if (index <= applied) respondToAll(round.reads, true);
       else this.#confirmed.push({ ...round, index });
       if (started === context) return;
     }
@@ -77,7 +77,7 @@ export class PendingReads {
 
   applied(index: number): void {
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].index <= index) {
-      respondToAll(this.#confirmed.shift()?.questions ?? [], true);
+      respondToAll(this.#confirmed.shift()?.reads ?? [], true);
     }
   }
 
@@ -88,13 +88,13 @@ export class PendingReads {
    */
   tick(limitMs: number): void {
     const beforeMs = this.#options.nowMs() - limitMs;
-    for (const [context, { questions, startedAtMs }] of this.#rounds) {
+    for (const [context, { reads, startedAtMs }] of this.#rounds) {
       if (startedAtMs > beforeMs) break;
       this.#rounds.delete(context);
-      respondToAll(questions, false);
+      respondToAll(reads, false);
     }
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].startedAtMs <= beforeMs) {
-      respondToAll(this.#confirmed.shift()?.questions ?? [], false);
+      respondToAll(this.#confirmed.shift()?.reads ?? [], false);
     }
     // The commit that a read waits for is told with the next heartbeat: a round brings one at once.
     if (this.awaitsState && this.#rounds.size === 0) this.#begin([]);
@@ -104,20 +104,20 @@ export class PendingReads {
   rejectAll(): void {
     respondToAll(this.#queued, false);
     this.#queued = [];
-    for (const { questions } of this.#rounds.values()) respondToAll(questions, false);
+    for (const { reads } of this.#rounds.values()) respondToAll(reads, false);
     this.#rounds.clear();
-    for (const { questions } of this.#confirmed) respondToAll(questions, false);
+    for (const { reads } of this.#confirmed) respondToAll(reads, false);
     this.#confirmed = [];
   }
 
-  #begin(questions: readonly Question[]): void {
+  #begin(reads: readonly PendingRead[]): void {
     const { readIndex, nowMs } = this.#options;
     const outcome = readIndex();
-    if (outcome.kind === "pending") this.#rounds.set(outcome.context, { questions, startedAtMs: nowMs() });
-    else respondToAll(questions, false);
+    if (outcome.kind === "pending") this.#rounds.set(outcome.context, { reads, startedAtMs: nowMs() });
+    else respondToAll(reads, false);
   }
 }
 
-function respondToAll(questions: readonly Question[], isOpen: boolean): void {
-  for (const { listener, gate } of questions) listener.gate(gate, isOpen);
+function respondToAll(reads: readonly PendingRead[], isOpen: boolean): void {
+  for (const { listener, gate } of reads) listener.gate(gate, isOpen);
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect } from "node:tls";
 import type { MemberStatus } from "#cluster/membership/lineage/standing.ts";
-import { askMemberStatus } from "#cluster/membership/network/member-status.ts";
+import { fetchMemberStatus } from "#cluster/membership/network/member-status.ts";
 import {
   certificatePin,
   type NodeCredentials,
@@ -56,7 +56,7 @@ async function standingAt(
   const { incarnation, cluster: ids } = JSON.parse(
     readFileSync(join(asked.dataDirectory, "node.json"), "utf8"),
   );
-  return askMemberStatus(
+  return fetchMemberStatus(
     { host: "127.0.0.1", port, pins: [await shownBy(asked, "cluster")] },
     { lineage: ids, members: undefined, incarnation },
     { credentials, timeoutMs: 2000, wallMs: Date.now() },

@@ -34,14 +34,14 @@ export interface LeaderLinkOptions {
 }
 
 /** An encoded request, and how long its client still waits. */
-export interface Asked {
+export interface OutgoingCall {
   readonly bytes: Uint8Array;
   readonly remainingMs: () => number;
   /** It asks the member about itself, whether it leads or not. */
   readonly isQuestion?: boolean;
 }
 
-interface Call extends Pick<Asked, "remainingMs" | "isQuestion"> {
+interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion"> {
   /** All of it was handed to the connection, so it may be executed. */
   isSent: boolean;
   resolve(response: RelayedResponse): void;
@@ -97,7 +97,7 @@ export class LeaderLink {
   }
 
   /** @throws ForwardError in its promise */
-  call({ bytes, remainingMs, isQuestion = false }: Asked): Promise<RelayedResponse> {
+  call({ bytes, remainingMs, isQuestion = false }: OutgoingCall): Promise<RelayedResponse> {
     if (this.isClosed) return Promise.reject(new ForwardError("not-executed", "the connection is closed"));
     if (this.#calls.size >= this.#options.limits.maxCalls) {
       return Promise.reject(new ForwardError("not-executed", "too many requests are waiting for the leader"));

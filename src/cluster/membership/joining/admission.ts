@@ -13,11 +13,11 @@ import type { MembershipChanges, MembershipSteps } from "../membership-changes.t
 import { isPin } from "../network/node-credentials.ts";
 import {
   type ChallengedNode,
+  createChallenge,
   isJoinProof,
   type JoinRequest,
   type JoinResponse,
   joinKey,
-  makeChallenge,
   openChallenge,
   proveAcceptance,
 } from "./join-protocol.ts";
@@ -56,7 +56,7 @@ export class Admission {
     requirePin(node.pin);
     const { secret, blob, seal } = await makeJoinSecret();
     return {
-      challenge: makeChallenge(thread.barrier, node, { secret, nowMs: thread.logTimeMs() }),
+      challenge: createChallenge(thread.barrier, node, { secret, nowMs: thread.logTimeMs() }),
       seal_config: {
         type: seal.type,
         secret_shares: seal.shares,

@@ -66,7 +66,7 @@ const MAX_CHALLENGE_CHARS = 4096;
  * @param nowMs log time
  * @throws VaultError sealed
  */
-export function makeChallenge(
+export function createChallenge(
   barrier: Barrier,
   { serverId, pin }: ChallengedNode,
   { secret, nowMs }: { readonly secret: Uint8Array; readonly nowMs: number },

@@ -65,17 +65,17 @@ export class Failover {
   }
 
   /** @throws VaultError */
-  async carryOut(wishes: FailoverRequest): Promise<Outcome> {
+  async carryOut(request: FailoverRequest): Promise<Outcome> {
     const { clock } = this.#options.thread;
     const nodes = await this.look();
     const done = outcomeIn(nodes, clock.wallMs());
     if (done) return done;
-    const taking = participants(nodes, wishes);
+    const taking = participants(nodes, request);
     const pledge = randomUuid();
-    const pledged = await this.#askAll(taking, { kind: "pledge", pledge });
+    const pledged = await this.#sendAll(taking, { kind: "pledge", pledge });
     const silent = pledged.find(({ state }) => state === undefined);
     if (silent) {
-      await this.#askAll(taking, { kind: "withdraw" });
+      await this.#sendAll(taking, { kind: "withdraw" });
       throw new VaultError("not_executed", `not executed: ${silent.nodeId} stopped responding; try again`);
     }
     const ends = pledged as RespondingNode[];
@@ -90,7 +90,7 @@ export class Failover {
 
   /** Lets the nodes of the site take part in their cluster again, after a command that did not end. */
   async withdraw(): Promise<void> {
-    await this.#askAll(await this.look(), { kind: "withdraw" });
+    await this.#sendAll(await this.look(), { kind: "withdraw" });
   }
 
   /** What only this node's site had, each time that another one took over. */
@@ -109,7 +109,7 @@ export class Failover {
     return member;
   }
 
-  #askAll(nodes: readonly SiteNode[], step: SiteStep): Promise<SiteNode[]> {
+  #sendAll(nodes: readonly SiteNode[], step: SiteStep): Promise<SiteNode[]> {
     return Promise.all(nodes.map((node) => this.#stateAfter(this.#member(node), step)));
   }
 
@@ -143,7 +143,7 @@ export class Failover {
     const { clock, pause } = this.#options.thread;
     const others = nodes.filter(({ incarnation }) => incarnation !== leader.incarnation);
     for (const untilMs = clock.monotonicMs() + COPY_MS; ; await pause(POLL_MS)) {
-      const states = await this.#askAll(others, { kind: "look" });
+      const states = await this.#sendAll(others, { kind: "look" });
       const copies = states.filter(({ state }) => state && state.end.term > leader.state.end.term);
       if (copies.length > 0 || others.length === 0 || clock.monotonicMs() >= untilMs)
         return copies.map(({ nodeId }) => nodeId);

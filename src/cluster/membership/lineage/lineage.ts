@@ -5,7 +5,7 @@ import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";
 import type { LogPlace } from "#raft/core/entry.ts";
 import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
-import { MOST_CHANGES } from "#storage/raft/recovery/sole-voter.ts";
+import { MAX_CHANGES } from "#storage/raft/recovery/sole-voter.ts";
 
 export type Relation =
   | "same"
@@ -55,7 +55,7 @@ export function descendsFrom({ replaced = [] }: Lineage, former: Lineage): boole
 
 /** The first entry of which a node that came over can tell that it knows this lineage's own voters. */
 export function leadsFrom({ replaced = [] }: Lineage): number {
-  return Math.max(...replaced.map(({ forkIndex }) => forkIndex)) + MOST_CHANGES;
+  return Math.max(...replaced.map(({ forkIndex }) => forkIndex)) + MAX_CHANGES;
 }
 
 const INFO = utf8("coffer lineage v1");

@@ -5,14 +5,14 @@ import { relationOf } from "./lineage.ts";
 
 export type MemberStatus = "stranger" | "member" | "removed" | "undecided";
 
-export interface Asker {
+export interface Requester {
   /** Version 0.1.0 does not say what its lineage has replaced. */
   readonly lineage: Lineage;
   /** By the certificate of its connection. `recorded`: no member, but its record has no removal. */
   readonly known: "member" | "removed" | "recorded" | undefined;
 }
 
-export function standingOf(own: Lineage, { lineage, known }: Asker): MemberStatus {
+export function standingOf(own: Lineage, { lineage, known }: Requester): MemberStatus {
   if (own.clusterId !== lineage.clusterId || known === undefined) return "stranger";
   if (known === "member") return "member";
   const relation = relationOf(own, lineage);
@@ -27,7 +27,7 @@ export function standingOf(own: Lineage, { lineage, known }: Asker): MemberStatu
 /**
  * Whether the asker may learn of the failover that began `own`: it knows an ID from the cluster's history.
  */
-export function mayLearnOf(own: Lineage, { lineage, known }: Asker): boolean {
+export function mayLearnOf(own: Lineage, { lineage, known }: Requester): boolean {
   if (!own.replaced?.length || own.clusterId !== lineage.clusterId) return false;
   return known !== undefined || relationOf(own, lineage) !== "unrelated";
 }

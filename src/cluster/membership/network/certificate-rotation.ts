@@ -5,8 +5,8 @@ import type { Logger } from "#lib/base/logger.ts";
 import type { ConsensusCaller } from "../consensus-methods.ts";
 import {
   adoptNextCredentials,
-  credentialsMadeAtMs,
-  makeNextCredentials,
+  credentialsIssuedAtMs,
+  issueNextCredentials,
   nextCredentials,
   openCredentials,
 } from "./node-credentials.ts";
@@ -76,8 +76,8 @@ export class CertificateRotation {
       await this.#exchange(next.pin);
     } else if (this.#previous !== undefined) {
       if (clock.monotonicMs() >= this.#previous.untilMs) await this.#forgetPrevious();
-    } else if (clock.wallMs() - credentialsMadeAtMs(dataDirectory) >= lifetimeMs) {
-      await makeNextCredentials(dataDirectory, nodeId);
+    } else if (clock.wallMs() - credentialsIssuedAtMs(dataDirectory) >= lifetimeMs) {
+      await issueNextCredentials(dataDirectory, nodeId);
     }
   }
 

@@ -9,11 +9,11 @@ export interface ListenerLimits {
   /** Concurrent handshakes. One more ends the oldest, so that idle ones do not keep members out. */
   readonly maxHandshakes: number;
   /** New handshakes per second from addresses where no member has connected. */
-  readonly strangersPerSecond: number;
+  readonly unknownPerSecond: number;
   /** Connections of nodes that are not members. One more ends the oldest. */
-  readonly maxStrangers: number;
+  readonly maxUnknown: number;
   /** A connection of a node that is not a member is ended after this time. */
-  readonly strangerMs: number;
+  readonly unknownMs: number;
   /** Connections of one member. One more ends the oldest. */
   readonly maxPerMember: number;
 }
@@ -21,9 +21,9 @@ export interface ListenerLimits {
 export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
   handshakeMs: 10_000,
   maxHandshakes: 256,
-  strangersPerSecond: 100,
-  maxStrangers: 32,
-  strangerMs: 10_000,
+  unknownPerSecond: 100,
+  maxUnknown: 32,
+  unknownMs: 10_000,
   maxPerMember: 16,
 };
 
@@ -47,7 +47,7 @@ export class HandshakeLimiter {
   constructor(limits: ListenerLimits, nowMs: () => number) {
     this.#limits = limits;
     this.#nowMs = nowMs;
-    this.#tokens = limits.strangersPerSecond;
+    this.#tokens = limits.unknownPerSecond;
     this.#filledAtMs = nowMs();
   }
 
@@ -94,10 +94,10 @@ export class HandshakeLimiter {
   }
 
   #takeToken(): boolean {
-    const { strangersPerSecond } = this.#limits;
+    const { unknownPerSecond } = this.#limits;
     const nowMs = this.#nowMs();
-    const filled = this.#tokens + ((nowMs - this.#filledAtMs) / 1000) * strangersPerSecond;
-    this.#tokens = Math.min(strangersPerSecond, filled);
+    const filled = this.#tokens + ((nowMs - this.#filledAtMs) / 1000) * unknownPerSecond;
+    this.#tokens = Math.min(unknownPerSecond, filled);
     this.#filledAtMs = nowMs;
     if (this.#tokens < 1) return false;
     this.#tokens--;
@@ -127,12 +127,12 @@ export class AcceptedConnections {
   add(socket: TLSSocket, caller: Caller): void {
     this.#callers.set(socket, caller);
     socket.once("close", () => this.#callers.delete(socket));
-    const { maxStrangers, maxPerMember, strangerMs } = this.#limits;
+    const { maxUnknown, maxPerMember, unknownMs } = this.#limits;
     const same = this.#of(caller.member);
-    const most = caller.member === undefined ? maxStrangers : maxPerMember;
+    const most = caller.member === undefined ? maxUnknown : maxPerMember;
     if (same.length > most) same[0]?.destroy();
     if (caller.member !== undefined) return;
-    const late = setTimeout(() => socket.destroy(), strangerMs);
+    const late = setTimeout(() => socket.destroy(), unknownMs);
     socket.once("close", () => clearTimeout(late));
   }
 

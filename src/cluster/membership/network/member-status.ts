@@ -22,7 +22,7 @@ const { StandingRequest, StandingReply: StandingResponse } = coffer.cluster.v1;
 /** By their numbers in the protocol. */
 const STATUSES: readonly MemberStatus[] = ["stranger", "member", "removed", "undecided"];
 
-export interface MemberStatusQuestion extends Introduction {
+export interface MemberStatusRequest extends Introduction {
   readonly incarnation: number;
 }
 
@@ -37,7 +37,7 @@ const PATH = "/coffer.cluster.v1.Admission/Standing";
 /** Room for a few hundred members and past failovers. */
 export const MAX_STATUS_BYTES = 65_536;
 
-type StatusHandler = (question: MemberStatusQuestion & { readonly pin: string }) => MemberStatusResponse;
+type StatusHandler = (question: MemberStatusRequest & { readonly pin: string }) => MemberStatusResponse;
 
 export function addMemberStatusService(server: Server, respond: StatusHandler): void {
   server.addService(DEFINITION, {
@@ -77,7 +77,7 @@ function introductionIn(fields: {
   return decodeIntroduction(introduction) ?? { lineage: { clusterId, lineageId }, members: undefined };
 }
 
-function decode(bytes: Buffer): MemberStatusQuestion | undefined {
+function decode(bytes: Buffer): MemberStatusRequest | undefined {
   try {
     const request = StandingRequest.decode(bytes);
     if (request.clusterId.length + request.lineageId.length > 256) return undefined;
@@ -88,9 +88,9 @@ function decode(bytes: Buffer): MemberStatusQuestion | undefined {
 }
 
 /** @returns `undefined` without a valid response. @throws DialError */
-export async function askMemberStatus(
+export async function fetchMemberStatus(
   target: DialTarget,
-  question: MemberStatusQuestion,
+  question: MemberStatusRequest,
   options: DialOptions,
 ): Promise<MemberStatusResponse | undefined> {
   const socket = await dialPinned(target, options);

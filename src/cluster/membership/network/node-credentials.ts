@@ -52,7 +52,7 @@ export async function openCredentials(directory: string, commonName: string): Pr
 }
 
 /** Wall time at which the credentials in use were made. */
-export function credentialsMadeAtMs(directory: string): number {
+export function credentialsIssuedAtMs(directory: string): number {
   return statSync(join(directory, CURRENT)).mtimeMs;
 }
 
@@ -62,7 +62,7 @@ export function nextCredentials(directory: string): NodeCredentials | undefined 
   return existsSync(path) ? read(path) : undefined;
 }
 
-export async function makeNextCredentials(directory: string, commonName: string): Promise<NodeCredentials> {
+export async function issueNextCredentials(directory: string, commonName: string): Promise<NodeCredentials> {
   const path = join(directory, NEXT);
   await make(path, commonName);
   return read(path);

@@ -1,9 +1,9 @@
 // Both ends of the member status service. Nodes that cannot replicate with each other, because one has
 // removed the other, exchange their lineages here, so that a DR failover still leaves one primary.
 import type { Introduction, Lineage } from "#raft/grpc/peer-protocol.ts";
-import { type Asker, acceptsRemoval, mayLearnOf, standingOf } from "../lineage/standing.ts";
+import { acceptsRemoval, mayLearnOf, type Requester, standingOf } from "../lineage/standing.ts";
 import type { Member } from "../member.ts";
-import { askMemberStatus, type MemberStatusQuestion, type MemberStatusResponse } from "./member-status.ts";
+import { fetchMemberStatus, type MemberStatusRequest, type MemberStatusResponse } from "./member-status.ts";
 import type { MemberTable } from "./member-table.ts";
 import type { DialOptions, DialTarget } from "./pinned-dial.ts";
 
@@ -31,18 +31,18 @@ export class StandingExchange {
     this.#options = options;
   }
 
-  respond(question: MemberStatusQuestion & { readonly pin: string }): MemberStatusResponse {
+  respond(question: MemberStatusRequest & { readonly pin: string }): MemberStatusResponse {
     const { table, cluster, introduced } = this.#options;
-    const asker: Asker = {
+    const requester: Requester = {
       lineage: question.lineage,
       known: this.#knownAs(question.incarnation, question.pin),
     };
-    if (asker.known && asker.lineage.replaced) introduced(question.incarnation, question);
+    if (requester.known && requester.lineage.replaced) introduced(question.incarnation, question);
     const own = cluster();
     if (own === undefined || table.members.size === 0) return { status: "undecided" };
     // The records of a superseded table are those of the replaced lineage.
-    const status = table.isSuperseded ? "undecided" : standingOf(own, asker);
-    if (mayLearnOf(own, asker)) return { status, lineage: own, members: asker.known && table.known };
+    const status = table.isSuperseded ? "undecided" : standingOf(own, requester);
+    if (mayLearnOf(own, requester)) return { status, lineage: own, members: requester.known && table.known };
     const { clusterId, lineageId } = own;
     return status === "removed" ? { status, lineage: { clusterId, lineageId } } : { status };
   }
@@ -65,7 +65,7 @@ export class StandingExchange {
     this.#asking.add(peer);
     let response: MemberStatusResponse | undefined;
     try {
-      response = await askMemberStatus(
+      response = await fetchMemberStatus(
         target(),
         { lineage, members: table.known, incarnation: self },
         dial(),
@@ -79,7 +79,7 @@ export class StandingExchange {
     return response;
   }
 
-  #knownAs(incarnation: number, pin: string): Asker["known"] {
+  #knownAs(incarnation: number, pin: string): Requester["known"] {
     const { table, recordOf } = this.#options;
     if (table.memberOf(pin) !== undefined) return "member";
     const record = recordOf(incarnation);

@@ -12,7 +12,7 @@ import { withoutAcknowledgements } from "./recovery-marks.ts";
 
 const PAGE_BYTES = 1 << 20;
 /** The most entries that `changesToSoleVoter` makes. First members of a lineage get their votes later. */
-export const MOST_CHANGES = 3;
+export const MAX_CHANGES = 3;
 const LEAVE_JOINT: ConfChange = { transition: "auto", steps: [], context: EMPTY_BYTES };
 
 export interface SoleVoterOptions {

@@ -51,8 +51,8 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: "src/storage/replicated/pending-reads.ts",
-        find: "      if (index <= applied) respondToAll(round.questions, true);",
-        replace: "      if (index <= applied || applied > 0) respondToAll(round.questions, true);",
+        find: "      if (index <= applied) respondToAll(round.reads, true);",
+        replace: "      if (index <= applied || applied > 0) respondToAll(round.reads, true);",
       },
     ],
   },

@@ -1,7 +1,7 @@
 // A challenge is all that its issuer knows of it: for whom it is, and until when.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeChallenge, openChallenge } from "#cluster/membership/joining/join-protocol.ts";
+import { createChallenge, openChallenge } from "#cluster/membership/joining/join-protocol.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { TestNode } from "#test/core-harness/test-node.ts";
 
@@ -11,7 +11,7 @@ const ASKER = { serverId: "node3", pin: "ab".repeat(32) };
 test("it is for one node with one certificate, for a minute", async () => {
   const { keys, status, disk } = await TestNode.initialised();
   const barrier = new Barrier({ keys, status, store: disk.store });
-  const made = makeChallenge(barrier, ASKER, { secret: SECRET, nowMs: 1000 });
+  const made = createChallenge(barrier, ASKER, { secret: SECRET, nowMs: 1000 });
   assert.deepEqual(openChallenge(barrier, made, { ...ASKER, nowMs: 61_000 }), SECRET);
   for (const wrong of [{ nowMs: 61_001 }, { serverId: "node4" }, { pin: "cd".repeat(32) }]) {
     assert.equal(openChallenge(barrier, made, { ...ASKER, nowMs: 1000, ...wrong }), undefined);

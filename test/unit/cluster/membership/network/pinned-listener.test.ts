@@ -5,7 +5,7 @@ import { type AddressInfo, connect as connectTcp, createServer, type Socket } fr
 import { after, beforeEach, test } from "node:test";
 import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
 import { Server } from "@grpc/grpc-js";
-import { addMemberStatusService, askMemberStatus } from "#cluster/membership/network/member-status.ts";
+import { addMemberStatusService, fetchMemberStatus } from "#cluster/membership/network/member-status.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import { PinnedListener } from "#cluster/membership/network/pinned-listener.ts";
@@ -53,7 +53,7 @@ async function listening(limits = {}): Promise<PinnedListener> {
 }
 
 function standing(credentials: NodeCredentials, pins = [own.pin]): Promise<string | undefined> {
-  return askMemberStatus(
+  return fetchMemberStatus(
     { host: "127.0.0.1", port, pins },
     { lineage: { clusterId: "c", lineageId: "l" }, members: undefined, incarnation: 7 },
     { credentials, timeoutMs: 20_000, wallMs: Date.now() },

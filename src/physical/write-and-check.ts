@@ -3,7 +3,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import type { SharedStore, StoreRecord } from "#storage/shared-log/shared-store.ts";
 
 /** Reads `after` during the write, to save time. @returns whether it was written with `after` still there */
-export async function besideCheck(
+export async function writeAndCheck(
   store: Pick<SharedStore, "get">,
   write: Promise<boolean>,
   after: StoreRecord | undefined,
