@@ -1,4 +1,4 @@
-// Credentials for storages at AWS: the same keys as for a seal.
+// Credential settings of the AWS storage backends: the same keys as for a seal.
 import { AWS_CREDENTIAL_KEYS } from "#integrations/cloud-config/aws-credentials.ts";
 
 export const DEFAULT_REGION = "us-east-1";

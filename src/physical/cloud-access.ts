@@ -1,4 +1,4 @@
-// Requests of a SharedStore to a service of a cloud, each with a proof of who sends it.
+// Authenticated requests of a SharedStore to a cloud service.
 import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
 import type { CloudContext, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { HttpAccess, type HttpAccessOptions, type StoreRequest, type StoreResponse } from "./http-access.ts";
@@ -13,9 +13,9 @@ export interface StoreAccount<Credentials>
 export interface CloudAccessOptions<Credentials> extends StoreAccount<Credentials> {
   /** URL; its path precedes those of all requests. */
   readonly address: string;
-  /** @returns the headers of the request, with the proof */
+  /** @returns the request's headers, including its authentication */
   readonly headersOf: (request: StoreRequest, credentials: Credentials) => Promise<StoreHeaders>;
-  /** Called for statuses that mean no success. */
+  /** Called for error statuses. */
   readonly rejectionOf: (response: StoreResponse) => ServiceRejection;
 }
 

@@ -32,7 +32,7 @@ export interface LargeBody {
 
 export type StoreBody = Uint8Array | LargeBody;
 
-/** A success whose body has not been read. It ends with an error when nothing more arrives. */
+/** A successful response with an unread body, which fails if it stalls. */
 export interface OpenResponse extends Pick<StoreResponse, "status" | "headers"> {
   readonly content: AsyncIterable<Uint8Array>;
 }
@@ -74,7 +74,7 @@ export class HttpAccess {
     }
   }
 
-  /** The first address answers with content that is read while it arrives. @throws as `send` */
+  /** Streams the response of the first address. @throws as `send` */
   async open({ method, target, headers = [] }: StoreRequest): Promise<StoreResponse | OpenResponse> {
     const address = this.#addresses[0] as ServerAddress;
     const stall = new StallWatch();
@@ -128,7 +128,7 @@ function transferOf(
   };
 }
 
-/** Ends a transfer in which nothing has moved for a while. */
+/** Aborts a transfer that makes no progress. */
 class StallWatch {
   readonly #controller = new AbortController();
   readonly #timer = setTimeout(() => {

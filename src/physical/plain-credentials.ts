@@ -1,8 +1,7 @@
-// Secrets in the settings of a store, where they are text.
+// Secrets in the settings of a store, as plain strings.
 import { Secret } from "#lib/base/secret.ts";
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 
-/** A location in the settings, where secrets are text. */
 type PlainLocation =
   | { readonly kind: "value"; readonly secret: string }
   | { readonly kind: "file"; readonly path: string };

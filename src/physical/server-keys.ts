@@ -1,4 +1,4 @@
-// Keys that etcd and Consul have in common.
+// Configuration keys that etcd and Consul have in common.
 import { used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 

@@ -1,10 +1,10 @@
-// Keys that all storages with a shared log have.
+// Configuration keys that all shared storage backends have.
 import { ignored, type KeyTable, rejected, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 const SEVERAL_NODES = "high availability is always enabled";
 
-/** More have no use: a node writes one group of entries at a time. */
+/** More would not help: a node writes one group of entries at a time. */
 const MAX_CONNECTIONS = 8;
 
 export const COMMON_KEYS = {

@@ -3,7 +3,7 @@
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import type { Secret } from "#lib/base/secret.ts";
 
-/** The settings as they are copied to another thread, with secrets as text. */
+/** The settings as they are copied to another thread, with secrets as strings. */
 export type Revealed<T> = T extends Secret
   ? string
   : T extends string | number | boolean | undefined | readonly string[]
@@ -13,6 +13,6 @@ export type Revealed<T> = T extends Secret
 export interface StoreAccess {
   /** Nothing may be changed. */
   readonly isReadOnly: boolean;
-  /** For stores at clouds, which need credentials. */
+  /** For cloud stores, which need credentials. */
   readonly context: CloudContext;
 }

@@ -1,5 +1,5 @@
-// The stores that a configuration can name for a log that all nodes share, each with the keys of its block,
-// their reader, and what opens it. Only the code of the store that is opened is loaded.
+// The shared storage backends that a configuration can name, each with its configuration keys, their parser,
+// and its open function. Only the selected backend's code is loaded.
 import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import type { BlockLocation, Stanza } from "#lib/config-reader/stanza.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
@@ -70,7 +70,7 @@ function storeType<Key extends string, Settings>(
     shape,
     readSettings,
     open,
-    /** @param finish reads the keys that all storages have */
+    /** @param finish reads the keys that all storage backends have */
     read: <T>(
       root: Pick<Stanza<never>, "child">,
       location: BlockLocation,

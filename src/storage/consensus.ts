@@ -10,7 +10,7 @@ export interface Check {
 }
 
 export interface Proposal {
-  /** Seal epoch under which the values were encrypted: an older one is refused. */
+  /** Seal epoch under which the values were encrypted. An older epoch is rejected. */
   epoch: number;
   checks: readonly Check[];
   writes: readonly Write[];
@@ -52,7 +52,7 @@ export interface Consensus {
 
 /** Identifies a proposal for as long as its outcome may matter. */
 export interface ProposalId {
-  /** 53 random bits: the request thread (and its process) that made it. */
+  /** 53 random bits that identify the proposing request thread and its process. */
   origin: number;
   /** Counter of that thread's requests. */
   sequence: number;

@@ -24,11 +24,11 @@ export interface EntryPayload {
   writes: readonly Write[];
   /** Events about the writes, for subscribers. */
   events?: Uint8Array | undefined;
-  /** Path and caller of the request that wrote, encrypted: while another site may take over without it. */
+  /** Encrypted path and caller of the request. Present while a DR failover could lose the entry. */
   request?: Uint8Array | undefined;
 }
 
-/** An entry, record or file in a format that this program does not know: the node must stop. */
+/** An entry, record or file in a format that this version does not know: the node must stop. */
 export class UnknownFormatError extends Error {
   constructor(what: string, version: number) {
     super(

@@ -15,7 +15,7 @@ const AREAS = {
   member: { announced: true, isOwn: true },
   /** Proofs under the barrier that members' records are genuine. */
   "member-seal": { announced: true, isOwn: true },
-  /** Which site of the cluster is the main one, and a planned move of that. */
+  /** The DR primary site, and a planned move to another. */
   site: { announced: true, isOwn: true },
   /** A snapshot archive that is about to replace all other data, in pieces. */
   restore: { announced: false, isOwn: true },
@@ -25,12 +25,12 @@ const AREAS = {
   mount: { announced: true },
   /** Mount path by accessor. */
   "mount-accessor": { announced: false },
-  /** One key for each invariant over a set; each change of the set rewrites it. */
+  /** Generation keys: one per invariant over a set, rewritten by each change of the set. */
   guard: { announced: true },
   policy: { announced: true },
-  /** Programs that serve as engines, auth methods or databases, and their pinned versions. */
+  /** Plugins that serve as engines, auth methods or databases, and their pinned versions. */
   plugin: { announced: true },
-  /** Keys in hardware modules, by name and by id. */
+  /** Keys in HSMs, by name and by ID. */
   "managed-key": { announced: true },
   audit: { announced: true },
   token: { announced: true },
@@ -41,25 +41,25 @@ const AREAS = {
   "token-role": { announced: true },
   /** When tokens were used last. */
   "token-use": { announced: false },
-  /** Entities and groups, which decide about every request of their tokens. */
+  /** Entities and groups, which every request of their tokens depends on. */
   identity: { announced: true },
   /** Entities and groups by name and alias, and members by group. */
   "identity-index": { announced: false },
-  /** Second factors of logins: settings, authenticators of people, logins that wait for one. */
+  /** Login MFA: settings, users' authenticators, and pending logins. */
   factor: { announced: false },
-  /** Secrets that people have pinned or opened on the web page, by entity. */
+  /** Secrets that users have pinned or opened in the web UI, by entity. */
   bookmarks: { announced: false },
   /** Names that are locked out after failed logins, by mount. */
   lockout: { announced: false },
   /** Expiry times of tokens and leases: time, kind, id. */
   expiry: { announced: false },
-  /** Leased secrets by their ids, which begin with the path that gave them. */
+  /** Leases by ID, which begins with the path that issued them. */
   lease: { announced: false },
-  /** Leases by token, reserved accounts on other servers, leases that cannot be revoked. */
+  /** Leases by token, reserved accounts on external systems, irrevocable leases. */
   "lease-index": { announced: false },
-  /** Work on other servers, and the passwords that are changed there. */
+  /** Work on external systems, and the passwords that are rotated there. */
   outside: { announced: false },
-  /** Who has used the cluster in each month. */
+  /** The clients of each month. */
   client: { announced: false },
   /** Durable jobs: work longer than one entry. */
   job: { announced: true },
@@ -85,8 +85,8 @@ export function storageKey(area: KeyArea, namespace: string, rest: string): stri
 }
 
 /**
- * In the place of a namespace's id: the record belongs to the cluster, whatever namespaces it has. It is the
- * id of the root namespace too, so their names must differ from those of namespaces in the same area.
+ * Replaces the namespace ID in keys of cluster-wide records. It is also the root namespace's ID, so their
+ * names must differ from those of namespaced records in the same area.
  */
 const CLUSTER = "root";
 

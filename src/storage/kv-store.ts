@@ -41,8 +41,8 @@ const LAST_BEFORE_SURROGATES = 0xd7ff;
 const FIRST_AFTER_SURROGATES = 0xe000;
 
 /**
- * The first text after all that begin with `prefix`, in the order of UTF-8's bytes, which is that of code
- * points. `undefined`: there is none.
+ * The first string after all that begin with `prefix`, in UTF-8 byte order, which is code point order.
+ * `undefined`: there is none.
  */
 export function endOfPrefix(prefix: string): string | undefined {
   const letters = [...prefix];

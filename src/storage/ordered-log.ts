@@ -1,26 +1,25 @@
 // The port between a node and the component that orders its log.
 //
 // A cluster is a log of entries and the state that follows from them. Raft decides the order among the nodes
-// themselves (`raft/raft-log.ts`). With a shared store, conditional writes decide it
-// (`shared-log/shared-log.ts`). Everything else knows this port alone: the conditions of proposals, log time,
-// reads, the state and its checkpoints (`replicated/replicated-node.ts`).
+// (`raft/raft-log.ts`); with a shared store, conditional writes decide it (`shared-log/shared-log.ts`).
+// Proposal checks, log time, reads, the state and its checkpoints (`replicated/replicated-node.ts`) depend
+// only on this port.
 //
-// A log promises:
+// A log guarantees:
 //
-// - Order. Entries have consecutive indexes. The entry at an index is the same everywhere and for ever.
-// - Terms. Each leader has a term above all earlier ones, and its entries carry it. It begins with an entry
-//   without data, and leads with it: once that one is applied, so is everything that any earlier leader has
-//   committed.
+// - Order. Entries have consecutive indexes. The entry at an index is the same on every node, permanently.
+// - Terms. Each leader has a term above all earlier ones, and its entries carry it. Its first entry has no
+//   data; once that is applied, so is everything that any earlier leader committed.
 // - Outcomes. An appended entry is applied at its index with its term, or never: when another one is applied
 //   there, it was not executed and never will be.
 // - Reads. A read is confirmed with an index at which the state holds all that was committed anywhere when it
-//   was asked for. So a leader that was replaced without knowing it confirms none.
+//   was requested. So a leader that was replaced without knowing it confirms none.
 // - Time. Before a node leads, it has received the latest log time of all earlier leaders from the notes of
 //   other nodes.
 //
-// Both sides live on one thread, in turns of its event loop: inputs come by methods, and `work` ends the
-// turn. A callback (`done`) is never called synchronously. From within a call of `LogUser` the log may be
-// read, and none of its methods called.
+// Both sides run on one thread, in turns of its event loop: inputs are method calls, and `work` completes the
+// turn. A callback (`done`) is never called synchronously. A `LogUser` method may read the log's fields, but
+// must not call its methods.
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
@@ -54,13 +53,13 @@ export interface OrderedLog {
   /** As `propose`, one entry that changes the members. `change.context` is its data for the state. */
   proposeMembership(change: ConfChange): AppendOutcome;
 
-  /** The answer comes by `LogUser.readReady`, or never if the role changes first. */
+  /** The result arrives through `LogUser.readReady`, or never if the role changes first. */
   readIndex(): ReadRequest;
 
   /** On a leader: lets `to` lead, or the most suitable node. @returns whether one was asked to */
   transferLeadership(to?: number): boolean;
 
-  /** This node should lead only if no other one will: it is sealed, say, or its state is unchecked. */
+  /** This node should lead only if no other one will, for example while it is sealed or unverified. */
   setReluctant(isReluctant: boolean): void;
 
   /** The request threads cannot serve requests, so another node should lead. */
@@ -113,7 +112,7 @@ export type AppendOutcome =
       readonly term: number;
       readonly firstIndex: number;
       readonly lastIndex: number;
-      /** Why a change of the members was refused: an entry without data has taken its place. */
+      /** Why a membership change was rejected: an entry without data has taken its place. */
       readonly rejectedChange: string | undefined;
     }
   /** `uncommitted-limit`: too many entries are waiting. Any other reason: this node does not lead. */
@@ -141,8 +140,8 @@ export interface LogUser {
   applied(index: number, membership: Membership): void;
 
   /**
-   * The log no longer has the next entries: replaces the state by one that was fetched whole, durably and at
-   * once. Work requested before is finished first.
+   * Replaces the state, durably and atomically, with one that was fetched because the log no longer has the
+   * next entries. Work requested earlier finishes first.
    */
   install(staged: StagedState, done: () => void): void;
 
@@ -154,7 +153,7 @@ export interface LogUser {
   timeNoteReceived(from: number, note: TimeNote): void;
 }
 
-/** A state that lies in a directory of its own, verified and durable, but is not in use yet. */
+/** A verified, durable state in a separate directory that is not in use yet. */
 export interface StagedState {
   readonly snapshot: LogPosition;
   /** Removes it, unless it was installed. */

@@ -18,7 +18,7 @@ export interface ReceivedProposal {
 /** Collects the proposals of a turn. */
 export class ProposalBatch {
   readonly #out = new ByteWriter(4096);
-  /** End of the last accepted proposal: bytes of a refused one after it are overwritten. */
+  /** End of the last accepted proposal: the bytes of a rejected one after it are overwritten. */
   #end = 0;
 
   get isEmpty(): boolean {

@@ -1,6 +1,6 @@
-// The opening of a forwarding stream. Both ends prove that they hold the barrier's keys before a client's
+// The handshake of a forwarding stream. Both ends prove that they hold the barrier's keys before a client's
 // token is sent: an attacker who writes a member record to one node's disk has a certificate for it, but no
-// keys. The proof covers the caller's certificate, so it is worth nothing on another connection.
+// keys. The proof covers the caller's certificate, so it is useless on another connection.
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";
@@ -8,10 +8,10 @@ import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { encodeHandshake, FORWARDING_FORMAT, type Handshake } from "./wire/message-codec.ts";
 
 export interface HandshakeIdentities {
-  /** Incarnations. */
+  /** Raft IDs. */
   readonly caller: number;
   readonly receiver: number;
-  /** Of the caller's certificate. */
+  /** Pin of the caller's certificate. */
   readonly callerPin: string;
 }
 

@@ -1,6 +1,6 @@
 // The outcomes of a request that is not served on this node.
 
-/** An answer that the leader has written. The client gets it unchanged. */
+/** A response from the leader. The client gets it unchanged. */
 export class RelayedResponse {
   readonly status: number;
   readonly contentType: string | undefined;
@@ -26,8 +26,8 @@ export class Redirection {
 }
 
 /**
- * There is no answer from the leader. `not-executed`: the request surely had no effect and may be sent again.
- * `unknown`: it may have reached the leader.
+ * The leader did not respond. `not-executed`: the request had no effect and may be retried. `unknown`: it may
+ * have reached the leader.
  */
 export class ForwardError extends Error {
   readonly outcome: "not-executed" | "unknown";

@@ -1,5 +1,5 @@
-// Serves a request here if this node leads or can answer the read itself, and otherwise forwards it to the
-// leader. Without a leader it waits a little. If it surely was not executed, the next leader gets it again.
+// Serves a request locally if this node leads or can serve the read, and otherwise forwards it to the leader.
+// Without a leader it waits briefly. A request that was certainly not executed is resent to the next leader.
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -10,7 +10,7 @@ import { ForwardError, Redirection, type RelayedResponse } from "./outcome.ts";
 
 /** Another node that leads. */
 export interface Leader {
-  /** Its incarnation. */
+  /** Raft ID. */
   readonly id: number;
   /** "" while it is not known. */
   readonly apiAddress: string;
@@ -24,13 +24,13 @@ export interface ServeOrForwardOptions<Served> {
   readonly serve: (request: Request) => MaybePromise<Served>;
   /** @throws ForwardError */
   readonly forward: (leader: Leader, request: Request) => Promise<RelayedResponse | Served>;
-  /** The answer of a node that does not lead, from its state. `undefined`: the leader is to serve it. */
+  /** Serves a read from a standby's own state. `undefined`: the leader must serve it. */
   readonly readHere?: (request: Request) => MaybePromise<Served | undefined>;
-  /** Absent: no read does. */
+  /** Default: no read has effects. */
   readonly readHasEffects?: (request: Request) => boolean;
-  /** Whether a request may be sent again that a lost leader has perhaps executed. Absent: none may. */
+  /** Whether a request that a lost leader may have executed can be resent. Default: never. */
   readonly isRepeatable?: (request: Request) => boolean;
-  /** What keeps every node from leading, as the refusal says it. */
+  /** Why no node can lead, for the error message. */
   readonly whyNobodyLeads?: () => string | undefined;
   /** How long a request waits for a leader; by default `LEADER_WAIT_MS`. */
   readonly leaderWaitMs?: () => number;
@@ -81,7 +81,7 @@ export class ServeOrForward<Served> {
       if (clock.monotonicMs() >= untilMs) {
         const why = this.#options.whyNobodyLeads?.();
         if (why !== undefined) throw new VaultError("not_executed", why);
-        // Of several in this time, none can be relied on.
+        // If the leader changed during the wait, none can be relied on.
         return redirectTo(isSame ? leader() : undefined);
       }
       await pause(RECHECK_MS);
@@ -111,19 +111,19 @@ export class ServeOrForward<Served> {
   }
 
   #lost(request: Request, { message }: ForwardError): VaultError {
-    // The client may try again. Nothing was changed, except that a use of the token may be taken.
+    // The client may retry. Nothing changed, except that the token may have lost one use.
     if (isReadOperation(request.operation) && !this.#options.readHasEffects?.(request)) {
       return new VaultError("not_executed", "the leader was lost before it responded; try again");
     }
     return new VaultError("outcome_unknown", `write outcome unknown: ${message}`);
   }
 
-  /** Whether the client gets this node's refusal, because no other node could or may do better. */
+  /** Whether the client gets this node's error, because no other node could or may do better. */
   #isFinal(request: Request, error: unknown): boolean {
     if (!this.#mayGoAgain(request, error)) return true;
     if (!this.#options.isLeading()) return false;
-    // A leader that hands over still leads for a moment and refuses with `standby`; `not_executed` means that
-    // it is overloaded. Of an upload some bytes may have been read, so it cannot be served a second time.
+    // A leader that is transferring leadership rejects with `standby`; `not_executed` means that it is
+    // overloaded. An upload may have been partly read, so it cannot be served again.
     return request.rawBody !== undefined || (error instanceof VaultError && error.code !== "standby");
   }
 }
@@ -134,8 +134,8 @@ function wantsRedirect({ rawBody, headers }: Request): boolean {
 }
 
 /**
- * A client that has begun an upload without declaring its length can hardly send it twice. Vault's client in
- * Go even takes the redirect for success, and reports a restore that never happened.
+ * A client that began an upload of undeclared length can rarely send it twice. Vault's Go client even treats
+ * the redirect as success, and reports a restore that never happened.
  */
 function requireRepeatable({ rawBody, headers }: Request, { apiAddress }: Leader): void {
   if (rawBody === undefined) return;

@@ -24,7 +24,7 @@ export interface MemberView extends MemberContact {
   readonly isSealed: boolean;
   /** `undefined` until the member reports it. */
   readonly featureLevel: number | undefined;
-  /** To this node. */
+  /** Whether it is connected to this node. */
   readonly isConnected?: boolean;
   /** It has stopped replicating for a DR failover that has not completed. */
   readonly isFailoverPending?: boolean;
@@ -37,7 +37,7 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
 }
 
-/** How much of the log a member has, and how its connection is. */
+/** A member's replication progress and connection state. */
 export interface MemberProgress {
   readonly incarnation: number;
   /** Last entry that the member acknowledged to the leader; -1 unless this node leads. */

@@ -24,15 +24,15 @@ export type ConsensusMethods = {
   stateMarks(): readonly StateMark[];
   /** The last entry on this node's disk. */
   logEnd(): LogEnd;
-  /** The node takes no part from now on, which is on record already. Settles when its log is durable. */
+  /** Stops replicating; the halt is already recorded. Resolves when the log is durable. */
   pledge(halt: Halt): Promise<void>;
-  /** The node takes part again. */
+  /** Resumes replicating. */
   withdraw(): Promise<void>;
-  /** The node is the only voter of a new lineage, which is on record already. @param changes as of `Halt` */
+  /** Makes the node the only voter of a new lineage, already recorded. @param changes as in `Halt` */
   lead(argument: { ids: ClusterIds; changes: string }): Promise<void>;
   /** A member is being sent a snapshot. */
   snapshotActivity(argument: { peer: number }): void;
-  /** Begins a cluster that consists of this node alone. */
+  /** Creates a cluster that consists of this node alone. */
   begin(ids: ClusterIds): Promise<void>;
   /** A cluster has admitted this node: connections of its members are accepted from now on. */
   introduce(argument: { ids: ClusterIds; members: KnownMembers }): void;
@@ -40,9 +40,9 @@ export type ConsensusMethods = {
   tryAddresses(argument: { addresses: readonly MemberAddress[] }): number;
   /** The node's credentials are read again, and members are told to accept any of `pins`. */
   credentialsChanged(argument: { pins: readonly string[] }): Promise<void>;
-  /** With a shared store: asks the leader to make this node a member. */
+  /** With a shared store: asks the leader to admit this node. */
   applyToJoin(applicant: JoinRequest): Promise<void>;
-  /** Nodes that have asked so. */
+  /** Nodes that have applied to join. */
   applicants(): Promise<readonly JoinRequest[]>;
   applicantResponded(argument: { id: number }): Promise<void>;
   /** Names of the members that would not accept the certificate yet. */

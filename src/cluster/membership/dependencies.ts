@@ -1,4 +1,4 @@
-// The parts of a request thread that the rules of membership use.
+// The parts of a request thread that membership code uses.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";

@@ -1,4 +1,4 @@
-// The site whose nodes vote. Members of other sites get the same log and follow; those without a site vote.
+// The DR primary site, whose nodes vote. Members of other sites only replicate; those without a site vote.
 import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -32,7 +32,7 @@ interface Sited {
   readonly site?: string | undefined;
 }
 
-/** Until one is recorded, it is that of the leader: an existing cluster gets its sites node by node. */
+/** Until a primary is recorded, it is the leader's site: an existing cluster gets its sites node by node. */
 export function mainSiteOf(recorded: MainSite | undefined, leader: Sited | undefined): string | undefined {
   return recorded?.site ?? leader?.site;
 }
@@ -41,14 +41,14 @@ export function votesHere({ site }: Sited, mainSite: string | undefined): boolea
   return site === undefined || site === mainSite;
 }
 
-/** What the site of the member `self` is to the others. Known on sealed nodes too, unlike the record. */
+/** The role of the site of member `self`. Known on sealed nodes too, unlike the record. */
 export function siteRoleOf(members: readonly SitedMember[], self: number): SiteRole {
   const own = members.find(({ incarnation }) => incarnation === self)?.site;
   if (own === undefined || members.every(({ site }) => site === own)) return "alone";
   return members.some(({ site, isVoter }) => site === own && isVoter) ? "main" : "following";
 }
 
-/** A planned move of the votes to another site. Any leader goes on with it. */
+/** A planned move of the votes to another site. Any leader can continue it. */
 export interface SiteMove {
   readonly to: string;
   /** Log time. */

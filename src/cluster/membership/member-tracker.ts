@@ -14,9 +14,9 @@ import { openCredentials } from "./network/node-credentials.ts";
 import { type OwnFacts, PeerNetwork, type PeerNetworkOptions } from "./network/peer-network.ts";
 import type { ClusterIds, Halt, NodeRecord } from "./node-file.ts";
 
-/** A leader that is removed leads on for this time, until the other members know of it. */
+/** A removed leader keeps leading for this long, until the other members know of its removal. */
 const LEAVE_DELAY_MS = 500;
-/** Changes of the membership that are remembered. Snapshots ask for one of the last moments. */
+/** How many membership changes are remembered. Snapshots need only recent ones. */
 const MAX_HISTORY = 256;
 
 export interface MemberTrackerOptions
@@ -35,7 +35,9 @@ export interface MemberTrackerOptions
   readonly record: NodeRecord;
   readonly dataDirectory: string;
   readonly addresses: ClusterAddresses;
-  /** Each start makes a new member: the one before may still be on record at its address, and is skipped. */
+  /**
+   * Each start creates a new member. The previous one may still be recorded at this address and is skipped.
+   */
   readonly isNewAtEachStart?: boolean;
   readonly store: () => Pick<KvReader, "get" | "entries">;
   readonly isSealed: () => boolean;
@@ -147,7 +149,7 @@ export class MemberTracker {
     return heardAtMs === 0 ? undefined : clock.wallMs() - clock.monotonicMs() + heardAtMs;
   }
 
-  /** This node begins a cluster of its own, or goes over to another lineage. */
+  /** Called when this node creates a cluster or switches to another lineage. */
   belongTo(ids: ClusterIds): void {
     this.#cluster = ids;
     this.#history.length = 0;
@@ -310,7 +312,7 @@ export class MemberTracker {
       isVoter: this.#voters.has(incarnation),
       reported: facts && {
         nodeId: facts.nodeId,
-        // Members of older versions report none, whatever their record says.
+        // Members of older versions report no site, whatever their record says.
         site: facts.featureLevel < KNOWS_SITES ? member.site : facts.site || undefined,
         clusterAddr: facts.clusterAddr,
         forwardingAddr: facts.forwardingAddr,
@@ -333,7 +335,7 @@ export class MemberTracker {
     return isNewAtEachStart && isHere ? undefined : found;
   }
 
-  /** `undefined` for the first member until the cluster is initialised. */
+  /** `undefined` for the first member until the cluster is initialized. */
   #recordOf(incarnation: number): Member | undefined {
     const { store, logger } = this.#options;
     const stored = store().get(memberKey(incarnation));
@@ -369,7 +371,7 @@ export class MemberTracker {
     this.#options.removed();
   }
 
-  /** Tells the other threads once for all changes of a turn. */
+  /** Notifies the other threads once for all changes of a turn. */
   #announceChange(): void {
     if (this.#isChangeDue) return;
     this.#isChangeDue = true;

@@ -1,6 +1,6 @@
-// A member's record. It is stored in plain text, because sealed nodes replicate and vote too. A hash of the
-// record is stored beside it, encrypted under the barrier: an unsealed node trusts no record whose hash does
-// not match, so that write access to a disk is not enough to add a member.
+// A member's record. It is stored in plain text, because sealed nodes replicate and vote too. Its hash is
+// stored separately, encrypted under the barrier. An unsealed node trusts no record whose hash does not
+// match, so write access to a disk is not enough to add a member.
 
 import type { Transaction } from "#core/state/transaction.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
@@ -24,7 +24,6 @@ export interface Member extends MemberContact {
 
 export const memberRecord = jsonRecord<Member>("member", 1);
 export const memberSealRecord = bytesRecord("member-seal", 1);
-/** Of all members' records. */
 export const MEMBER_PREFIX = clusterKey("member", "");
 
 export function memberKey(incarnation: number): string {

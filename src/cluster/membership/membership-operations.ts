@@ -1,5 +1,4 @@
-// Answers what operators ask of the cluster through the API: its members, their health, and changes of them.
-// Runs on the unsealed leader.
+// The API operations that list members, report their health, and change them. Runs on the unsealed leader.
 
 import type { Transaction } from "#core/state/transaction.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
@@ -28,7 +27,7 @@ import { SiteOperations } from "./site-operations.ts";
 import { transferLeadership } from "./transfer-leadership.ts";
 
 export interface MembershipOperationsOptions {
-  /** This node's incarnation. */
+  /** This node's Raft ID. */
   readonly self: number;
   readonly thread: MembershipDependencies;
   readonly cluster: ClusterDependencies;
@@ -49,7 +48,7 @@ export class MembershipOperations {
     this.#admission = new Admission({ ...options, changes: this.changes });
   }
 
-  /** Names of the members whose version cannot end leases. */
+  /** Names of the members whose version cannot revoke leases. */
   withoutLeases(): string[] {
     return this.below(KNOWS_LEASES);
   }
@@ -115,7 +114,7 @@ export class MembershipOperations {
         echo_duration_ms: Math.round(progress?.roundTripMs ?? 0),
         clock_skew_ms: 0,
         version: member.version.split("+")[0] ?? "",
-        // With the commit: builds of one version differ in nothing else during an upgrade.
+        // Includes the commit, since nothing else distinguishes builds of one version during an upgrade.
         upgrade_version: member.version,
         redundancy_zone: member.site ?? "",
         replication_primary_canary_age_ms: 0,
@@ -124,7 +123,7 @@ export class MembershipOperations {
     return { nodes };
   }
 
-  /** As this node sees its site. */
+  /** The replication status of this node's site. */
   async replication(): Promise<JsonObject> {
     const { self, thread, cluster } = this.#options;
     const { status, members } = await this.#read();
@@ -176,7 +175,7 @@ export class MembershipOperations {
     });
   }
 
-  /** @param serverId the next leader. Default: any fit one. @throws VaultError when it does not take over */
+  /** @param serverId the next leader. Default: any eligible one. @throws VaultError if the transfer fails */
   async stepDown(serverId = ""): Promise<void> {
     const { thread, cluster } = this.#options;
     if (serverId === "") return await transferLeadership(thread.status, cluster.consensus);
@@ -246,8 +245,7 @@ export class MembershipOperations {
 }
 
 /**
- * The voters of before commit a change. If too few of those after it can be reached, it is the last one that
- * succeeds.
+ * The old voters commit a change. If too few of the new voters are reachable, nothing commits after it.
  * @throws VaultError
  */
 function requireQuorum(
@@ -256,7 +254,7 @@ function requireQuorum(
   members: readonly MemberView[],
 ): void {
   const outcome = applyChange(membership, { transition: "auto", steps, context: EMPTY_BYTES });
-  // The consensus thread refuses it with the reason.
+  // The consensus thread rejects it with the reason.
   if (!outcome.ok) return;
   const { voters } = outcome.membership;
   const reached = new Set(progress.filter((peer) => peer.isConnected).map((peer) => peer.incarnation));

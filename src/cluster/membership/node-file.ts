@@ -1,6 +1,7 @@
-// node.json: the node's identity, and the cluster that it belongs to. Raft knows the node by its incarnation,
-// a random number that is made once for a data directory. Operators know it by its node id, which another
-// data directory may get again: a node that lost its data must not be taken for the one that voted before.
+// node.json: the node's identity and its cluster. Raft knows the node by its Raft ID (`incarnation`), a
+// random number generated once per data directory. Operators know it by its node ID, which a new data
+// directory may reuse. They differ so that a node that lost its data is not mistaken for the one that voted
+// before.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Random } from "#lib/base/random.ts";
 import type { KnownMembers, Lineage } from "#raft/grpc/peer-protocol.ts";
@@ -9,25 +10,25 @@ import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { OutdatedDataError } from "#storage/storage-errors.ts";
 
 const FORMAT = 2;
-/** While a node is halted, versions that know nothing of that must not start it. */
+/** Keeps versions that predate halts from starting a halted node. */
 const FORMAT_WHILE_HALTED = 3;
 const FORMAT_WITHOUT_CLUSTER = 1;
 const NAME = "node.json";
 
 export type ClusterIds = Lineage;
 
-/** Why a node takes no part in Raft, though it is a member. Each can be gone on with after a crash. */
+/** Why a member takes no part in Raft. Each state can be resumed after a crash. */
 export type Halt =
-  /** Its site is about to take over: the end of its log must not change any more. */
+  /** Its site is about to fail over, so the end of its log must not change. */
   | { readonly kind: "pledged"; readonly pledge: string; readonly rival?: Lineage }
   /** It is about to be the only voter of its lineage. */
   | { readonly kind: "leads"; readonly changes: string }
   /**
-   * Its lineage was replaced, and its data are still those of `former`.
-   * `state`: the folder of the new one's state; if that is in use, the log is still the old one.
+   * Its lineage was replaced, but its data is still that of `former`. `state` is the directory of the new
+   * lineage's state; if that is in use, the log is still the old one.
    */
   | { readonly kind: "follows"; readonly former: Lineage; readonly state?: string }
-  /** Two sites have taken over without knowing of each other: an operator decides which goes on. */
+  /** Two sites failed over unaware of each other. An operator decides which continues. */
   | { readonly kind: "rival"; readonly rival: Lineage };
 
 /** Canceling a failover does not resolve a conflict with a rival primary. */
@@ -36,24 +37,24 @@ export function haltAfterWithdrawal(halt: Halt | undefined): Halt | undefined {
 }
 
 export interface NodeRecord {
-  /** A safe integer above 0. */
+  /** The Raft ID: a safe integer above 0. */
   readonly incarnation: number;
   /** The name that operators use. */
   readonly nodeId: string;
   /** As configured at the last start. */
   readonly site?: string | undefined;
-  /** `undefined` until the node begins or joins one. */
+  /** `undefined` until the node creates or joins a cluster. */
   readonly cluster?: ClusterIds;
   /** The members of the cluster that admitted the node, until it has the state with their records. */
   readonly introduction?: KnownMembers;
   /** Log and state exist. Without them the node must not start: it could break its promises as a voter. */
   readonly isSettled?: boolean;
-  /** The node was removed from its cluster, and must not take part again with these data. */
+  /** The node was removed from its cluster, and must not rejoin with this data. */
   readonly isRemoved?: boolean;
   readonly halt?: Halt | undefined;
   /**
-   * The node came over from a replaced lineage, and does not campaign before it has applied this entry: the
-   * voters that it knows until then are a majority without the new site.
+   * The node came from a replaced lineage and does not campaign before it has applied this entry, since the
+   * voters that it knows until then form a majority without the new site.
    */
   readonly leadsFrom?: number | undefined;
 }
@@ -70,9 +71,9 @@ export class NodeFile {
   }
 
   /**
-   * Reads the file; makes it for a new node.
-   * @param nodeId as configured; without it the node keeps the one it has, or makes one
-   * @throws UnknownFormatError, OutdatedDataError, DiskError; TypeError when the file is not what was written
+   * Reads the file, or creates it for a new node.
+   * @param nodeId as configured; without it the node keeps its ID, or generates one
+   * @throws UnknownFormatError, OutdatedDataError, DiskError; TypeError when the file is damaged
    */
   static open(
     disk: Disk,

@@ -1,4 +1,4 @@
-// Who this node is: its record in node.json and its credentials. They are there before any other thread runs.
+// This node's identity: its record in node.json and its credentials. Both exist before other threads start.
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import type { JoinRequest } from "./joining/join-protocol.ts";
@@ -25,7 +25,7 @@ export class OwnIdentity {
     this.#credentials = credentials;
   }
 
-  /** Reads record and credentials, or makes them. @throws UnknownFormatError, DiskError */
+  /** Reads or creates record and credentials. @throws UnknownFormatError, DiskError */
   static async open({ dataDirectory, nodeId, site, addresses }: OwnIdentityOptions): Promise<OwnIdentity> {
     const file = NodeFile.open(new NodeDisk(), dataDirectory, { nodeId, random: secureRandom });
     if (file.record.site !== site) file.update({ site });
@@ -36,7 +36,6 @@ export class OwnIdentity {
     return this.#file.record;
   }
 
-  /** Its cluster has removed this node. */
   get isRemoved(): boolean {
     return this.#file.record.isRemoved === true;
   }
@@ -49,7 +48,7 @@ export class OwnIdentity {
     return { incarnation, nodeId, site, clusterAddr, forwardingAddr, pins };
   }
 
-  /** Settled on the disk when it returns. */
+  /** Durable when it returns. */
   update(changes: Parameters<NodeFile["update"]>[0]): void {
     this.#file.update(changes);
   }

@@ -1,4 +1,4 @@
-// This node's own membership, on the main thread: how it begins or joins a cluster, and ends when removed.
+// This node's own membership, on the main thread: creating or joining a cluster, failover steps, removal.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Transaction } from "#core/state/transaction.ts";
 import type { Clock } from "#lib/base/clock.ts";
@@ -23,15 +23,14 @@ export interface OwnMembershipOptions {
   readonly certificateLifetimeMs: number | undefined;
   readonly status: NodeStatus;
   readonly consensus: ConsensusCaller;
-  /** Seals this node. */
   readonly seal: () => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** The lineage that a site begins which takes over. */
+/** The lineage that a failover starts. */
 export interface NewLineage {
-  /** As given to this node before. */
+  /** Must match the node's latest pledge. */
   readonly pledge: string;
   readonly lineage: ClusterIds;
   readonly changes: string;
@@ -68,20 +67,20 @@ export class OwnMembership {
     return this.#identity.joinRequest;
   }
 
-  /** A removed node has outdated data, and must not serve them. @throws VaultError removed */
+  /** A removed node has outdated data and must not serve it. @throws VaultError removed */
   requireMember(): void {
     if (!this.isRemoved) return;
     const advice = "it can join again with an empty data directory";
     throw new VaultError("removed", `this node was removed from its cluster: ${advice}`);
   }
 
-  /** Begins a cluster of this node alone, unless it has one. @throws VaultError if it does not lead then */
+  /** Creates a single-node cluster, unless this node has one. @throws VaultError if it does not lead then */
   async begin(): Promise<void> {
     this.requireMember();
     const { record } = this.#identity;
     const cluster = record.cluster ?? { clusterId: randomUuid(), lineageId: randomUuid() };
     if (!record.cluster) this.#identity.update({ cluster });
-    // Two concurrent initialisations wait for the same call, since a log can be begun only once.
+    // Concurrent initializations wait for the same call, since a log can be started only once.
     this.#beginning ??= this.#consensus.call("begin", cluster).finally(() => {
       this.#beginning = undefined;
     });
@@ -105,7 +104,7 @@ export class OwnMembership {
     writeMember(transaction, { ...this.joinRequest, wantsVote: true, joinedAtMs: transaction.nowMs });
   }
 
-  /** A cluster has admitted this node. Settles when that is stored. */
+  /** Records that a cluster admitted this node. Resolves when that is durable. */
   async accept({ clusterId, lineageId, index, members }: Acceptance): Promise<void> {
     const cluster = { clusterId, lineageId };
     const introduction = { index, members };
@@ -123,7 +122,7 @@ export class OwnMembership {
     return this.#consensus.call("tryAddresses", { addresses });
   }
 
-  /** Replaces the certificate regularly. @param renewRequestThreads settles when they use the new one */
+  /** Rotates the certificate regularly. @param renewRequestThreads resolves when they use the new one */
   rotateCertificate(renewRequestThreads: () => Promise<void>): void {
     const { dataDirectory, certificateLifetimeMs: lifetimeMs, clock, logger } = this.#options;
     if (lifetimeMs === undefined || this.isRemoved) return;
@@ -138,15 +137,14 @@ export class OwnMembership {
     });
   }
 
-  /** Its lineage has changed, or it is halted for that. Durable when it returns. */
+  /** Records a change of lineage, or a halt for one. Durable when it returns. */
   recordLineage(record: Pick<NodeRecord, "cluster" | "halt" | "leadsFrom">): void {
     this.#identity.update(record);
   }
 
   /**
-   * This node's site is about to take over: it takes no message of its lineage any more. A later pledge
-   * replaces an earlier one.
-   * @returns the site that took over at the same time, if any
+   * Stops replicating for a failover of this node's site. A later pledge replaces an earlier one.
+   * @returns the site that failed over concurrently, if any
    * @throws VaultError
    */
   async pledge(pledge: string): Promise<Lineage | undefined> {
@@ -165,7 +163,7 @@ export class OwnMembership {
     return rival;
   }
 
-  /** The site does not take over. */
+  /** Cancels a pending failover on this node. */
   async withdrawPledge(): Promise<void> {
     const { halt } = this.#identity.record;
     if (halt?.kind !== "pledged") return;
@@ -187,7 +185,7 @@ export class OwnMembership {
     await this.#untilLeading();
   }
 
-  /** The process ends: a leader transfers leadership, if another member can lead. */
+  /** Before the process exits, a leader transfers leadership if another member can lead. */
   async transferLeadership(): Promise<void> {
     await this.#rotation?.close();
     await transferLeadership(this.#options.status, this.#consensus);

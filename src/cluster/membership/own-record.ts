@@ -1,5 +1,5 @@
-// A cluster whose data came from another storage has no members on record: the first node that leads it
-// writes its own. The others join.
+// A cluster migrated from another storage backend has no member records, so its first leader writes its own.
+// The other nodes join.
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import type { MembershipDependencies } from "./dependencies.ts";
 import type { JoinRequest } from "./joining/join-protocol.ts";

@@ -1,12 +1,12 @@
-// sys/replication/*: the sites of this cluster in the words of Vault's disaster recovery replication, for
-// monitoring that knows those. The site of the voters is the primary, each other one a secondary. Pure.
+// sys/replication/*: reports the sites in the format of Vault's DR replication, for existing monitoring. The
+// voters' site is the primary, and each other site a secondary. Pure.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { ClusterStatus, MemberProgress, MemberView } from "./cluster-view.ts";
 import { siteRoleOf } from "./main-site.ts";
 
 export interface ReplicationView {
-  /** Incarnation of the node that is asked. */
+  /** This node's Raft ID. */
   readonly self: number;
   readonly clusterId: string;
   readonly status: ClusterStatus;
@@ -19,7 +19,7 @@ export interface ReplicationView {
 
 export const DISABLED = { mode: "disabled" } as const;
 
-/** Of a hash tree that this cluster has no use for: all sites have the same log. */
+/** Vault's Merkle tree fields. Coffer needs no tree, since all sites have the same log. */
 const NO_TREE = {
   merkle_root: "",
   corrupted_merkle_tree: false,
@@ -70,7 +70,7 @@ function secondaryBody(view: ReplicationView): JsonObject {
   };
 }
 
-/** The connected member with the shortest way, else any. */
+/** The nearest connected member, else any. */
 function nearest(view: ReplicationView, isMeant: (member: MemberView) => boolean): MemberView | undefined {
   const distance = (member: MemberView): number => {
     const { isConnected, roundTripMs = 0 } = progressOf(member, view) ?? {};
@@ -83,7 +83,7 @@ function progressOf({ incarnation }: MemberView, { status }: ReplicationView): M
   return status.progress.find((one) => one.incarnation === incarnation);
 }
 
-/** Durations are texts in Vault, too. */
+/** Durations are strings in Vault, too. */
 function contactBody(member: MemberView | undefined, view: ReplicationView): JsonObject {
   const progress = member && progressOf(member, view);
   const { isConnected = false, roundTripMs = 0 } = progress ?? {};

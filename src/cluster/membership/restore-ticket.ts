@@ -1,8 +1,8 @@
-// Members after the restore of a snapshot. The archive holds no members, and brings another barrier key: the
-// leader has to write the hashes of the members' records anew, under that key. Every archive carries a ticket
-// for this, encrypted like its other data: a state with a valid ticket was restored, and its members are not
-// proved yet. Tickets are numbered, and the cluster remembers the highest number it issued, so that a ticket
-// which is copied to the disk of a running cluster is not valid there.
+// Re-proves the members after a snapshot restore. An archive has no members and brings another barrier key,
+// so the leader must rewrite the hashes of the member records under that key. Every archive carries an
+// encrypted ticket that permits this: a state with a valid ticket was restored, and its members are not
+// proved yet. Tickets are numbered and the cluster remembers the highest number issued, so a ticket copied to
+// the disk of a running cluster is not valid there.
 
 import type { StateCache } from "#core/state/state-cache.ts";
 import type { Transaction } from "#core/state/transaction.ts";
@@ -25,7 +25,7 @@ const lastTicketRecord = jsonRecord<Ticket>("last-archive", 1);
 
 const PAGE_RECORDS = 1000;
 
-/** Issues the number of a new archive's ticket. A node may make it once its state has the number. */
+/** Issues the ticket number for a new archive. A node may write the archive once its state has the number. */
 export function nextTicket(transaction: Transaction): number {
   // At least the log time, so that numbers also grow after the restore of an old archive.
   const number = Math.max(lastNumber(transaction) + 1, transaction.nowMs);
@@ -71,7 +71,7 @@ export async function proveRestoredMembers(
   });
 }
 
-/** Without those that were removed, of which there are more and more: nobody asks for their proof. */
+/** Skips removed members, which accumulate and need no proof. */
 async function presentMembers(store: KvStore): Promise<Member[]> {
   const members: Member[] = [];
   for (let after: string | undefined; ; ) {

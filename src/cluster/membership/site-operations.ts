@@ -1,5 +1,5 @@
-// The sites of the cluster as operators see them, and the order to move the votes to another one. Runs on the
-// unsealed leader; autopilot carries the move out.
+// Lists the cluster's sites and starts a move of the votes to another one. Runs on the unsealed leader;
+// autopilot carries out the move.
 
 import type { Transaction } from "#core/state/transaction.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -51,8 +51,8 @@ export class SiteOperations {
   }
 
   /**
-   * Begins the move. To the main site itself: takes one back that has not ended.
-   * @throws VaultError when the site could not take over
+   * Starts the move. A move to the primary site cancels an unfinished one.
+   * @throws VaultError when the site could not become the primary
    */
   async move(transaction: Transaction, site: string | undefined): Promise<void> {
     const { status, members, health } = await this.#see();

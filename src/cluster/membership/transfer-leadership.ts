@@ -7,8 +7,8 @@ const MAX_WAIT_MS = 2000;
 const POLL_MS = 5;
 
 /**
- * Settles when this node is no longer the leader, or when no other member has taken over in time.
- * @param to incarnation of the member that is to lead. Default: whichever is fit
+ * Resolves when this node no longer leads, or when no other member became leader in time.
+ * @param to Raft ID of the next leader. Default: any eligible member
  */
 export async function transferLeadership(
   status: Pick<NodeStatus, "role">,

@@ -1,4 +1,4 @@
-// The parts of a state on its way from one member to another (proto/cluster.proto).
+// Encodes the parts of a state transfer between members (proto/cluster.proto).
 import { coffer } from "#proto/cluster.js";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
@@ -14,7 +14,7 @@ export type ReceivedPart =
   | { readonly kind: "records"; readonly records: readonly RawRecord[] }
   | { readonly kind: "end"; readonly records: number };
 
-/** The received bytes are no part of a state that this program reads. */
+/** The received bytes are not a state part that this version can read. */
 export class StatePartError extends Error {
   constructor(reason: string) {
     super(reason);
@@ -32,7 +32,7 @@ export function encodePull(question: StateRequest): Uint8Array {
   return PullRequest.encode(question).finish();
 }
 
-/** `undefined`: it is no question. */
+/** `undefined`: the bytes are not a request. */
 export function decodePull(bytes: Uint8Array): StateRequest | undefined {
   try {
     const { atLeast, clusterId, lineageId } = PullRequest.decode(bytes);
@@ -81,7 +81,7 @@ function parse(bytes: Uint8Array): InstanceType<typeof StatePart> {
   }
 }
 
-/** In the form in which a node keeps it beside a checkpoint. */
+/** Encodes the membership as a node stores it with a checkpoint. */
 function membershipBytes(membership: Membership): Uint8Array {
   return encodeNodeMark({ membership, isClean: true });
 }

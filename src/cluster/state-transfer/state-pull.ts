@@ -1,5 +1,4 @@
-// Takes in a whole state from a member: part by part into a store of its own, verified against its own hash
-// before anybody may use it.
+// Receives a whole state from a member into a separate store, and verifies its hash before it is used.
 import { type DialOptions, type DialTarget, dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import { GRPC_OK, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
@@ -24,18 +23,17 @@ export interface StatePullOptions {
   readonly question: StateRequest;
   readonly dial: DialOptions;
   readonly sink: StateSink;
-  /** Gives up. */
   readonly signal: AbortSignal;
 }
 
 /** One record of the largest size, with room around it. */
 const MAX_PART_BYTES = 16 * 1024 * 1024;
-/** Without a part for so long it is given up. */
+/** The transfer is aborted after this long without a part. */
 const SILENCE_MS = 15_000;
 
 /**
- * @returns what the state stands for, when all of it is in the sink
- * @throws DialError, StatePartError when it is incomplete or is not what it should be
+ * @returns the state's snapshot metadata, once all records are in the sink
+ * @throws DialError, StatePartError when the state is incomplete or invalid
  */
 export async function pullState(options: StatePullOptions): Promise<Snapshot> {
   const verifier = new StateVerifier();

@@ -1,4 +1,4 @@
-// Fetches a whole state from another member into a directory of its own, which consensus then puts into use.
+// Fetches a whole state from another member into a new directory, which consensus then installs.
 
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
@@ -44,7 +44,7 @@ export class StatePulls {
   }
 
   /**
-   * Settles when the state is durable.
+   * Resolves when the state is durable.
    * @returns `undefined` when the member has no valid address
    * @throws DialError, StatePartError; the directory is removed then
    */

@@ -1,5 +1,5 @@
-// Sends the whole state to a member that lags too far behind for the log: as it is at one moment, in small
-// parts, no faster than the other side takes it.
+// Sends a point-in-time copy of the state to a member that lags too far behind for the log, in small parts
+// and no faster than the member reads.
 import { type Server, type ServerWritableStream, type ServiceDefinition, status } from "@grpc/grpc-js";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
@@ -14,7 +14,7 @@ export interface FrozenState extends AsyncDisposable {
 }
 
 export interface StateServiceOptions {
-  /** The state as it is now; `undefined` when this node cannot give it away. */
+  /** The current state; `undefined` when this node cannot provide it. */
   readonly freeze: () => Promise<FrozenState | undefined>;
   /** Whether the caller means this node's cluster. */
   readonly isOurs: (question: StateRequest) => boolean;
@@ -23,10 +23,10 @@ export interface StateServiceOptions {
 }
 
 export const STATE_PULL_PATH = "/coffer.cluster.v1.State/Pull";
-/** Transfers at a time: each costs a disk's and a network's worth. */
+/** Concurrent transfers. Each can saturate a disk and a network link. */
 const MAX_TRANSFERS = 4;
 const LOOK_MS = 500;
-/** Without any part that leaves, a download is given up then: the member may be gone without a word. */
+/** A download that sends nothing for this long is aborted, since the member may have died silently. */
 const STALLED_MS = 120_000;
 
 type Call = ServerWritableStream<Buffer, Buffer>;
@@ -85,8 +85,8 @@ export class StateService {
 }
 
 /**
- * The parts on their way to one member. Activity is what leaves this node: of a machine without power the
- * connection would stay open for a quarter of an hour, and the leader would not offer its state anew.
+ * The transfer to one member. Only parts that leave this node count as activity: the connection to a machine
+ * without power stays open for 15 minutes, and the leader would not offer its state again.
  */
 class Download {
   readonly #call: Call;
@@ -107,12 +107,12 @@ class Download {
     }, LOOK_MS);
   }
 
-  /** Nobody waits for more. */
+  /** Whether the member no longer waits for parts. */
   get isOver(): boolean {
     return this.#isStalled || this.#call.cancelled;
   }
 
-  /** Settles when there is room for more, or the download is over. */
+  /** Resolves when there is room for more, or the download is over. */
   async write(part: Uint8Array): Promise<void> {
     this.#hasBegun = true;
     if (this.isOver) return;
@@ -135,7 +135,7 @@ class Download {
   }
 }
 
-/** Settles when there is room for more, or the call has ended. */
+/** Resolves when there is room for more, or the call is closed. */
 function hasRoom(call: Call): Promise<void> {
   if (call.cancelled) return Promise.resolve();
   return new Promise((resolve) => {

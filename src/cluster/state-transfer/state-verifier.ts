@@ -29,7 +29,7 @@ export class StateVerifier {
     return [];
   }
 
-  /** @throws StatePartError unless all of it came, and is what it should be */
+  /** @throws StatePartError unless the state is complete and matches its hash */
   verified(): Snapshot {
     if (!this.#isEnded || this.#snapshot === undefined || this.#applied === undefined) {
       throw new StatePartError("it is incomplete");
@@ -52,7 +52,7 @@ export class StateVerifier {
 
   #record([key, bytes]: RawRecord): StateWrite[] {
     this.#records++;
-    // From which snapshot the sender's own state began.
+    // Skips the mark of the snapshot from which the sender's own state began.
     if (key === STATE_MARK_KEY) return [];
     const value = bytes.slice();
     if (key === APPLIED_STATE_KEY) this.#applied = value;

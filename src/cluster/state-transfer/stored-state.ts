@@ -1,5 +1,5 @@
-// The whole state in a shared store: written by the leader, so that the log behind it can be removed, and
-// read by a node that begins or lags far behind. Its parts are those that members send to each other.
+// The whole state in a shared store. The leader writes it so that older log entries can be removed; a new or
+// lagging node reads it. Its parts are those that members send to each other.
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { concatBytes, uint32At, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
@@ -21,12 +21,12 @@ export interface StoredState {
 
 export interface FoundState {
   readonly state: StoredState;
-  /** The record as it lies in the store. */
+  /** The record as stored. */
   readonly mark: Uint8Array;
 }
 
 const FORMAT = 1;
-/** A part of the store; smaller where the store takes less. A part of the state may lie in several. */
+/** Size of a stored part, unless the store's limit is lower. One state part may span several. */
 const PART_BYTES = 512 * 1024;
 const LENGTH_BYTES = 4;
 

@@ -74,7 +74,7 @@ function readScheme(stanza: ConsulStanza): "http" | "https" {
   return stanza.flag("scheme") ? "https" : "http";
 }
 
-/** A token in the file counts before both variables, and the variable with a file before the other. */
+/** A token in the configuration overrides both variables, and the token file variable overrides the other. */
 function readToken(stanza: ConsulStanza) {
   // The file takes the place of `token`.
   const [token, tokenFile] = [stanza.secret("token"), stanza.word("token_file")];

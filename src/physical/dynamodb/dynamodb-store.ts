@@ -33,7 +33,7 @@ class DynamodbApi {
     this.#pause = options.context.pause;
   }
 
-  /** A call that is about the table. @throws ServiceRejection, TransportError */
+  /** Calls an operation on the table. @throws ServiceRejection, TransportError */
   call<ServerResponse>(
     action: string,
     input: object,
@@ -86,7 +86,7 @@ interface BatchResponse {
   readonly UnprocessedItems?: Readonly<Record<string, readonly object[]>>;
 }
 
-/** What DynamoDB says if it has processed none of them. */
+/** DynamoDB's error when it has processed no item of a batch. */
 const UNPROCESSED = {
   status: 400,
   code: "ProvisionedThroughputExceededException",
@@ -138,7 +138,7 @@ export class DynamodbStore implements SharedStore {
     this.#api = new DynamodbApi(options);
   }
 
-  /** @throws Error: no answer or access, or the table cannot be created or has another layout */
+  /** @throws Error: no response or access, or the table cannot be created or has another layout */
   static async open(options: DynamodbStoreOptions): Promise<DynamodbStore> {
     const { table, capacity, isReadOnly, context } = options;
     const store = new DynamodbStore(options);

@@ -11,7 +11,7 @@ export interface EtcdStoreOptions extends HttpAccessOptions {
   readonly password: string | undefined;
 }
 
-/** Of 1.5 MiB (https://etcd.io/docs/v3.6/dev-guide/limit/), and conditional writes hold the value twice. */
+/** etcd allows 1.5 MiB (https://etcd.io/docs/v3.6/dev-guide/limit/); conditional writes hold it twice. */
 const MAX_VALUE_BYTES = 640 * 1024;
 const UNAUTHENTICATED = 16;
 /** The error for a signed token (`--auth-token jwt`) after any password or permission has changed. */
@@ -44,7 +44,7 @@ export class EtcdStore implements SharedStore {
     this.#root = `${options.path.replace(/\/*$/, "/")}coffer/`;
   }
 
-  /** @throws Error if etcd does not respond or refuses the login */
+  /** @throws Error if etcd does not respond or rejects the login */
   static async open(options: EtcdStoreOptions): Promise<EtcdStore> {
     const store = new EtcdStore(options);
     try {
@@ -151,7 +151,7 @@ export class EtcdStore implements SharedStore {
   }
 }
 
-/** Refused because of its token alone, so not carried out. */
+/** Whether the request was rejected only because of its token, and so not executed. */
 function isOfToken({ code, message = "" }: EtcdResponse): boolean {
   return code === UNAUTHENTICATED || message.includes(OUTDATED_TOKEN);
 }

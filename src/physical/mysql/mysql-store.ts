@@ -32,7 +32,7 @@ const DUPLICATE = 1062;
 const NO_SUCH_TABLE = [1146, 1049];
 const NO_RIGHTS = [1044, 1142];
 
-/** By number in MySQL's error reference: login, rights, a replica, a missing table. */
+/** By number in MySQL's error reference: login, permissions, a replica, a missing table. */
 const SIGNS = { full: / (1114|1021) /, rejecting: / (1040|1044|1045|1049|1142|1146|1290|1836) / };
 
 export class MysqlStore implements SharedStore {
@@ -50,7 +50,7 @@ export class MysqlStore implements SharedStore {
     this.#pool = makePool();
   }
 
-  /** @throws Error if the server does not respond or refuses the login, or the table cannot be created */
+  /** @throws Error if the server does not respond or rejects the login, or the table cannot be created */
   static async open(options: MysqlStoreOptions): Promise<MysqlStore> {
     const { createPool } = await import("mysql2/promise");
     const store = new MysqlStore(options, () => createPool(poolOptions(options)));
@@ -133,13 +133,13 @@ export class MysqlStore implements SharedStore {
     }
   }
 
-  /** The authority of the server was renewed. */
+  /** Called when the server's CA file has changed. */
   #reloadTls(): void {
     const left = this.#pool;
     try {
       this.#pool = this.#makePool();
     } catch {
-      // The file is missing while it is replaced: the former one counts until it has changed once more.
+      // The file is missing while it is replaced, so the old CA stays until the next change.
       return;
     }
     left.end().catch(() => {});

@@ -23,13 +23,13 @@ export interface BlobContainerOptions extends StoreAccount<AzureProof> {
   readonly container: string;
 }
 
-/** Where a list has ended. */
+/** Where a listing stopped. */
 interface ListPlace {
   readonly folder: string;
   readonly after: string;
-  /** The names behind it on the same page. */
+  /** The remaining names of that page. */
   readonly names: readonly string[];
-  /** Of that page. */
+  /** The marker of that page. */
   readonly marker: string;
 }
 
@@ -61,7 +61,7 @@ export class BlobContainer implements ObjectCalls {
     });
   }
 
-  /** Someone who may only use blobs gets the same refusal whether the container exists or not. */
+  /** An account that may only use blobs is denied whether or not the container exists. */
   async prepare(): Promise<void> {
     const request: StoreRequest = { method: "PUT", target: `${this.#container}?restype=container` };
     await this.#access.send(request, [FORBIDDEN, CONFLICT]);

@@ -110,7 +110,7 @@ export class GcsBucket implements ObjectCalls {
   }
 }
 
-/** Refusals to give the content of an object are plain text. */
+/** Errors of object downloads are plain text. */
 function rejectionOf({ status, headers, body }: StoreResponse): ServiceRejection {
   const isText = String(headers["content-type"]).startsWith("text/plain");
   const rejection = isText ? undefined : jsonRejection(NAME, { status, headers, bytes: body });

@@ -21,18 +21,18 @@ export interface StoredObject {
 export type WriteCondition = "anything" | "nothing" | { readonly version: ObjectVersion };
 
 export interface ObjectFolder {
-  /** With its slash at the end, or with the beginning of all names behind it. */
+  /** Includes the trailing slash, optionally followed by a prefix of all names. */
   readonly folder: string;
   /** Names in the folder that sort up to this one are left out. */
   readonly after: string;
 }
 
-/** All throw an error for what the store does not do. Names are ASCII, except for the configured path. */
+/** Each method throws when the store fails. Names are ASCII, except for the configured path. */
 export interface ObjectCalls {
   readonly faults: FaultPatterns;
-  /** Of no object. */
+  /** A version that no object has. */
   readonly foreignVersion: ObjectVersion;
-  /** Absent: as usual. */
+  /** Absent: the defaults. */
   readonly leaseTimes?: LeaseTimes;
   /** Creates what objects need, if this account may do that. */
   prepare?(): Promise<void>;
@@ -43,7 +43,7 @@ export interface ObjectCalls {
   write(name: string, value: StoreBody, condition: WriteCondition): Promise<ObjectVersion | undefined>;
   /** @returns the folder's first names, without it, in ascending order; fewer than `limit` only at its end */
   list(folder: ObjectFolder, limit: number): Promise<readonly string[]>;
-  /** Also if it is not there. */
+  /** Succeeds if the object does not exist. */
   delete(name: string): Promise<void>;
   close(): void;
 }

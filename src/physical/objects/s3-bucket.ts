@@ -23,13 +23,13 @@ export interface S3BucketOptions extends AwsAccount {
   readonly address: string;
   /** AWS KMS key for server-side encryption. */
   readonly kmsKeyId: string | undefined;
-  /** Server-side encryption without a key of one's own. */
+  /** Server-side encryption without a customer key. */
   readonly encryption?: "AES256" | "aws:kms" | undefined;
   /** Larger content is sent in parts of this size. */
   readonly partBytes?: number;
 }
 
-/** S3 takes 5 GiB at once, and 10,000 parts. */
+/** S3 accepts 5 GiB per request, and 10,000 parts. */
 const PART_BYTES = 512 * 1024 * 1024;
 
 const MAX_PAGE = 1000;
@@ -156,7 +156,7 @@ export class S3Bucket implements ObjectCalls {
   }
 }
 
-/** `refused`: the statuses that say that it is not met. */
+/** Also returns the statuses that mean that the condition is not met. */
 function conditional(condition: WriteCondition): {
   readonly headers: StoreHeaders;
   readonly rejected: readonly number[];
@@ -166,7 +166,7 @@ function conditional(condition: WriteCondition): {
   return { headers: [["If-Match", condition.version]], rejected: [PRECONDITION_FAILED, NOT_FOUND] };
 }
 
-/** A bucket whose objects are locked takes none without it. The signature holds for small ones only. */
+/** A bucket with Object Lock requires a checksum. The signature provides one only for small objects. */
 async function sumOf(body: StoreBody): Promise<StoreHeaders> {
   return body instanceof Uint8Array ? [] : [["Content-MD5", encodeBase64(await md5OfAll(body.open()))]];
 }

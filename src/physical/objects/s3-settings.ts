@@ -72,7 +72,7 @@ export interface BucketPlace {
   readonly isPath: boolean;
 }
 
-/** URL of a bucket; `undefined`: the endpoint is none. */
+/** URL of a bucket; `undefined`: the endpoint is invalid. */
 export function bucketAddress({
   bucket,
   region,

@@ -80,7 +80,7 @@ function tlsOf(mode: string, { ca, cert, key }: TlsFiles): ServerLogin["tls"] {
     ...(cert !== undefined && { cert: readFileSync(cert) }),
     ...(key !== undefined && { key: readFileSync(key) }),
   };
-  // As libpq does, `require` checks the certificate if it is given an authority.
+  // As in libpq, `require` verifies the certificate if a CA is given.
   const checksChain = mode.startsWith("verify") || (mode === "require" && anchors !== undefined);
   const secure: ConnectionOptions = {
     ...files,
@@ -101,7 +101,7 @@ export interface PostgresqlStoreOptions {
 
 const MAX_VALUE_BYTES = 8 * 1024 * 1024;
 const CONNECT_MS = 3000;
-/** After this time without a response, statement and connection are given up. */
+/** After this time without a response, statement and connection are abandoned. */
 const STATEMENT_MS = 5000;
 const ROOT = "coffer/";
 
@@ -112,7 +112,7 @@ const MADE_BY_ANOTHER = ["23505", "42P07"];
 /** The server is a standby. */
 const READ_ONLY = "25006";
 
-/** By SQLSTATE (appendix A of PostgreSQL's manual): login, rights, a standby, a missing table. */
+/** By SQLSTATE (appendix A of PostgreSQL's manual): login, permissions, a standby, a missing table. */
 const SIGNS = { full: /^53100 /, rejecting: /^(28\w{3}|42501|42P01|3D000|25006|53300) / };
 
 export class PostgresqlStore implements SharedStore {
@@ -133,7 +133,7 @@ export class PostgresqlStore implements SharedStore {
     this.#pool = makePool(0);
   }
 
-  /** @throws Error if no server responds, the login is refused, or the table cannot be created */
+  /** @throws Error if no server responds, the login is rejected, or the table cannot be created */
   static async open(options: PostgresqlStoreOptions): Promise<PostgresqlStore> {
     const { connectionUrl, table, maxConnections } = options;
     const first = serverLogin(connectionUrl, process.env);

@@ -1,4 +1,4 @@
-// Decides whether a node's disk has enough space, before a write fails: a failed write of the log ends the
+// Decides whether a node's disk has enough space before a write fails, since a failed log write stops the
 // process. The reserve consists of free space and a file that can be deleted. Pure.
 
 /** `short`: only deletes, logins and the node's own work are written. `none`: nothing is. */
@@ -10,17 +10,14 @@ export interface DiskFigures {
   readonly freeBytes: number;
   /** Size of the reserve file. */
   readonly heldBytes: number;
-  /**
-   * Free space is shrinking now: a program that fills the disk would take all space that is released, so the
-   * file is kept.
-   */
+  /** Free space is shrinking: another process would consume whatever is released, so the file is kept. */
   readonly isShrinking: boolean;
 }
 
 export interface DiskSpaceLimits {
-  /** This much stays free, and the file is as large. 0: no watching. */
+  /** This much stays free, and the file is as large. 0 disables the check. */
   readonly reserveBytes: number;
-  /** A file system in memory has no such file. */
+  /** False on an in-memory file system. */
   readonly holdsFile: boolean;
 }
 
@@ -41,7 +38,7 @@ const MAX_RESERVE_BYTES = 64 * MIB;
 export const START_BYTES = 12 * MIB;
 /** After such a start the rest is kept for the next one, except for this much. */
 const RUNNING_BYTES = 4 * MIB;
-/** With less of the reserve than this LevelDB might fail, and could not continue until it is opened anew. */
+/** Below this share of the reserve LevelDB might fail, and could not continue until it is reopened. */
 const NEEDED_SHARE = 0.5;
 /** Free space must grow by this before writes are accepted again, or every write would switch the level. */
 const RETURN_FACTOR = 1.125;

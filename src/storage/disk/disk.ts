@@ -5,7 +5,7 @@
 /** `create`: must not exist, for reading and writing. `write`: must exist, for reading and writing. */
 export type OpenMode = "create" | "write" | "read";
 
-/** Every method throws DiskError, and nothing else, when the disk refuses. */
+/** Every method throws only DiskError when the disk fails. */
 export interface Disk {
   open(path: string, mode: OpenMode): DiskFile;
 
@@ -27,9 +27,8 @@ export interface Disk {
 }
 
 /**
- * An open file. Offsets and lengths are bytes. Every method throws DiskError, and nothing else, when the disk
- * refuses. The effects of `write` and `truncate` may be lost, whole or in part and in any order, until `sync`
- * returns.
+ * An open file. Offsets and lengths are bytes. Every method throws only DiskError when the disk fails. The
+ * effects of `write` and `truncate` may be lost, whole or in part and in any order, until `sync` returns.
  */
 export interface DiskFile {
   readonly path: string;
@@ -51,7 +50,7 @@ export interface DiskFile {
   close(): void;
 }
 
-/** The disk refused: names the operation, the file, and the operating system's code for the reason. */
+/** A failed disk operation. Names the operation, the file, and the operating system's error code. */
 export class DiskError extends Error {
   readonly operation: string;
   readonly path: string;

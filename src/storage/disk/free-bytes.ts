@@ -10,7 +10,7 @@ export async function freeBytesAt(directory: string): Promise<number> {
   return blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize;
 }
 
-/** Bytes of the files in a folder, which may be created and deleted meanwhile. */
+/** Total size of the files in a directory. Files may be created and deleted meanwhile. */
 export async function sizeOfFiles(folder: string): Promise<number> {
   const names = await readdir(folder).catch(() => []);
   const sizes = await Promise.all(

@@ -8,7 +8,7 @@ const FLAGS: Readonly<Record<OpenMode, number>> = {
   read: fs.constants.O_RDONLY,
 };
 
-/** Files are made 0600 and directories 0700, whatever more the umask allows. */
+/** Creates files as 0600 and directories as 0700, even if the umask allows more. */
 export class NodeDisk implements Disk {
   open(path: string, mode: OpenMode): DiskFile {
     return new NodeFile(

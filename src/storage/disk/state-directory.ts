@@ -1,4 +1,4 @@
-// Locates the state inside the data directory. Each installed snapshot gets a directory of its own, and
+// Locates the state inside the data directory. Each installed snapshot gets a separate directory, and
 // `state.json` names the one in use: replacing that file replaces the state atomically.
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -37,13 +37,10 @@ export function adoptStateDirectory(dataDirectory: string, directory: string): v
   disk.syncDirectory(dataDirectory);
 }
 
-/** Data of an import that was not finished (request/import/import-service.ts). */
+/** Data of an unfinished import (import-service.ts). */
 const UNFINISHED_IMPORT = /^import-[0-9a-f]{16}(\.[a-z-]+)?$/;
 
-/**
- * Copies of loaded snapshots, with the end of their lives; 0: they are not complete
- * (request/snapshots/loaded/loaded-record.ts).
- */
+/** Copies of loaded snapshots, named by expiry time; 0: incomplete (loaded-record.ts). */
 const LOADED = /^loaded-(\d+)-/;
 
 function isEndedCopy(name: string): boolean {

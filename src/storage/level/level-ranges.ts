@@ -29,7 +29,7 @@ export function upTo(prefix: string): Bounds {
   return lt === undefined ? {} : { lt };
 }
 
-/** Pages end once they hold this much; a larger record is a page of its own. */
+/** A page is complete once it holds this much; a larger record is a page alone. */
 export interface PageSize {
   readonly bytes: number;
   readonly records: number;
@@ -53,7 +53,7 @@ export async function* pagesOf(
   }
 }
 
-/** Each page is a way to another thread and back. */
+/** Each page costs a round trip to another thread. */
 const READ_AHEAD_BYTES = 256 * 1024;
 
 export function keysOf(
@@ -101,7 +101,7 @@ export async function childrenOf(
       if (page.length === 0) break;
       const folder = takeNames(page, prefix, { names, limit });
       if (folder !== undefined) iterator.seek(behind(prefix, folder));
-      // Each page is a way to another thread and back: a long list without folders takes larger ones.
+      // Each page costs a round trip to another thread, so a long flat list uses larger pages.
       ahead = folder === undefined ? Math.min(2 * ahead, MAX_AHEAD) : MIN_AHEAD;
     }
   } finally {

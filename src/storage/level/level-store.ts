@@ -28,7 +28,7 @@ import {
 } from "./level-ranges.ts";
 import { RecordSnapshot } from "./record-snapshot.ts";
 
-/** An error for an operator when LevelDB cannot open a folder: its own error only says that it failed. */
+/** Explains to an operator why LevelDB cannot open a directory; its own error only says that it failed. */
 function openError(directory: string, error: unknown): Error {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const code = cause instanceof Error && "code" in cause ? cause.code : undefined;
@@ -41,16 +41,16 @@ function openError(directory: string, error: unknown): Error {
 }
 
 export interface LevelStoreOptions {
-  /** A folder that is private to this store. */
+  /** A directory that is private to this store. */
   directory: string;
   /** Bytes of decoded table blocks in the cache. */
   cacheBytes: number;
   /**
-   * Of new tables. LevelDB keeps an index of the blocks of a thousand tables in memory: with larger blocks it
-   * is smaller, and single reads are slower. Default: 4 KiB.
+   * Block size of new tables. LevelDB keeps the block index of a thousand tables in memory: larger blocks
+   * shrink it, but slow down single reads. Default: 4 KiB.
    */
   blockBytes?: number;
-  /** Refuse to create a database: other threads open the one that the writer made. */
+  /** Never create a database: other threads open the one that the writer created. */
   mustExist: boolean;
   /** Writes fail with ENOSPC once the disk has less free space than this. Default: 0. */
   leavesBytes?: number;
@@ -74,7 +74,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     this.#leavesBytes = leavesBytes;
   }
 
-  /** @throws StateDamageError; Error when the folder is in use by another process */
+  /** @throws StateDamageError; Error when another process uses the directory */
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
     const database = new Level(options.directory, {
       keyEncoding: "utf8",
@@ -144,7 +144,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     return pagesOf(this.#database, { gt: after, ...upTo(prefix) }, SCAN_PAGE);
   }
 
-  /** All raw records as they are now, for a whole copy. To be closed. */
+  /** A snapshot of all raw records, for a full copy. The caller closes it. */
   freeze(): RecordSnapshot {
     return new RecordSnapshot(this.#database);
   }

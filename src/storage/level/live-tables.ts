@@ -1,4 +1,4 @@
-// The tables of a LevelDB folder, as its manifest lists them: a crash may leave half-written files.
+// The tables of a LevelDB directory, as its manifest lists them: a crash may leave half-written files.
 import { concatBytes } from "#lib/base/bytes.ts";
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { hasChecksum, VarintReader } from "./table-bytes.ts";
@@ -16,11 +16,11 @@ const NEW_FILE = 7;
 
 interface LiveTables {
   readonly numbers: ReadonlySet<number>;
-  /** The manifest ends where an edit does. LevelDB ignores a cut one, and then shows an older state. */
+  /** The manifest's last edit is whole. LevelDB ignores a truncated one, and then shows an older state. */
   readonly isComplete: boolean;
 }
 
-/** For a damaged manifest, which LevelDB refuses to open, those before the damage. */
+/** For a damaged manifest, which LevelDB does not open, returns the tables before the damage. */
 export function liveTables(manifest: Uint8Array): LiveTables {
   const numbers = new Set<number>();
   const edits = editsOf(manifest);
@@ -29,7 +29,7 @@ export function liveTables(manifest: Uint8Array): LiveTables {
   return { numbers, isComplete: next.value };
 }
 
-/** @returns whether there is nothing behind the last edit */
+/** @returns whether nothing follows the last edit */
 function* editsOf(manifest: Uint8Array): Generator<Uint8Array, boolean> {
   let edit: Uint8Array[] = [];
   let at = 0;

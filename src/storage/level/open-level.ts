@@ -1,6 +1,6 @@
-// Opens a node's own state. LevelDB reads a changed table without an error, or crashes the process; comparing
-// all tables with their checksums first would delay the vote of a node that was killed. So that is done only
-// if the previous start ended before it had verified its state.
+// Opens a node's own state. LevelDB reads a damaged table without an error, or crashes the process. Verifying
+// all checksums first would delay the vote of a node that was killed, so that is done only if the previous
+// process exited before it had verified its state.
 import { join } from "node:path";
 import type { Disk } from "../disk/disk.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
@@ -8,10 +8,10 @@ import { StateDamageError } from "../storage-errors.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import { findTableDamage } from "./table-damage.ts";
 
-// Marks in the folder of a state. UNCHECKED lies there from its opening until it was verified, or was known
-// to be whole. If it is still there at the next start, the last process ended before: perhaps inside LevelDB,
-// because of a damaged table. DAMAGED: the last process found damage, so that nobody may be served until the
-// whole state was verified.
+// Marker files in a state directory. UNCHECKED exists from opening until the state is verified or known to be
+// whole. If it remains at the next start, the last process exited early, perhaps inside LevelDB because of a
+// damaged table. DAMAGED means that the last process found damage, so no request may be served until the
+// whole state is verified.
 export class StateMark {
   readonly #disk: Disk;
   readonly #path: string;
@@ -48,8 +48,8 @@ export async function openChecked(disk: Disk, options: LevelStoreOptions): Promi
 }
 
 /**
- * Adds to an error from reading the state in `directory` which file is damaged, or at least which folder. An
- * error that has nothing to do with damage stays as it is.
+ * Adds the damaged file, or at least the directory, to an error from reading the state. Errors unrelated to
+ * damage are returned unchanged.
  */
 export function explainFailure(disk: Disk, directory: string, error: unknown): unknown {
   const reason = damageIn(error);

@@ -1,5 +1,5 @@
-// Writes a whole state beside the one in use. It never takes the last space of the disk: the log and the
-// state in use need that.
+// Writes a second state while the first is in use. It never takes the last space of the disk, which the log
+// and the state in use need.
 import { rm } from "node:fs/promises";
 import { LevelStore } from "./level-store.ts";
 
@@ -7,8 +7,8 @@ const CACHE_BYTES = 1 << 20;
 export const SECOND_STATE_LEAVES_BYTES = 12 * 1024 * 1024;
 
 /**
- * Durable in `directory`, which must not exist yet, when it settles; removed again when it fails.
- * @throws errors of `write`; an error that `isNoSpace` knows when the disk has no room
+ * On success the state is durable in `directory`, which must not exist yet; on failure it is removed.
+ * @throws errors of `write`; an error that `isNoSpace` recognizes when the disk is full
  */
 export async function writeSecondState<T>(
   directory: string,

@@ -1,5 +1,5 @@
-// Compares all tables of a LevelDB folder with their checksums. LevelDB could, but its binding does not offer
-// it, and a changed block makes it return wrong records, or crash the process.
+// Verifies the checksums of all tables in a LevelDB directory. LevelDB's binding does not offer this, and a
+// damaged block makes LevelDB return wrong records or crash the process.
 import { join } from "node:path";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
@@ -69,7 +69,7 @@ export function findTableDamage(disk: Disk, directory: string): string | undefin
   return undefined;
 }
 
-/** Missing files are LevelDB's to report, by name. */
+/** Skips missing files, which LevelDB reports by name. */
 function tablesOf(disk: Disk, directory: string): { paths: readonly string[]; isComplete: boolean } {
   const read = fileReader();
   const current = join(directory, "CURRENT");
@@ -85,8 +85,8 @@ function tablesOf(disk: Disk, directory: string): { paths: readonly string[]; is
 const MAX_TABLES = 2048;
 
 /**
- * The same comparison in steps, beside a LevelDB that is in use. The tables are opened before LevelDB is,
- * since that may soon replace them, and hand on the damage in them under new checksums.
+ * The same check in steps, while LevelDB is in use. The tables are opened before LevelDB is, since a
+ * compaction may soon replace them and copy their damage under new checksums.
  */
 export class TableCheck {
   readonly #files: DiskFile[];

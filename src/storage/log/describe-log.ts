@@ -65,7 +65,7 @@ function vote({ term, vote, commit }: HardState): string {
   return `term ${term}, vote ${vote}, commit ${commit}`;
 }
 
-/** The start of the last line when a node would refuse the log. */
+/** The start of the last line when a node would reject the log. */
 export const LOG_REJECTED = "log: would not open";
 
 /** One line each, without secrets. @throws DiskError only when the directory itself cannot be read */

@@ -14,7 +14,7 @@ export type AllocateBuffer = (bytes: number) => Uint8Array;
 const HARD_STATE_BYTES = ITEM_HEADER_BYTES + 24;
 const SMALL_ITEM_BYTES = ITEM_HEADER_BYTES + 16;
 
-/** Unsealed records that hold `writes` in order. @throws InvariantError when something passes its limit */
+/** Unsealed records that hold `writes` in order. @throws InvariantError when a limit is exceeded */
 export function draftWrites(
   writes: readonly LogWrite[],
   limits: LogLimits,

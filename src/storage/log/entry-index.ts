@@ -119,7 +119,7 @@ export class EntryIndex {
     while ((this.#blocks.at(-1)?.base ?? -1) >= index) this.#blocks.pop();
   }
 
-  /** Forgets entries up to `index`, which may lie beyond the last one: then the empty log goes on there. */
+  /** Forgets entries up to `index`. If that is beyond the last one, the empty log continues there. */
   dropThrough(index: number): void {
     if (index < this.#first) return;
     this.#first = index + 1;
@@ -133,7 +133,7 @@ export class EntryIndex {
   }
 }
 
-/** Where an entry lies on disk, and how large it is. */
+/** An entry's position on disk, and its size. */
 export interface EntryLocation {
   /** Position of the record that holds the entry (`positionOf`). */
   readonly recordPosition: number;
@@ -196,7 +196,7 @@ export class TermRuns {
     }
   }
 
-  /** Forgets what lies before `index`. */
+  /** Forgets the terms before `index`. */
   dropBefore(index: number): void {
     let unused = 0;
     while (unused + 1 < this.#starts.length && (this.#starts[unused + 1] ?? 0) <= index) unused++;

@@ -1,6 +1,6 @@
 /**
- * Acknowledged data of the log is damaged or missing: this node must not vote. Never repaired in place; the
- * node comes back under a new incarnation (docs/internals/log-format.md).
+ * Acknowledged data of the log is damaged or missing, so this node must not vote. The log is never repaired
+ * in place; the node rejoins under a new Raft ID (docs/internals/log-format.md).
  */
 export class LogDamageError extends Error {
   readonly file: string;
@@ -16,9 +16,9 @@ export class LogDamageError extends Error {
 }
 
 /**
- * A write or sync of the log failed, or one failed before. After a failed fdatasync a later one may report
- * success with pages dropped (Rebello et al., ATC '20), so the log refuses everything from then on and the
- * owning thread must end the process. Opening anew finds out what is durable.
+ * A write or sync of the log failed, now or earlier. After a failed fdatasync a later one may report success
+ * with pages dropped (Rebello et al., ATC '20), so the log rejects everything from then on and the owning
+ * thread must stop the process. Reopening the log finds out what is durable.
  */
 export class LogFailure extends Error {
   constructor(reason: string, options?: ErrorOptions) {

@@ -6,11 +6,11 @@ import { RECORD_HEADER_BYTES } from "./format/record.ts";
 /** Sizes in bytes. Each may change between two starts: segments remember the size they were created with. */
 export interface LogLimits {
   readonly segmentBytes: number;
-  /** At most this much is written before one sync (a single larger record is a group of its own). */
+  /** At most this much is written before one sync (a single larger record forms its own group). */
   readonly groupBytes: number;
   /** Entries share records up to this size: reading one back means reading and hashing its record. */
   readonly recordBytes: number;
-  /** The largest entry's data. Callers refuse larger ones with an answer; here it is an assertion. */
+  /** The largest entry's data. Callers reject larger ones with an error; here it is an assertion. */
   readonly entryBytes: number;
   /** The largest opaque part of a snapshot's mark; every new segment repeats the newest. */
   readonly snapshotBytes: number;

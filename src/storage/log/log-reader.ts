@@ -18,7 +18,7 @@ export interface CollectOptions {
   readonly offset: number;
   /** The bytes read: whole records, perhaps with the rest of a page between two of them. */
   readonly records: Uint8Array;
-  /** Entries from `low` up to but without `high` are in them. */
+  /** They hold the entries from `low` to `high` (exclusive). */
   readonly low: number;
   readonly high: number;
   readonly state: LogState;
@@ -77,7 +77,7 @@ class EntryCollector implements ItemVisitor {
 }
 
 const MAX_OPEN_FILES = 4;
-/** At most this much is read at once, unless one record is larger. */
+/** Maximum size of one read, unless a single record is larger. */
 const READ_BYTES = 1024 * 1024;
 
 /** Consecutive records in a segment. */
@@ -85,7 +85,7 @@ interface Extent {
   readonly segment: number;
   readonly offset: number;
   readonly bytes: number;
-  /** Entries from `low` up to but without `high` are wanted from it. */
+  /** The wanted entries, from `low` to `high` (exclusive). */
   readonly low: number;
   readonly high: number;
 }
@@ -105,8 +105,8 @@ export class LogReader {
   }
 
   /**
-   * Entries from `low` up to but without `high`, as many as fit into `maxBytes` (of Raft's `entryBytes`) but
-   * at least one. `undefined` when `low` is compacted. Their data share memory with what was read.
+   * Entries from `low` to `high` (exclusive), as many as fit into `maxBytes` (of Raft's `entryBytes`) but at
+   * least one. `undefined` when `low` is compacted. Their data shares memory with what was read.
    * @throws LogDamageError, DiskError
    */
   entries(low: number, high: number, maxBytes: number): Entry[] | undefined {
@@ -171,7 +171,7 @@ export class LogReader {
     return high;
   }
 
-  /** As many adjacent records from entry `low` on as may be read at once. */
+  /** As many adjacent records from entry `low` on as fit into one read. */
   #extentFrom(low: number, end: number): Extent {
     const first = this.#locate(low);
     const segment = segmentAt(first.recordPosition);

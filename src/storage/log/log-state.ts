@@ -49,7 +49,7 @@ export class LogState implements ItemVisitor {
     return { start: this.asStart(), snapshot, index: this.#index.dump(), terms: this.#terms.dump() };
   }
 
-  /** Adds one sealed record that lies at `position`. @throws InvariantError when it breaks a log's rule */
+  /** Adds the sealed record at `position`. @throws InvariantError when it breaks a rule of the log */
   apply(record: Uint8Array, position: number): void {
     this.#record = { recordPosition: position, recordBytes: record.length };
     visitItems(record, { file: segmentName(segmentAt(position)), offset: offsetAt(position) }, this);
@@ -120,7 +120,7 @@ export class LogState implements ItemVisitor {
 
   /**
    * The first record of a new segment, so that older segments can be deleted. The snapshot's mark follows as
-   * an item of its own.
+   * a separate item.
    */
   asStart(): LogStart {
     const last = { index: this.lastIndex, term: this.lastTerm };

@@ -1,5 +1,5 @@
 // The Raft log on disk: append-only segments of chained records (docs/internals/log-format.md). Synchronous,
-// without clock, timer or randomness: the same class runs on a thread of its own and inside the simulator.
+// without clock, timer or randomness, so the same class runs on a dedicated thread and inside the simulator.
 // Takes no lock: its caller already holds the data directory's lock.
 import { assert } from "#lib/base/assert.ts";
 import { type Disk, DiskError } from "../disk/disk.ts";
@@ -136,7 +136,7 @@ export class SegmentedLog {
 
   /**
    * Prepares one slice of the next segment's file. Without these calls the pause is longer when the segment
-   * is full. A full disk is no failure yet: all written data is safe.
+   * is full. A full disk is not a failure yet: all written data is safe.
    */
   prepareSpare(): void {
     this.#changing(() => {
@@ -163,7 +163,7 @@ export class SegmentedLog {
     try {
       return change();
     } catch (error) {
-      // After a broken rule too, memory and disk may disagree: only opening the log anew resolves it.
+      // After a broken rule too, memory and disk may disagree: only reopening the log resolves it.
       const reason = error instanceof Error ? error.message : String(error);
       this.#failure = new LogFailure(reason, { cause: error });
       throw error instanceof DiskError ? this.#failure : error;
@@ -194,7 +194,7 @@ export class SegmentedLog {
     this.#link = { sequence: this.#link.sequence + 1, previousHash };
   }
 
-  /** One group: its records, beside them the acknowledgement of the group before, one sync. */
+  /** Writes one group's records and the previous group's acknowledgement, with one sync. */
   #flush(): void {
     if (this.#group.length === 0) return;
     const end = this.#current.nextOffset + this.#groupBytes;

@@ -21,8 +21,9 @@ export interface AcquiredSpare {
 }
 
 /**
- * Two of them: while one is being prepared in small steps, a retired segment may be added, and from then on
- * the log reuses retired segments. Their content does not matter: no older record continues a younger chain.
+ * Keeps up to two spares: while one is being prepared in small steps, a retired segment may be added, and
+ * from then on the log reuses retired segments. Their content is harmless, since no old record continues a
+ * newer chain.
  */
 export class SpareSegments {
   readonly #disk: Disk;

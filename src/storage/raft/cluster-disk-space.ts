@@ -15,7 +15,7 @@ export class ClusterDiskSpace {
     this.#status = status;
   }
 
-  /** State of this node's disk at the last look. */
+  /** Level of this node's disk at the last check. */
   get own(): DiskSpaceLevel {
     return this.#own;
   }
@@ -31,7 +31,7 @@ export class ClusterDiskSpace {
     return this.#own === "none" ? withoutEntries(batch) : batch;
   }
 
-  /** Tells all threads. @returns whether this node's disk has become nearly full since the last look */
+  /** Publishes the levels. @returns whether this node's disk became nearly full since the last check */
   check(membership: Membership): boolean {
     const before = this.#own;
     this.#own = diskSpaceOf(this.#status.get("diskRoom"));
@@ -39,7 +39,9 @@ export class ClusterDiskSpace {
     return before === "ample" && this.#own !== "ample";
   }
 
-  /** A leader with a nearly full disk, unlike a majority, keeps writing: it transfers leadership to one. */
+  /**
+   * A leader with a nearly full disk keeps writing if a majority has space: it transfers leadership there.
+   */
   #ofCluster({ voters, votersOutgoing }: Membership): number {
     const own = diskSpaceNumber(this.#own);
     if (this.#own === "none") return own;

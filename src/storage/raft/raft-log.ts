@@ -19,7 +19,9 @@ export interface RaftLogOptions
   readonly meter?: RaftMeter;
   readonly start: NodeStart;
   readonly onAlarm: (alarm: NodeAlarm) => void;
-  /** It stops leading: for `stillMs` no entry was acknowledged, though writes wait and members answer. */
+  /**
+   * The leader steps down: no entry was acknowledged for `stillMs`, though writes wait and members respond.
+   */
   readonly onStuck?: (stillMs: number) => void;
 }
 
@@ -61,7 +63,7 @@ export class RaftLog extends RaftNode implements OrderedLog {
     return this.#options.log.pendingBytes;
   }
 
-  /** A sole voter campaigns at once. */
+  /** A sole voter campaigns immediately. */
   start(): void {
     this.#noteUnclean();
     const { voters, votersOutgoing } = this.membership;

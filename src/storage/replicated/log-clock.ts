@@ -1,9 +1,9 @@
-// A node's log time. A leader's continues from the latest time that was heard, by its own monotonic clock;
-// entries and notes carry it to the others. Every batch of messages, votes included, carries the latest time
-// its sender has heard of, so a new leader's quorum knows every time that an earlier leader has committed.
+// A node's log time. A leader continues from the latest time that it heard, by its own monotonic clock;
+// entries and notes carry the time to the others. Every batch of messages, votes included, carries the latest
+// time its sender has heard of, so a new leader's quorum knows every time that an earlier leader committed.
 //
-// Wall clocks count only after a stop of the whole cluster: when no answering node has kept running, a new
-// leader takes the median of its quorum's wall clocks, if that is not behind the time in its state.
+// Wall clocks count only after the whole cluster has stopped: when no responding node has kept running, a new
+// leader takes the median of its quorum's wall clocks, unless that is behind the time in its state.
 import type { Clock } from "#lib/base/clock.ts";
 import type { TimeNote } from "../ordered-log.ts";
 

@@ -11,7 +11,7 @@ import type { StateMachine } from "../state/state-machine.ts";
 export interface MembershipRequest {
   readonly transition: ConfChange["transition"];
   readonly steps: ConfChange["steps"];
-  /** Made by `encodePayload`; empty to write nothing. */
+  /** From `encodePayload`; empty to write nothing. */
   readonly payload: Uint8Array;
   readonly checks: readonly Check[];
   /** Seal epoch under which the payload was encrypted. */
@@ -85,7 +85,7 @@ export class MembershipService {
     if (version !== undefined) this.#settle({ kind: "committed", version });
   }
 
-  /** Leadership was lost, or begins anew. */
+  /** Called when leadership is lost or a new term begins. */
   doubt(): void {
     if (this.#pending) this.#pending.deadlineMs ??= this.#options.nowMs() + this.#options.doubtMs;
   }

@@ -43,7 +43,7 @@ export class PendingProposal implements Candidate {
     this.#requester = proposal.requester;
   }
 
-  /** `other` is the same proposal, sent again: its caller gets the same answer. */
+  /** `other` is the same proposal, resent: its caller gets the same outcome. */
   join(other: PendingProposal): void {
     this.#others ??= [];
     this.#others.push(other.#requester);
@@ -63,7 +63,7 @@ export class PendingProposal implements Candidate {
 const NOT_EXECUTED = { kind: "not-leader" } as const;
 
 /**
- * Proposals that were under way when this node lost its leadership. Each is settled as soon as its outcome is
+ * Proposals that were in flight when this node lost leadership. Each resolves as soon as its outcome is
  * certain: by the entry that is applied at its index, or by a snapshot that covers it. An overwritten entry
  * in this node's log proves nothing: a node that still has the proposal may lead later and commit it (Raft
  * paper figure 8).
@@ -113,7 +113,7 @@ export class UncertainProposals {
     );
   }
 
-  /** Time has passed: callers that have waited long enough are told that the outcome is unknown. */
+  /** Reports an unknown outcome to callers that have timed out. */
   tick(nowMs: number): void {
     while (this.#groups[0] !== undefined && this.#groups[0].untilMs <= nowMs) {
       for (const proposal of this.#groups.shift()?.proposals ?? []) {

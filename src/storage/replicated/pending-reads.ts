@@ -55,7 +55,7 @@ export class PendingReads {
     this.#queued.push({ listener, gate });
   }
 
-  /** The turn ends: begins a round for its reads. */
+  /** Starts a round for this turn's reads. */
   submit(): void {
     if (this.#queued.length === 0 || this.#rounds.size >= MAX_ROUNDS) return;
     const reads = this.#queued;
@@ -66,7 +66,7 @@ export class PendingReads {
   /** A quorum has confirmed the round: reads may continue once `index` is applied. */
   confirmed(context: number, index: number, applied: number): void {
     if (!this.#rounds.has(context)) return;
-    // What holds for a round holds for those that began before it, whose own answers may be lost.
+    // A confirmed round also confirms all earlier ones, whose responses may be lost.
     for (const [started, round] of this.#rounds) {
       this.#rounds.delete(started);
       if (index <= applied) respondToAll(round.reads, true);
@@ -82,8 +82,8 @@ export class PendingReads {
   }
 
   /**
-   * On a node that follows. Its question or the answer may be lost with a connection, and then another node
-   * had better serve the read.
+   * On a follower, fails reads that wait too long: the request or response may be lost with a connection, and
+   * then another node should serve the read.
    * @param limitMs how long a read waits at most
    */
   tick(limitMs: number): void {
@@ -96,11 +96,11 @@ export class PendingReads {
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].startedAtMs <= beforeMs) {
       respondToAll(this.#confirmed.shift()?.reads ?? [], false);
     }
-    // The commit that a read waits for is told with the next heartbeat: a round brings one at once.
+    // The awaited commit index comes with the next heartbeat; a round triggers one immediately.
     if (this.awaitsState && this.#rounds.size === 0) this.#begin([]);
   }
 
-  /** Role or term changed: all waiting reads must be asked again, perhaps of another node. */
+  /** Role or term changed: all waiting reads must be retried, perhaps on another node. */
   rejectAll(): void {
     respondToAll(this.#queued, false);
     this.#queued = [];

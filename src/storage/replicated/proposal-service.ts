@@ -1,6 +1,6 @@
 // Proposals on the leader: checks them, adds the log time, passes those of a turn to Raft together, and
 // reports each outcome to its caller. Outcomes are certain, because the service opens only when all entries
-// before its term are applied, and answers only for entries that are applied or can never be.
+// before its term are applied, and reports only on entries that are applied or can never be.
 import { assert } from "#lib/base/assert.ts";
 import { ChurnMap } from "#lib/base/churn-map.ts";
 import type { Entry } from "#raft/core/entry.ts";
@@ -79,7 +79,7 @@ export class ProposalService {
     for (const proposal of readProposals(batch)) this.#take(proposal, listener);
   }
 
-  /** The turn ends: its accepted proposals are appended together. */
+  /** Appends this turn's accepted proposals together. */
   submit(): void {
     for (const proposal of this.#checks.takeReady(this.#options.nowMs())) this.#consider(proposal);
     const accepted = this.#accepted;
@@ -107,7 +107,7 @@ export class ProposalService {
   payloadOf(index: number, term: number): EntryPayload | undefined {
     const first = this.#pending[this.#settled];
     if (first === undefined || index < first.index) return undefined;
-    // Entries of other kinds may lie between two proposals, so this is the lowest possible index.
+    // Entries of other kinds may come between two proposals, so this is the lowest possible index.
     for (let at = Math.min(this.#settled + index - first.index, this.#pending.length - 1); at >= 0; at--) {
       const proposal = this.#pending[at];
       if (proposal === undefined || proposal.index < index) return undefined;
@@ -178,7 +178,7 @@ export class ProposalService {
     }
   }
 
-  /** Whether the same proposal was executed, or is under way: then it is answered, now or later. */
+  /** Whether the same proposal was executed or is in flight. If so, its caller gets that outcome. */
   #isKnown(proposal: PendingProposal): boolean {
     const underWay = this.#byName.get(proposal.name);
     if (underWay !== undefined) {

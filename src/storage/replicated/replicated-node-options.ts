@@ -13,7 +13,7 @@ import type { StatePort } from "./state/state-port.ts";
 export interface ReplicatedNodeOptions<L extends OrderedLog> {
   readonly id: number;
   readonly clock: Clock;
-  /** Called once. The log may read the user at once, and calls it only after `start`. */
+  /** Called once. The log may read the user immediately, but calls it only after `start`. */
   readonly openLog: (user: LogUser) => L;
   readonly state: StatePort;
   readonly status: NodeStatus;
@@ -32,17 +32,17 @@ export interface ReplicatedNodeOptions<L extends OrderedLog> {
 
 /** Where a node continues after a start. */
 export interface NodeStart {
-  /** One that is to replay stands at the start of the replay. */
+  /** If a replay is due, it is positioned at the start of the replay. */
   readonly machine: StateMachine;
   readonly membership: Membership;
   /** The state stopped cleanly, or has just begun: it needs no check. */
   readonly isVerified: boolean;
 }
 
-/** Every queue of a node has a bound; past it, proposals are refused as `busy`. */
+/** Every queue of a node has a limit; past it, proposals are rejected as `busy`. */
 export interface NodeLimits {
   readonly checkpoints: CheckpointLimits;
-  /** Proposals accepted and not settled. */
+  /** Proposals accepted and still without an outcome. */
   readonly maxPending: number;
   /** Entries committed and not applied. */
   readonly maxUnapplied: number;

@@ -18,7 +18,7 @@ import { Applier } from "./state/applier.ts";
 import { Checkpoints } from "./state/checkpoints.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
-/** A standby that does not hear from the leader for so long lets it serve the read, or its successor. */
+/** A standby that does not hear from the leader for this long forwards the read. */
 const READ_WAIT_MS = 500;
 
 export class ReplicatedNode<L extends OrderedLog> {
@@ -139,7 +139,7 @@ export class ReplicatedNode<L extends OrderedLog> {
       install: (staged, done) => applier.install(staged, done),
       readReady: ({ context, index }) => {
         this.pendingReads.confirmed(context, index, this.log.applied);
-        // A follower collects entries for a while, unless somebody waits for them.
+        // A follower collects entries for a while, unless a read waits for them.
         if (this.pendingReads.awaitsState) applier.tick();
       },
       timeNote: () => this.clock.note(),
@@ -150,7 +150,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   #applied(index: number, membership: Membership): void {
     this.#publisher.membership(membership);
     this.membershipChanges.applied();
-    // Of a batch the log may tell in steps. Before the last one these are not the new members.
+    // The log may report a batch in steps. Only the last step has the new members.
     if (this.#membersChangedAt === undefined || index < this.#membersChangedAt) return;
     this.#membersChangedAt = undefined;
     this.#options.onMembers?.(index, membership);
@@ -161,7 +161,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.membershipChanges.doubt();
     this.pendingReads.rejectAll();
     if (role.role !== "leader") this.clock.follow();
-    // Standbys may read before this node takes writes: all of them go by its time from now on.
+    // Standbys may read before this node accepts writes, so they all use its time from now on.
     else if (this.clock.isWarm) this.clock.lead([]);
     this.#publisher.role(role);
     this.#options.meter?.roleChanged(role);
@@ -190,7 +190,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     });
   }
 
-  /** Readers see these entries' effects: first the shared status is updated, then callers are answered. */
+  /** Called once readers see these entries. Updates the shared status first, then notifies callers. */
   #visible(entries: readonly Entry[], changed: readonly string[], events: readonly EntryEvents[]): void {
     const { changes } = this.#options;
     for (const key of changed) if (isAnnounced(key)) changes.append(key);

@@ -1,4 +1,4 @@
-// Writes the node's status into shared memory, in an order that shows no open leader that does not lead.
+// Writes the node's status to shared memory, in an order that never shows a non-leader as an open leader.
 import { allVoters, type Membership } from "#raft/core/confchange/membership.ts";
 import type { LogRole } from "../ordered-log.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
@@ -47,7 +47,7 @@ export class StatusPublisher {
     this.#status.set("votersBeside", others.length);
   }
 
-  /** The whole state becomes another one, and again once it is: every cache must be dropped. */
+  /** Called before and after the whole state is replaced: every cache must be dropped. */
   replaced(): void {
     this.#status.add("generation", 1);
   }

@@ -22,7 +22,7 @@ export class CommittedEntries {
   term: number;
   /** Index of the first entry of that term, as far as this node has seen it. */
   termBegan: number;
-  /** The last group of entries; `undefined`: the log has none behind the state that this node began with. */
+  /** The last group of entries; `undefined`: the log has none after this node's initial state. */
   last: readonly Entry[] | undefined;
   applied: number;
   /** After the last applied entry. */

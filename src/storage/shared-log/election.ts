@@ -1,5 +1,5 @@
-// Before a node begins to lead, the members that are alive say whether they have more than it has found in
-// the store. If so, the store has lost entries, and that member leads instead: it still knows them.
+// Before a node starts to lead, the live members report whether they have more entries than it found in the
+// store. If so, the store has lost entries, and the member that still has them leads instead.
 import type { Logger } from "#lib/base/logger.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Message, MessageOf } from "#raft/core/message.ts";
@@ -21,7 +21,7 @@ export interface ElectionOptions {
 }
 
 const RESPONSE_MS = 300;
-/** A member that has more, but does not lead after it was let so often, cannot reach the store. */
+/** A member that is ahead but fails to lead after this many chances cannot reach the store. */
 const MAX_REJECTIONS = 20;
 
 export class Election {
@@ -37,7 +37,7 @@ export class Election {
     this.#options = options;
   }
 
-  /** Whether nobody has entries that the store lacks, so that they may be given up in this `term`. */
+  /** Whether no member has entries that the store lacks, so that they may be abandoned in this `term`. */
   isWon(term: number | undefined): boolean {
     return this.#wonTerm === term;
   }
@@ -56,7 +56,7 @@ export class Election {
     if (from.size === 0) end(0);
     else void pause(RESPONSE_MS).then(() => end(0));
     const ahead = await promise;
-    // This process was paused, and has not received the answers yet.
+    // This process was paused, and has not read the responses yet.
     if (ahead === 0 && access.nowMs() - sinceMs > 2 * RESPONSE_MS) return this.hold(term);
     const times = this.#rejected.index === lastIndex ? this.#rejected.times : 0;
     if (ahead !== 0 && times < MAX_REJECTIONS) {

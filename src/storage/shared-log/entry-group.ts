@@ -32,7 +32,7 @@ export function encodeCutGroup({ first, term, pieces }: Omit<StoredGroup & { kin
   return new ByteWriter(32).u8(CUT).u64(term).u64(first).u32(pieces).finish();
 }
 
-/** @throws UnknownFormatError, RangeError when cut */
+/** @throws UnknownFormatError, RangeError when truncated */
 export function decodeGroup(bytes: Uint8Array): StoredGroup {
   const input = new ByteReader(bytes);
   const layout = input.u8();

@@ -43,7 +43,7 @@ export class JoinRequests {
     return requests;
   }
 
-  /** Removes a request that the leader has answered. */
+  /** Removes a request that the leader has handled. */
   async remove(id: number): Promise<void> {
     await this.#store.remove({ after: FOLDER + numberName(id - 1), before: FOLDER + numberName(id + 1) });
   }

@@ -42,8 +42,8 @@ export class LeaderView {
   }
 
   /**
-   * Whether this node has entries that the leader's log does not have, since the store had lost them: a
-   * leader begins its term behind all that there is. @param last this node's last entry
+   * Whether this node has entries that the leader's log lacks because the store lost them. A leader starts
+   * its term after all entries that it knows. @param last this node's last entry
    */
   lacks(last: Opening): boolean {
     const { holder, notes, nowMs } = this.#options;

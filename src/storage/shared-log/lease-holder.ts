@@ -78,14 +78,14 @@ export class LeaseHolder {
       access.pollNow();
       if (!won) return;
       this.#written(value, sinceMs);
-      // If the store went back, it has an earlier state.
+      // If the store was rolled back, it has an earlier state.
       this.#removable = 0;
       this.#term = term;
       taken();
     });
   }
 
-  /** Ends the lease on this node, without a write to the store. */
+  /** Drops the lease locally, without a write to the store. */
   end(): void {
     this.lease.end();
     this.#term = undefined;

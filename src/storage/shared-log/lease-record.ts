@@ -20,7 +20,7 @@ export interface LeaseRecord {
   readonly logTimeMs: number;
   /** Entries up to here may be removed, and must not be read any more. */
   readonly removedThrough: number;
-  /** How long this lease lasts. Absent in those of earlier releases: as usual in this store. */
+  /** How long this lease lasts. Earlier releases omit it, which means the store's default. */
   readonly durationMs?: number;
   /** The first entry of this term, once it is written. Absent in those of earlier releases. */
   readonly opened?: Opening | undefined;

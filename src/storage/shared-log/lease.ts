@@ -97,12 +97,12 @@ export class Lease {
     this.#validUntilMs = isHeld ? sinceMs + durationOf(this.#record, this.#times) : Number.NEGATIVE_INFINITY;
   }
 
-  /** Where renewals take long, the next ones last longer. */
+  /** Records a renewal's duration. Slow renewals lengthen the next leases. */
   tookMs(ms: number): void {
     this.#tookMs = [this.#tookMs[1], ms];
   }
 
-  /** Ends the lease on this node, without a write to the store. */
+  /** Drops the lease locally, without a write to the store. */
   end(): void {
     this.#validUntilMs = Number.NEGATIVE_INFINITY;
   }

@@ -1,5 +1,5 @@
-// What happens when the store has lost entries. A node that leads has them, or decides that they are gone.
-// Before it goes on, it writes its whole state to the store, so that no node needs them. Others wait for it.
+// Repairs the log when the store has lost entries. The leader either has them or declares them lost. Before
+// it continues, it writes its whole state to the store so that no node needs them. The others wait for it.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Entry } from "#raft/core/entry.ts";
@@ -12,11 +12,11 @@ import { groupsAfter } from "./shared-store.ts";
 
 export interface LogRepairOptions extends Omit<LogAppenderOptions, "lost"> {
   readonly election: Election;
-  /** Writes the whole state to the store, and ends all reading of earlier entries. @returns whether it has */
+  /** Writes the whole state to the store, and retires all earlier entries. @returns whether it succeeded */
   readonly saveState: () => Promise<boolean>;
   /** Loads the latest state from the store, if there is one. */
   readonly pull: () => Promise<StagedState | undefined>;
-  /** Asks the leader to do so, since this node cannot read the next entries. */
+  /** Asks the leader to write its state, since this node cannot read the next entries. */
   readonly askForState: () => Promise<void>;
   readonly logger: Logger;
 }
@@ -47,7 +47,7 @@ export class LogRepair {
     if (entries.isHoleBefore(group)) {
       if (holder.term === undefined) return false;
       if (holder.lease.record?.clusterId === begun?.clusterId) {
-        // They are of a cluster whose store was emptied while it wrote.
+        // These entries belong to a cluster whose store was emptied while it wrote.
         void access.store.remove(groupsAfter((group[0]?.index ?? 0) - 1)).catch(() => {});
         return false;
       }
@@ -64,15 +64,15 @@ export class LogRepair {
     logger.info("this node is far behind: loading the latest state from the store");
     access.request(pull(), (staged) => {
       if (staged !== undefined && entries.install(staged)) return;
-      // The log may go on behind them.
+      // The log may continue after them.
       if (this.#passOver(removedThrough)) access.pollNow();
       else lacking();
     });
   }
 
   /**
-   * The store has neither the entries up to `through` nor a state that replaces them. Whoever leads goes on
-   * without them. @returns whether this node does
+   * Handles a store that has neither the entries up to `through` nor a state that replaces them. The leader
+   * continues without them. @returns whether this node does
    */
   #passOver(through: number): boolean {
     const { holder, log, entries, election, logger } = this.#options;
@@ -115,7 +115,7 @@ export class LogRepair {
   }
 }
 
-/** Each term begins with an entry without data. If these begin one, this node has others there. */
+/** Each term starts with an entry without data. If these start one, this node has different entries there. */
 function beginsLate([first]: readonly Entry[], term: number): boolean {
   return first !== undefined && first.term > term && first.data.length > 0;
 }

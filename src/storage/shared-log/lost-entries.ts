@@ -1,10 +1,10 @@
-// Entries that the store has lost: a database was restored from a backup, or a replica took over that lacked
+// Entries that the store has lost: a database was restored from a backup, or failed over to a replica without
 // the last commits. Their writes are gone, unless a node still has them. Since entries are unconditional
-// writes, those behind can be applied all the same.
+// writes, later ones can still be applied.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Entry } from "#raft/core/entry.ts";
 
-/** No entry has this term, so that nobody takes a placeholder for an own write. */
+/** No entry has this term, so no node mistakes a placeholder for its own write. */
 export const LOST_TERM = 0;
 
 /** @returns entries without data after `position`, up to `through` */

@@ -10,7 +10,7 @@ import type { Entry } from "#raft/core/entry.ts";
 
 const LEAVE_JOINT: ConfChange = { transition: "auto", steps: [], context: EMPTY_BYTES };
 
-/** @returns the members after the change, or the reason why it is refused */
+/** @returns the members after the change, or why it is rejected */
 export function changedMembers(members: Membership, change: ConfChange): Membership | string {
   const outcome = applyChange(members, change);
   if (!outcome.ok) return outcome.rejection;

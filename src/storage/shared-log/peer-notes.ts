@@ -8,10 +8,10 @@ import type { TimeNote } from "../ordered-log.ts";
 export interface OwnNote extends TimeNote {
   /** Whether this node could lead. */
   readonly isEligible: boolean;
-  /** This node ends, so nobody should wait for it. */
+  /** This node is stopping, so no other should wait for it. */
   readonly isLeaving: boolean;
   readonly term: number;
-  /** Of a leader that serves, otherwise 0: its last visible entry and the number of its lease renewal. */
+  /** On a serving leader, its last visible entry and the number of its lease renewal; otherwise 0. */
   readonly applied: number;
   readonly beat: number;
 }

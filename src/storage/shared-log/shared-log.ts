@@ -1,6 +1,6 @@
 // A cluster's log in a store that all nodes share. Each entry is written under a key that must not exist yet:
 // if two nodes believe that they lead, only one succeeds. The holder of the lease (`lease.ts`) leads, and
-// answers reads without the store. Followers read entries first and the lease afterwards, which shows whether
+// serves reads without the store. Followers read entries first and the lease afterwards, which shows whether
 // those are still valid, and apply only what the leader shows: no client sees newer data on a follower.
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
@@ -337,7 +337,7 @@ export class SharedLog implements OrderedLog {
     this.#goOn(isWhole && !isShort);
   }
 
-  /** After all was read that this node can read. */
+  /** Runs once this node has read all that it can. */
   #goOn(isWhole: boolean): void {
     this.#access.pollLater();
     if (!isWhole && this.#start.repair.ask()) return;
@@ -382,7 +382,7 @@ export class SharedLog implements OrderedLog {
     const { lease, isReleasing } = this.#holder;
     if (isReleasing) return false;
     if (lease.record === undefined) return this.#newCluster !== undefined;
-    // Perhaps only it has what the store has lost.
+    // The chosen successor may be the only node with the entries that the store lost.
     const isChosen = lease.record.successor === this.#options.id || this.#newCluster !== undefined;
     return (this.#canLead || isChosen) && lease.isFree(this.#access.nowMs());
   }

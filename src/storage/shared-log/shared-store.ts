@@ -41,9 +41,9 @@ export interface SharedStore {
   list(range: StoreRange, limit: number): Promise<readonly StoreRecord[]>;
 
   /**
-   * Writes if the key does not exist, and `after` is still there as it was written. A store that cannot check
-   * another record in the same request reads it at the same time, and may have written although that is
-   * missing. @returns whether both was so
+   * Writes if the key does not exist and `after` is still stored unchanged. A store that cannot check another
+   * record in the same request reads it concurrently, and may write although it is missing.
+   * @returns whether both conditions held
    */
   create(key: string, value: Uint8Array, after?: StoreRecord): Promise<boolean>;
 

@@ -12,7 +12,7 @@ export interface StoreAccessOptions extends Omit<StoreHealthOptions, "faultOf"> 
   readonly pause: (ms: number) => Promise<void>;
   /** Processes the results, as after any other input. */
   readonly work: () => void;
-  /** Called for invalid data in the store or a broken invariant: the process must end. */
+  /** Called for invalid data in the store or a broken invariant: the process must exit. */
   readonly fail: (error: unknown) => void;
 }
 

@@ -34,7 +34,7 @@ export class StoreHealth {
     const error = failure instanceof UncertainWriteError ? failure.cause : failure;
     const fault = faultOf(error);
     if (fault === this.#fault) return;
-    // A full or refusing store may also lose connections.
+    // A store that is full or rejects requests may also lose connections.
     if (fault === "unreachable" && this.#fault !== undefined) return;
     this.#set(fault);
     logger.error(`storage ${type} ${ADVICE[fault]}`, { reason: reasonOf(error) });

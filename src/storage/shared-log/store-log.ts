@@ -54,8 +54,8 @@ export class StoreLog {
   /** Reads the entries after `index`, the last one of its group, and the lease. @throws UnknownFormatError */
   async readUpdate(index: number, reading: LogReaderKind): Promise<LogUpdate> {
     const { kind: readAs } = reading;
-    // The holder needs the true end of the log, also behind lost entries. It knows the lease, and so whether
-    // the next ones were removed.
+    // The lease holder needs the true end of the log, even past lost entries. It knows the lease, and so
+    // whether the next ones were removed.
     if (readAs === "holder") {
       const read = await this.read(index, reading.mayPassOver);
       return { ...read, lease: undefined, readAs, isShort: read.isCut === true };

@@ -1,4 +1,4 @@
-// How the holder of the lease begins to lead, after all entries of others were read.
+// Starts the lease holder's term, once it has read all entries of earlier leaders.
 import type { Entry } from "#raft/core/entry.ts";
 import { Election, type ElectionOptions } from "./election.ts";
 import { LogRepair, type LogRepairOptions } from "./log-repair.ts";

@@ -1,4 +1,4 @@
-// Waits of one thread for a cell of shared memory to change. The writing thread must notify.
+// Lets one thread wait for a cell of shared memory to change. The writing thread must notify.
 
 export class CellWaiters {
   readonly #cells: BigInt64Array;
@@ -12,7 +12,7 @@ export class CellWaiters {
   }
 
   /**
-   * Settles when the cell holds another value than `seen`, or `signal` aborts; occasionally sooner. Keeps no
+   * Resolves when the cell differs from `seen`, or `signal` aborts; occasionally sooner. Does not keep the
    * thread alive.
    */
   wait(seen: bigint, signal: AbortSignal): Promise<void> {

@@ -74,7 +74,7 @@ export class ChangeRingReader {
     this.#position = this.#headNow();
   }
 
-  /** Settles when there is something to drain, or `signal` aborts. */
+  /** Resolves when there is something to drain, or `signal` aborts. */
   changed(signal: AbortSignal): Promise<void> {
     return this.#waiters.wait(BigInt(this.#position), signal);
   }

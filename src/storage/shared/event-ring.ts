@@ -123,7 +123,7 @@ export class EventRingWriter {
     memory.set("head", head + length);
   }
 
-  /** Gives up the oldest records, before their bytes are overwritten. */
+  /** Evicts the oldest records, before their bytes are overwritten. */
   #makeRoom(until: number): void {
     const memory = this.#memory;
     let tail = memory.get("tail");
@@ -152,7 +152,7 @@ export interface RingPlace {
   readonly index: number;
 }
 
-/** Between two marks. Looking through so many records takes a fraction of a millisecond. */
+/** Distance between two marks. Scanning it takes a fraction of a millisecond. */
 const MARK_BYTES = 32 * 1024;
 
 /** A request thread's end. It keeps no position: each subscriber has its own. */
@@ -174,7 +174,7 @@ export class EventRingReader {
     return { index, position: this.#memory.get("head") };
   }
 
-  /** Settles when there are records after `position`, or `signal` aborts. */
+  /** Resolves when there are records after `position`, or `signal` aborts. */
   changed(position: number, signal: AbortSignal): Promise<void> {
     return this.#waiters.wait(BigInt(position), signal);
   }

@@ -4,7 +4,7 @@ import { assert } from "#lib/base/assert.ts";
 import { CellWaiters } from "./cell-waiters.ts";
 
 export type Role = "follower" | "candidate" | "leader";
-/** Whether the nodes of a site vote: those of the main one do. */
+/** Only the nodes of the `main` (DR primary) site vote. */
 export type SiteRole = "alone" | "main" | "following";
 export const SITE_ROLES: readonly SiteRole[] = ["alone", "main", "following"];
 const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
@@ -23,7 +23,7 @@ const CELLS = [
   /** Term of the no-op that this node has applied as leader; reads and writes are open only in that term. */
   "openTerm",
   "role",
-  /** Grows by one with every sealing; a proposal of an older epoch is refused. */
+  /** Grows by one with every sealing; a proposal of an older epoch is rejected. */
   "sealEpoch",
   /** 1: requests that need the barrier are admitted. */
   "unsealed",
@@ -42,21 +42,21 @@ const CELLS = [
    * state is the latest. 0: there is no such store.
    */
   "leaseEndMs",
-  /** Of the shared store, as `store-health.ts` numbers it; 0: it is well, or there is none. */
+  /** The shared store's fault, as `store-health.ts` numbers it; 0: healthy, or no such store. */
   "storeFault",
   /** Log time at which this node became the leader; 0: it does not lead. */
   "leaderSinceMs",
   /** 1: this node was removed from its cluster. */
   "removed",
-  /** What the site of this node is to the others, by its place in `SITE_ROLES`. */
+  /** The role of this node's site, as an index into `SITE_ROLES`. */
   "siteRole",
   /** 1: members have sites, so a DR failover may lose the newest entries. */
   "otherSites",
-  /** Why it is not in Raft. 1: its site is about to take over. 2: another site has. 0: it takes part. */
+  /** 1: halted because its site is about to fail over. 2: because another site has. 0: not halted. */
   "halted",
   /** 1: it fetches the whole state from another member. */
   "pullsState",
-  /** Number of request threads on which no audit device accepts entries: they answer no request. */
+  /** Number of request threads on which no audit device accepts entries: they serve no requests. */
   "auditBlocked",
   /** Number of tokens and leases with an expiry time. */
   "expiring",
@@ -95,12 +95,12 @@ export class NodeStatus {
     return SITE_ROLES[this.get("siteRole")] ?? "alone";
   }
 
-  /** How often role, leader or seal were written. To be read before they are looked at. */
+  /** How often role, leader or seal were written. Read it before reading them. */
   get announcements(): bigint {
     return Atomics.load(this.#cells, AT.announcements);
   }
 
-  /** Settles when role, leader or seal were written since `announcements` was `seen`, or `signal` aborts. */
+  /** Resolves when role, leader or seal were written since `announcements` was `seen`, or `signal` aborts. */
   changed(seen: bigint, signal: AbortSignal): Promise<void> {
     return this.#waiters.wait(seen, signal);
   }

@@ -13,7 +13,7 @@ export interface ArchiveMeta {
 }
 
 const FORMAT = `${CONTENT_NAME}/${CONTENT_FORMAT}`;
-/** Archives of earlier releases too. */
+/** Includes the format of earlier releases. */
 const READ = [`${CONTENT_NAME}/1`, FORMAT];
 
 export function encodeMeta({ id, index, term, stateBytes, createdMs }: ArchiveMeta): string {

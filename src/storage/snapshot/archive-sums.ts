@@ -1,5 +1,5 @@
-// SHA256SUMS of an archive, as `sha256sum` writes and reads it, and a code beside it that proves that a
-// holder of the cluster's root key has written it.
+// An archive's SHA256SUMS, in the format of `sha256sum`, and a MAC that proves that the writer had the
+// cluster's root key.
 import { decodeHex, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";

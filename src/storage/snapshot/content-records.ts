@@ -7,12 +7,12 @@ import { FIRST_KEY, KEY_FIELD, LAST_KEY, VALUE_FIELD } from "./state-content.ts"
 /** Larger than any entry of the log may be. */
 const MAX_VALUE_BYTES = 64 * 1024 * 1024;
 
-/** What stands at one place of the content. */
+/** One element of the content. */
 export type Piece =
   | { readonly kind: "start"; readonly end: number; readonly format: number; readonly logTimeMs: number }
   | { readonly kind: "record"; readonly end: number; readonly key: string; readonly value: Uint8Array }
   | { readonly kind: "end"; readonly end: number; readonly records: number }
-  /** So many bytes are needed to go on. */
+  /** This many bytes are needed to continue. */
   | { readonly kind: "cut"; readonly needed: number };
 
 export type ReadPiece = (bytes: Uint8Array, at: number) => Piece;
@@ -25,7 +25,7 @@ const MAGIC = utf8("COFFER STATE\n");
 const HEADER_BYTES = MAGIC.length + 9;
 const END_BYTES = 10;
 
-/** By the first bytes. */
+/** Detects the format from the first bytes. */
 export function formatOf(bytes: Uint8Array): ReadPiece {
   return sameBytes(bytes.subarray(0, MAGIC.length), MAGIC) ? startOfFirstFormat : readFrame;
 }
@@ -57,7 +57,7 @@ export function readFirstFormat(bytes: Uint8Array, at: number): Piece {
   return { kind: "record", key, value: bytes.subarray(end - valueLength, end), end };
 }
 
-/** Of format 2. */
+/** Reads a record of format 2. */
 export function readFrame(bytes: Uint8Array, at: number): Piece {
   const length = varintAt(bytes, at);
   if (!length) return { kind: "cut", needed: bytes.length - at + 1 };
@@ -91,7 +91,7 @@ function fieldAt(
   return { bytes: bytes.subarray(length.end, stop), end: stop };
 }
 
-/** `undefined`: it is cut. */
+/** `undefined`: it is truncated. */
 function varintAt(bytes: Uint8Array, start: number): { value: number; end: number } | undefined {
   let value = 0;
   let unit = 1;

@@ -16,7 +16,7 @@ export const SEALED_SUMS = "SHA256SUMS.sealed";
 export type ReadArchive = Readonly<Awaited<ReturnType<typeof readArchive>>>;
 
 export interface ArchiveVisitor {
-  /** Called before anything else is read. May refuse by throwing. */
+  /** Called before anything else is read. May throw to reject the archive. */
   readonly meta?: (text: string) => void;
   /** The next part of the state, not verified yet. */
   readonly state?: (chunk: Uint8Array) => MaybePromise<void>;

@@ -1,4 +1,4 @@
-// A restore in progress: the log brings the archive to every node in pieces, under a claim of the restoring
+// A restore in progress: the log carries the archive to every node in pieces, under a claim of the restoring
 // request. One final entry, the switch, makes each node replace its state with the content of the pieces.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { EntryPayload } from "../entry-payload.ts";

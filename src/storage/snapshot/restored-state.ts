@@ -1,6 +1,6 @@
-// Builds the state after a restore: the archive's records, each with the version of the entry that brings
-// them in, and the records that belong to this cluster itself. After an import, which adds records, all
-// others stay too. The result is the same on every node.
+// Builds the state after a restore: the archive's records, each with the version of the restoring entry, and
+// the records that belong to this cluster itself. An import, which only adds records, keeps all others too.
+// The result is the same on every node.
 import { assert } from "#lib/base/assert.ts";
 import { decodePayload } from "../entry-payload.ts";
 import { EXPIRY_PREFIX, isArchived } from "../key-areas.ts";
@@ -30,10 +30,10 @@ export interface RestoredStateOptions {
   readonly entry: CommittedEntry & { readonly data: Uint8Array };
 }
 
-/** Some milliseconds of work: the thread also serves requests, and a leader that is silent hands over. */
+/** A few milliseconds of work: the thread also serves requests, and a stalled leader loses leadership. */
 const PAGES: PageSize = { bytes: 256 * 1024, records: 500 };
 
-/** Durable when it settles. @throws StateDamageError when a piece or record has changed */
+/** Durable when it resolves. @throws StateDamageError when a piece or record has changed */
 export async function buildRestoredState(options: RestoredStateOptions): Promise<void> {
   const { before, target, entry } = options;
   const bytes = before.getRaw(APPLIED_STATE_KEY);
@@ -42,7 +42,7 @@ export async function buildRestoredState(options: RestoredStateOptions): Promise
   const applied = decodeAppliedState(bytes);
   assert(applied.index === entry.index - 1, "a restore follows upon the entry before it");
   const building = new RestoredState(applied, target, change.others);
-  // The pieces first: what they hold is not taken over from the old state.
+  // The pieces come first, so that their keys are not copied from the old state.
   const pieces = piecesPrefix(change.claim);
   for await (const page of before.pages(PAGES, pieces)) await building.addPieces(page);
   for await (const page of before.pages(PAGES)) await building.keep(page);
@@ -75,7 +75,7 @@ class RestoredState {
     for (const [key, stored] of page) {
       wholeElement(key, stored);
       const records = this.#content.take(decodeStored(stored).value);
-      // Together: written one by one, each record would wait for a turn of its own.
+      // Written as one batch, since each single write would wait for a separate turn.
       await this.#write(records.flatMap((record) => this.#restored(record)));
     }
   }
@@ -107,7 +107,7 @@ class RestoredState {
     return this.#deleted.has(key) || this.#target.getRaw(key) !== undefined;
   }
 
-  /** A record without content deletes one of the old state: those that the barrier makes are never empty. */
+  /** An empty record deletes one of the old state. The barrier's records are never empty. */
   #restored({ key, value }: ContentRecord): StateWrite[] {
     assert(isArchived(key), "an archive brings nothing but data");
     if (this.#others === "kept" && value.length === 0) {

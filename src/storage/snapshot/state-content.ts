@@ -1,10 +1,10 @@
-// The content of state.bin: all records of the state as they are stored, without their versions, which a
-// restore assigns anew.
+// The content of state.bin: all records as they are stored, without their versions, which a restore
+// reassigns.
 //
-// They have the form of Vault's archives, so that its `operator raft snapshot inspect` can count them: of
-// each record its length as a varint, then a protobuf message with the fields key = 1 and value = 2. The
-// first record holds format(1) and logTimeMs(8), the last one the count(8) of those between them. Archives of
-// the format before that are read as well (content-reader.ts).
+// They have the form of Vault's archives, so that its `operator raft snapshot inspect` can count them: each
+// record's length as a varint, then a protobuf message with the fields key = 1 and value = 2. The first
+// record holds format(1) and logTimeMs(8), the last one the count(8) of those between them. The previous
+// format is read as well (content-reader.ts).
 import { setUint64At } from "#lib/base/bytes.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { STORED_HEADER_BYTES } from "../state/stored-value.ts";
@@ -12,7 +12,7 @@ import { STORED_HEADER_BYTES } from "../state/stored-value.ts";
 export const CONTENT_NAME = "coffer-state";
 export const CONTENT_FORMAT = 2;
 
-/** No key of the state is without a slash. */
+/** Every key of the state has a slash, so this cannot collide. */
 export const FIRST_KEY = CONTENT_NAME;
 export const LAST_KEY = `${CONTENT_NAME}-end`;
 export const KEY_FIELD = 0x0a;
@@ -58,7 +58,7 @@ export function encodeContentRecords(records: readonly RawRecord[]): Uint8Array 
   return out;
 }
 
-/** @returns the place behind it */
+/** @returns the offset after the frame */
 function writeFrame(out: Buffer, start: number, key: string, value: Uint8Array): number {
   const keyBytes = Buffer.byteLength(key);
   let at = writeVarint(out, start, messageSize(keyBytes, value.length));

@@ -8,13 +8,13 @@ const CHUNK_BYTES = 256 * 1024;
 /** Ciphertext does not compress; names and zeros do, by far less than this. */
 const MAX_RATIO = 100;
 const FREE_BYTES = 64 * 1024 * 1024;
-/** Backup programs pack archives again. */
+/** Backup software may compress archives again. */
 const MAX_LAYERS = 3;
 const TAR_MARK_AT = 257;
 
 /**
- * The tar inside, however often it was packed; browsers and `curl --compressed` unpack it on the way.
- * @throws ArchiveError for input that is no archive, is cut, or is a bomb; errors of the stream itself
+ * Yields the tar inside any layers of gzip, or none: browsers and `curl --compressed` unpack it in transit.
+ * @throws ArchiveError for input that is not an archive, is truncated, or is a bomb; errors of the stream
  */
 export async function* unpacked(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const read = { bytes: 0 };
@@ -55,7 +55,7 @@ async function* withoutLayers(
   }
 }
 
-/** At least as much as shows what it is, unless there is less. */
+/** Reads enough bytes to detect the format, unless the stream is shorter. */
 async function startOf(stream: AsyncGenerator<Uint8Array>): Promise<Buffer> {
   let start = Buffer.alloc(0);
   while (start.length < TAR_BLOCK) {

@@ -6,7 +6,7 @@ import { type ArchiveVisitor, readArchive } from "./read-archive.ts";
 
 export interface WrittenArchive extends Pick<ArchiveVisitor, "meta"> {
   /**
-   * Which of them are written; default: all. May refuse by throwing.
+   * Selects the records to write; default: all. May throw to reject the archive.
    * @param bytes of the state that were read so far
    */
   select?(records: readonly ContentRecord[], bytes: number): readonly ContentRecord[];

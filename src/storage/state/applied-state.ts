@@ -24,7 +24,7 @@ export interface AppliedState {
   idsFloorMs: number;
   /** Set hash over all records at `index`. */
   setHash: Uint8Array;
-  /** Number of records with an expiry time. Undefined: the program that wrote this did not count them. */
+  /** Number of records with an expiry time. Undefined: the version that wrote this did not count them. */
   expiring: number | undefined;
 }
 

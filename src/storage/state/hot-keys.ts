@@ -1,15 +1,14 @@
-// Queues of proposals that wait for a pending write of a key. When it has settled, all that only read the key
-// are sent to retry, and the first that writes it. Readers do not disturb one another; the key stays reserved
-// for the writer, whose retry waits here until the readers are through.
-// A woken writer that does not come back (a check-and-set that has lost, a request that is no longer
-// permitted) wastes the reservation: then twice as many are woken at once, so that a queue of losers is
-// answered in a few turns instead of one by one.
+// Queues of proposals that wait for a pending write of a key. When the write completes, all readers of the
+// key and its first writer are woken to retry. Readers do not conflict with each other; the key stays
+// reserved for the writer, whose retry waits here until the readers finish. A woken writer that does not
+// return (a failed check-and-set, a request that is now denied) wastes the reservation. Then twice as many
+// are woken together, so that a queue of losers drains in a few turns instead of one by one.
 
 /** How long a key is reserved for a woken proposal. */
 export const RESERVATION_MS = 100;
 /** Longest wait: after it a proposal is sent to retry, whatever its place in the queue. */
 export const MAX_PARKED_MS = 5000;
-/** Longest queue: later proposals conflict at once. */
+/** Longest queue: later proposals conflict immediately. */
 const MAX_LINE = 1024;
 const MAX_PARKED = 16_384;
 const MAX_WOKEN_AT_ONCE = 64;
@@ -53,7 +52,7 @@ export interface WokenFor<C> {
 
 export class HotKeys<C extends Queued> {
   readonly #lines = new Map<string, Line<C>>();
-  /** Keys that may be reserved no longer, although no write of them will settle. */
+  /** Keys whose reservation may have lapsed without a write to complete. */
   readonly #freed = new Set<string>();
   #size = 0;
   #arrivals = 0;
@@ -71,7 +70,7 @@ export class HotKeys<C extends Queued> {
     return !isItsTurn && (line.writers.length > 0 || isReserved(line.wokenWriters, nowMs));
   }
 
-  /** @returns false when the queue or the whole is full */
+  /** @returns false when this queue or the total is at its limit */
   park(key: string, candidate: C, nowMs: number): boolean {
     const line = this.#lines.get(key) ?? newLine<C>();
     if (line.writers.length + line.readers.length >= MAX_LINE || this.#size >= MAX_PARKED) return false;
@@ -88,7 +87,7 @@ export class HotKeys<C extends Queued> {
     return true;
   }
 
-  /** A write of `key` has settled: wakes those that waited for it. */
+  /** Wakes the proposals that waited for a completed write of `key`. */
   settled(key: string, nowMs: number): WokenFor<C>[] {
     const line = this.#lines.get(key);
     if (!line) return [];
@@ -96,7 +95,7 @@ export class HotKeys<C extends Queued> {
     return [...readers, ...this.#wakeWriters(key, line, nowMs)].map((candidate) => ({ candidate, key }));
   }
 
-  /** Wakes the next writers of keys that nobody reserves any more. One with a pending write waits for it. */
+  /** Wakes the next writers of keys that are no longer reserved, unless a write of the key is pending. */
   takeReady(nowMs: number, isPending: (key: string) => boolean): C[] {
     if (this.#freed.size === 0) return [];
     const keys = [...this.#freed];
@@ -108,12 +107,12 @@ export class HotKeys<C extends Queued> {
     });
   }
 
-  /** `name` has made its retry. */
+  /** Called when `name` has retried. */
   release(key: string, { name, keys }: Queued): void {
     const line = this.#lines.get(key);
     if (!line) return;
-    // As long as those that are woken find nothing left to write, more are woken each time: such as many
-    // first logins of one user.
+    // While woken writers find nothing left to write, as with many first logins of one user, more are woken
+    // each time.
     if (keys.includes(key)) line.batch = 1;
     // A writer spoils the retries of those that were woken with it.
     if (line.wokenWriters.delete(name)) for (const retry of line.wokenWriters.values()) retry.untilMs = 0;

@@ -102,7 +102,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
     return this.#hot.takeReady(nowMs, (key) => this.#pending.has(key));
   }
 
-  /** Ends reservations that have expired. @returns who waited too long and must retry now */
+  /** Releases expired reservations. @returns the candidates that waited too long and must retry now */
   expire(nowMs: number): Woken<C>[] {
     return this.#hot.expire(nowMs);
   }

@@ -52,7 +52,7 @@ export class RecentIds {
     return table;
   }
 
-  /** Whether the proposal was executed. "forgotten": it is older than the table, so the answer is unknown. */
+  /** Whether the proposal was executed. "forgotten": it is older than the table, so that is unknown. */
   recall(id: ProposalId): Recall {
     const index = this.#indexOf.get(proposalName(id));
     if (index !== undefined) return { kind: "executed", index };

@@ -1,6 +1,6 @@
-// A hash of a set of records that is updated with each record instead of being computed over all: the lanes
-// of the elements' hashes, added modulo 2^32. It finds records that LevelDB lost or brought back; it does not
-// protect against an attacker who can choose records: the barrier does.
+// An incremental hash of a set of records: the lanes of the elements' hashes, added modulo 2^32. It detects
+// records that LevelDB lost or resurrected. It does not protect against an attacker who can choose records;
+// the barrier does.
 import { setUint32At, uint32At } from "#lib/base/bytes.ts";
 import { ELEMENT_BYTES } from "./stored-value.ts";
 

@@ -204,7 +204,7 @@ export class StateMachine {
   }
 }
 
-/** Once, for a state of a program that did not count them. */
+/** Runs once, for a state from a version that did not count them. */
 async function countExpiring(store: Pick<StateStore, "rawPages">): Promise<number> {
   let count = 0;
   for await (const page of store.rawPages(EXPIRY_PREFIX)) count += page.length;

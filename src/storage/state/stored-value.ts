@@ -36,7 +36,7 @@ export function encodeStored(version: number, element: Uint8Array, value: Uint8A
   return bytes;
 }
 
-/** Shares memory with `bytes`. @throws UnknownFormatError, InvariantError when the record is cut */
+/** Shares memory with `bytes`. @throws UnknownFormatError, InvariantError when the record is truncated */
 export function decodeStored(bytes: Uint8Array): StoredValue {
   return { version: storedVersion(bytes), value: bytes.subarray(STORED_HEADER_BYTES) };
 }

@@ -1,4 +1,4 @@
-// One stream of forwarded requests to a leader. When it ends, so do its calls, and a new link follows.
+// One stream of forwarded requests to a leader. When it closes, its calls fail and a new link replaces it.
 import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
 import { type GrpcCall, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
@@ -21,13 +21,13 @@ export interface LeaderLinkOptions {
   readonly ends: HandshakeIdentities;
   readonly prove: Prove;
   readonly limits: AssemblyLimits & { readonly maxCalls: number; readonly maxMessageBytes: number };
-  /** The time limit of the opening, once the connection is made. */
+  /** Timeout for the handshake, once connected. */
   readonly openingMs: number;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly pingMs: number;
-  /** After this time without an answer to a ping the link is given up, and its requests no longer count. */
+  /** Without a ping response for this long, the link and its requests are abandoned. */
   readonly silenceMs: number;
-  /** The round trip of each ping; undefined: no answer came, or no connection was made. */
+  /** The round trip of each ping; undefined: no response, or no connection. */
   readonly onEcho: (roundTripMs: number | undefined) => void;
   /** Called once. */
   readonly onClosed: (reason: string) => void;
@@ -37,7 +37,7 @@ export interface LeaderLinkOptions {
 export interface OutgoingCall {
   readonly bytes: Uint8Array;
   readonly remainingMs: () => number;
-  /** It asks the member about itself, whether it leads or not. */
+  /** A query about the member itself, served whether or not it leads. */
   readonly isQuestion?: boolean;
 }
 
@@ -52,7 +52,7 @@ export class LeaderLink {
   readonly #options: LeaderLinkOptions;
   readonly #assembly: PartAssembly;
   readonly #calls = new Map<number, Call>();
-  /** Requests that wait for the opening. */
+  /** Requests that wait for the handshake. */
   #early: [number, Uint8Array][] = [];
   readonly #receiverClock = new ReceiverClock();
   #next = 1;
@@ -62,7 +62,7 @@ export class LeaderLink {
   #watch: PingMonitor | undefined;
   #provedAtMs: number | undefined;
   #isClosed = false;
-  /** The leader stops. It still answers the requests that it has. */
+  /** The leader is stopping, but still responds to the requests that it has. */
   #isLeaving = false;
 
   constructor(options: LeaderLinkOptions) {
@@ -82,7 +82,7 @@ export class LeaderLink {
     return this.#isClosed || this.#isLeaving;
   }
 
-  /** When the other end proved that it holds the barrier's keys. */
+  /** When the peer proved that it holds the barrier's keys. */
   get provedAtMs(): number | undefined {
     return this.#provedAtMs;
   }
@@ -110,7 +110,7 @@ export class LeaderLink {
     });
   }
 
-  /** Since the last answer to a ping. Sends pings when due. Dialling and opening have their own limits. */
+  /** Time since the last ping response. Sends pings when due. Dial and handshake have separate timeouts. */
   silentMs(nowMs: number): number {
     const watch = this.#watch;
     if (watch?.check(nowMs) === true) this.#sender?.tell();
@@ -122,12 +122,12 @@ export class LeaderLink {
     return this.#watch?.silentMs ?? 0;
   }
 
-  /** Whether a ping of `sinceMs` or later was answered. Sends one if there was none. */
+  /** Whether a ping sent at `sinceMs` or later got a response. Sends one if none was sent. */
   isAliveSince(sinceMs: number, nowMs: number): boolean {
     return this.#watch?.isAliveSince(sinceMs, nowMs) === true;
   }
 
-  /** Gives up the requests whose clients no longer wait. */
+  /** Abandons the requests whose clients no longer wait. */
   expire(): void {
     for (const [id, { remainingMs }] of this.#calls) if (remainingMs() <= 0) this.#cancel(id);
   }

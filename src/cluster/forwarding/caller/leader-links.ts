@@ -24,23 +24,22 @@ export interface LeaderLinksOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly silence?: Partial<SilenceLimits>;
   readonly onEcho: LeaderLinkOptions["onEcho"];
-  /** A connection to `leader` does not answer, and another one is tried. Called once for each connection. */
+  /** A connection to `leader` is unresponsive, so another is tried. Called once per connection. */
   readonly silent: (leader: Leader, silentMs: number) => void;
-  /** A link has ended, or could not be made. */
+  /** A link closed, or could not be opened. */
   readonly lost: (leader: Leader, reason: string) => void;
 }
 
-/** Limits for connections that do not answer pings. */
+/** Timeouts for connections that do not respond to pings. */
 interface SilenceLimits {
-  /** The interval of the pings. */
   readonly pingMs: number;
-  /** After this time another connection is tried beside it, because only this one may be blocked. */
+  /** After this time a second connection is tried, because only this one may be blocked. */
   readonly suspectMs: number;
   /** After this time a connection without requests is closed. */
   readonly idleMs: number;
-  /** A silent connection with requests is closed then. One large request occupies the leader for less. */
+  /** After this time a connection with requests is closed. One large request blocks the leader for less. */
   readonly busyMs: number;
-  /** After this time without any connection that answers, a member counts as unreachable. */
+  /** After this time without a responsive connection, a member counts as unreachable. */
   readonly unreachableMs: number;
 }
 
@@ -57,14 +56,14 @@ interface Held {
   readonly link: LeaderLink;
   /** When another member was first seen to lead. */
   replacedAtMs: number | undefined;
-  /** It gets no further requests, but still answers those that it has. */
+  /** It gets no new requests, but still completes those that it has. */
   isRetired: boolean;
   isSuspected: boolean;
 }
 
 /** How long a former leader that still runs may take for the requests that it has. */
 const GRACE_MS = 1000;
-/** A running process answers a ping within this time, under any load. */
+/** A running process responds to a ping within this time, under any load. */
 const HANG_MS = 400;
 /** While requests are under way. */
 const CHECK_INTERVAL_MS = 100;
@@ -80,7 +79,7 @@ export class LeaderLinks {
   readonly #silence: SilenceLimits;
   #held: Held[] = [];
   readonly #failedAtMs = new Map<number, number>();
-  /** By member: since when no connection to it answers. */
+  /** By member: since when no connection to it responds. */
   readonly #withoutMs = new Map<number, number>();
   readonly #stop: () => void;
   /** Only while requests are under way. */
@@ -114,7 +113,7 @@ export class LeaderLinks {
     return this.#held.some(({ leader, link }) => leader.id === id && (link.provedAtMs ?? -1) >= sinceMs);
   }
 
-  /** False after no connection to member `id` has answered for a while. */
+  /** False once no connection to member `id` has responded for a while. */
   reaches(id: number): boolean {
     const sinceMs = this.#withoutMs.get(id);
     return sinceMs === undefined || this.#options.clock.monotonicMs() - sinceMs < this.#silence.unreachableMs;
@@ -199,7 +198,7 @@ export class LeaderLinks {
     return this.#options.clock.monotonicMs() - failedAtMs < AGAIN_MS;
   }
 
-  /** Looks rarely from now on, if no requests are under way. */
+  /** Checks less often while no requests are in flight. */
   #rest(): void {
     if (this.#held.some(({ link }) => link.calls > 0)) return;
     clearInterval(this.#busy);

@@ -1,20 +1,20 @@
-// Watches whether the other end of a connection still answers pings. A firewall may drop a connection
-// silently, which TCP alone notices only after a quarter of an hour.
+// Checks that a peer still responds to pings. A firewall may drop a connection silently, which TCP alone
+// notices only after 15 minutes.
 
 export interface PingMonitorOptions {
   readonly pingMs: number;
-  /** Sends a ping. `done` gets `undefined` if there will be no answer. */
+  /** Sends a ping. `done` gets `undefined` if no response will come. */
   readonly ping: (done: (roundTripMs: number | undefined) => void) => void;
 }
 
-/** After a longer gap between two looks this process was stalled, and may not have read its answers. */
+/** A longer gap between two checks means that this process stalled and may have unread responses. */
 const MAX_GAP_MS = 250;
 
 export class PingMonitor {
   readonly #options: PingMonitorOptions;
   #checkedAtMs: number;
   #silentMs = 0;
-  /** When the last ping was sent, and when the last answered one was. */
+  /** When the last ping was sent, and when the last successful one was. */
   #askedAtMs: number;
   #aliveAtMs: number;
 
@@ -26,7 +26,7 @@ export class PingMonitor {
     this.#aliveAtMs = nowMs;
   }
 
-  /** The time since the last answer, as of the last look. */
+  /** Time since the last response, as of the last check. */
   get silentMs(): number {
     return this.#silentMs;
   }
@@ -45,7 +45,7 @@ export class PingMonitor {
     return isDue;
   }
 
-  /** Whether a ping of `sinceMs` or later was answered. Sends one if there was none. */
+  /** Whether a ping sent at `sinceMs` or later got a response. Sends one if none was sent. */
   isAliveSince(sinceMs: number, nowMs: number): boolean {
     if (this.#askedAtMs < sinceMs) this.#ask(nowMs);
     return this.#aliveAtMs >= sinceMs;

@@ -1,4 +1,4 @@
-// The requests of one other node: joins their parts, has them served, and sends the answers.
+// The requests of one other node: assembles their parts, serves them, and sends the responses.
 import { utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
@@ -25,7 +25,7 @@ export class CallerStream {
   readonly #assembly: PartAssembly;
   readonly #sender: PartSender;
   readonly #underWay = new Set<number>();
-  /** When the caller gives up this connection if it does not hear from this node. */
+  /** When the caller abandons this connection unless it hears from this node. */
   #lapsesAtMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
   #isLeaving = false;
@@ -56,11 +56,11 @@ export class CallerStream {
     this.#sender.drained();
   }
 
-  /** This node stops: requests under way are answered, further ones refused. */
+  /** This node is stopping: it completes requests in flight and rejects new ones. */
   leave(): void {
     if (this.#isLeaving || this.#isClosed) return;
     this.#isLeaving = true;
-    // During the opening the message comes later, since the first requests may be on their way already.
+    // During the handshake the message is sent later, since the first requests may already be in flight.
     if (this.isOpen) this.#options.outlet.send(encodeGoodbye());
   }
 
@@ -69,7 +69,7 @@ export class CallerStream {
     this.#options.reject(reason);
   }
 
-  /** Requests under way end before their next effect, and their answers are dropped. */
+  /** Aborts requests in flight before their next effect, and drops their responses. */
   close(): void {
     this.#isClosed = true;
     this.#assembly.clear();
@@ -128,21 +128,21 @@ export class CallerStream {
     }
     void andThen(this.#options.serve(request), (result) => {
       release();
-      // Cancelled meanwhile.
+      // Canceled meanwhile.
       if (!this.#underWay.delete(call) || this.#isClosed) return;
       this.#sender.push(call, encodeResponse(result));
     });
   }
 
   #remainingMs(call: number, expiresAtMs: number): number {
-    // Cancelled, or the connection is closed.
+    // Canceled, or the connection is closed.
     if (this.#isClosed || !this.#underWay.has(call)) return 0;
     const endsAtMs = expiresAtMs > 0 ? Math.min(expiresAtMs, this.#lapsesAtMs) : this.#lapsesAtMs;
     return Math.max(0, endsAtMs - this.#options.nowMs());
   }
 }
 
-/** Sent again at once, such a request would come to the same end. So the client gets the answer. */
+/** An immediate retry would fail in the same way, so the client gets the error. */
 const REJECTIONS = {
   "too-large": rejection(413, "the request is larger than the leader accepts from other nodes"),
   "no-room": rejection(

@@ -1,5 +1,5 @@
-// The gRPC service that receives forwarded requests. After the opening a member sends many requests on one
-// stream, and gets each answer as soon as it is ready.
+// The gRPC service that receives forwarded requests. After the handshake a member sends many requests on one
+// stream, and gets each response as soon as it is ready.
 import { setTimeout as delay } from "node:timers/promises";
 import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
 import type { Clock } from "#lib/base/clock.ts";
@@ -14,13 +14,13 @@ import type { AssemblyLimits } from "../wire/parts.ts";
 import { CallerStream } from "./caller-stream.ts";
 
 export interface ForwardingServiceOptions {
-  /** This node's incarnation. */
+  /** This node's Raft ID. */
   readonly self: () => number;
   readonly prove: Prove;
   /** Serves the request if this node leads, and never forwards it again. Does not reject. */
   readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
-  /** The time limit of the opening. */
+  /** Timeout for the handshake. */
   readonly openingMs: number;
   readonly rejected: (caller: number, reason: string) => void;
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -43,7 +43,7 @@ export class ForwardingService {
     server.addService(DEFINITION, { requests: (stream: ForwardingStream) => this.#accept(stream) });
   }
 
-  /** This node stops. Settles when all callers have their answers and are gone, or after `deadlineMs`. */
+  /** Resolves when all callers have their responses and have disconnected, or after `deadlineMs`. */
   async leave(deadlineMs: number): Promise<void> {
     this.#isLeaving = true;
     for (const calls of [...this.#streams]) calls.leave();

@@ -1,4 +1,4 @@
-// A client's request between two nodes, with all that decides on it: also address, certificate and headers.
+// Encodes a client's request for another node, including its address, certificate and headers.
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { Secret } from "#lib/base/secret.ts";
@@ -47,7 +47,7 @@ export function encodeRequest(request: Request): Uint8Array {
   }).finish();
 }
 
-/** `undefined`: the bytes are no request. */
+/** `undefined`: the bytes are not a request. */
 export function decodeRequest(bytes: Uint8Array): Request | undefined {
   const message = decoded(bytes);
   if (message === undefined || !OPERATIONS.has(message.operation ?? "")) return undefined;

@@ -3,7 +3,6 @@ import { RelayedResponse } from "../outcome.ts";
 
 const { Answer: Message } = coffer.forwarding.v1;
 
-/** The leader's answer to a forwarded request. */
 export interface ForwardedResponse {
   readonly response: RelayedResponse;
   /** The request surely had no effect. */
@@ -21,7 +20,7 @@ export function encodeResponse({ response, isNotExecuted }: ForwardedResponse): 
   }).finish();
 }
 
-/** `undefined`: the bytes are no answer. */
+/** `undefined`: the bytes are not a response. */
 export function decodeResponse(bytes: Uint8Array): ForwardedResponse | undefined {
   const message = decoded(bytes);
   const status = message?.status ?? 0;

@@ -3,7 +3,7 @@ import type { Part } from "./parts.ts";
 
 const { Message } = coffer.forwarding.v1;
 
-/** The version of framing and proofs. Any other one is refused. */
+/** The version of framing and proofs. Any other is rejected. */
 export const FORWARDING_FORMAT = 1;
 
 export const FORWARDING_PATH = "/coffer.forwarding.v1.Forwarding/Requests";
@@ -18,7 +18,7 @@ export interface Handshake {
 interface MessageTimes {
   /** When the receiver sent it. */
   readonly clockMs?: number;
-  /** When the caller gives up the connection if it does not hear from the receiver. */
+  /** When the caller abandons the connection unless it hears from the receiver. */
   readonly lapsesAtMs?: number;
 }
 
@@ -44,7 +44,7 @@ export function encodeGoodbye(): Uint8Array {
   return Message.encode({ isLeaving: true }).finish();
 }
 
-/** `undefined`: the bytes are no such message. */
+/** `undefined`: the bytes are not a valid message. */
 export function decodeMessage(bytes: Uint8Array): ReceivedMessage | undefined {
   try {
     const { opening, parts, isLeaving, clockMs, lapsesAtMs } = Message.decode(bytes);

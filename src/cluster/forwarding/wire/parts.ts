@@ -1,7 +1,7 @@
-// Cuts requests and answers into parts, which take turns on one stream: no body of megabytes delays others.
+// Splits requests and responses into parts that take turns on one stream, so a large body delays no others.
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
 
-/** A piece of an encoded request or answer. */
+/** A piece of an encoded request or response. */
 export interface Part {
   readonly call: number;
   readonly bytes: Uint8Array;
@@ -13,19 +13,19 @@ export interface Part {
 
 export const PART_BYTES = 64 * 1024;
 
-/** How much memory the other side may take here. */
+/** How much memory the peer may use on this node. */
 export interface AssemblyLimits {
-  /** Of one request or answer. */
+  /** Per request or response. */
   readonly maxBytes: number;
-  /** Of all that are incomplete. */
+  /** For all incomplete ones together. */
   readonly maxTotalBytes: number;
   /** Shared by all connections. Absent: each has only the limits above. */
   readonly room?: Room;
 }
 
-/** Memory for what has arrived. */
+/** Memory budget for received parts. */
 export interface Room {
-  /** @returns what gives it back; `undefined`: there is no more */
+  /** @returns a function that releases the bytes; `undefined`: the budget is exhausted */
   takeNow(bytes: number): (() => void) | undefined;
 }
 
@@ -36,14 +36,13 @@ interface Chunk {
 
 interface Whole {
   readonly bytes: Uint8Array;
-  /** Gives the memory back. */
   release(): void;
 }
 
-/** `too-large`, `no-room`: the call is given up, and its further parts are ignored. */
+/** `too-large`, `no-room`: the call is abandoned, and its further parts are ignored. */
 type Assembled = Whole | "incomplete" | "too-large" | "no-room";
 
-/** Joins parts to whole requests or answers. */
+/** Joins parts into whole requests or responses. */
 export class PartAssembly {
   readonly #limits: AssemblyLimits;
   readonly #incomplete = new Map<number, Chunk[]>();
@@ -54,7 +53,7 @@ export class PartAssembly {
     this.#limits = limits;
   }
 
-  /** @param part not a cancelled one */
+  /** @param part must not be canceled */
   add(part: Part): Assembled {
     if (this.#ignored.has(part.call)) {
       if (part.isLast) this.#ignored.delete(part.call);
@@ -84,7 +83,7 @@ export class PartAssembly {
     this.#ignored.delete(call);
   }
 
-  /** The other side is gone. */
+  /** Called when the peer has disconnected. */
   clear(): void {
     for (const call of [...this.#incomplete.keys()]) this.drop(call);
   }
@@ -191,7 +190,7 @@ const MESSAGE_BYTES = 4 * PART_BYTES;
 /** With more bytes in the outlet, further parts stay in the queue, where they take turns. */
 const ENOUGH_BYTES = 1024 * 1024;
 
-/** Sends those of one turn as one message, and no faster than the other side reads. */
+/** Sends the parts of one turn as one message, no faster than the peer reads. */
 export class PartSender {
   readonly #queue = new PartQueue();
   readonly #options: PartSenderOptions;

@@ -53,7 +53,7 @@ export function changeAutopilot(transaction: Transaction, changes: AutopilotChan
   transaction.write(autopilotRecord, AUTOPILOT_KEY, config);
 }
 
-/** @returns why the settings are refused, in Vault's words */
+/** @returns why the settings are invalid, in Vault's wording */
 export function autopilotFault(config: AutopilotConfig): string | undefined {
   if (config.cleansUpDeadServers && config.minQuorum < 3) {
     return "min_quorum must be set when cleanup_dead_servers is set and it should at least be 3; cleanup_dead_servers: true";

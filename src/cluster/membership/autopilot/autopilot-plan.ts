@@ -1,5 +1,5 @@
-// Judges the members' health, and decides what autopilot does next: new members that are healthy get a vote,
-// dead members are removed. Pure.
+// Assesses the members' health and plans autopilot's next step: promote a healthy new member, or remove a
+// dead one. Pure.
 import type { ClusterStatus, MemberView } from "../cluster-view.ts";
 import type { AutopilotConfig } from "./autopilot-config.ts";
 
@@ -34,7 +34,7 @@ const MIN_SAFE_VOTERS = 3;
 /** Entries that may still be on their way to a member that counts as caught up. */
 const MAX_PENDING_ENTRIES = 100;
 
-/** A new leader has heard nothing yet: no member counts as silent for longer than the leader leads. */
+/** A new leader has heard nothing yet, so no member counts as silent for longer than it has led. */
 export function observedMembers(status: ClusterStatus, members: readonly MemberView[]): ObservedMember[] {
   const voters = new Set(status.membership.voters);
   return members.map(({ incarnation, wantsVote, site, isSealed, isFailoverPending }) => {
@@ -87,7 +87,7 @@ export function autopilotStep(
   return dead && { kind: "remove", incarnation: dead.incarnation };
 }
 
-/** Up to what may still be on its way. */
+/** Allows for entries that are still in flight. */
 export function hasCaughtUp({ match }: ObservedMember, lastIndex: number): boolean {
   return match > 0 && lastIndex - match <= MAX_PENDING_ENTRIES;
 }

@@ -52,7 +52,7 @@ function serverBody(
     name: nodeId,
     address: clusterAddr,
     api_address: apiAddr,
-    // A killed process ends its connections at once, long before its silence tells anything.
+    // A killed process drops its connections immediately, long before its silence is significant.
     connected: isLeader || connection?.isConnected === true,
     node_status: isDead ? "failed" : "alive",
     last_contact: formatDuration(Math.round(heardMsAgo)),
@@ -65,7 +65,7 @@ function serverBody(
     // The highest format that it reads.
     ...(featureLevel !== undefined && { feature_level: featureLevel }),
     node_type: isVoter ? "voter" : "non-voter",
-    // Vault's word for members of which only some vote.
+    // Vault's term for a group of members of which only some vote.
     ...(site !== undefined && {
       redundancy_zone: site,
       round_trip_ms: Math.round(connection?.roundTripMs ?? 0),

@@ -1,6 +1,6 @@
-// Runs autopilot on the first request thread of the leader: gives votes, removes dead members, moves the
-// votes to another site, records which site is the main one, and updates records of members that report
-// another name, site, address or certificate.
+// Runs autopilot on the leader's first request thread: promotes members, removes dead ones, moves the votes
+// to another site, records the primary site, and updates the records of members that report a new name, site,
+// address or certificate.
 import type { Logger } from "#lib/base/logger.ts";
 import type { MemberView } from "../cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
@@ -184,7 +184,7 @@ export class Autopilot {
     });
   }
 
-  /** This node is of the new main site and leads: one entry ends the move. */
+  /** Completes the move with one entry. This node leads and belongs to the new primary site. */
   async #settle(steps: MembershipSteps): Promise<void> {
     const { changes, logger, thread } = this.#options;
     const { to: site } = this.#move ?? {};
@@ -215,7 +215,7 @@ export class Autopilot {
     }
   }
 
-  /** Whether another member has the name; the log says so once. */
+  /** Whether another member has the name. Logs a conflict once. */
   #isTaken(name: string, { incarnation, nodeId }: MemberView): boolean {
     const other = this.#options.cluster.members.named(name);
     if (other === undefined || other.incarnation === incarnation) return false;

@@ -1,7 +1,6 @@
-// A planned move of all votes to another site, decided anew from what the leader sees, so that any leader can
-// go on with it. One node of the site gets a vote and takes over; the others get theirs in the same change
-// that ends those of the former site. Until then the former site has a majority by itself, whatever happens
-// to the link. Pure.
+// Plans a move of all votes to another site. Each step follows from what the leader sees, so any leader can
+// continue. One node of the target site gets a vote and becomes leader; the others get theirs in the change
+// that demotes the old site. Until then the old site keeps a majority even if the link fails. Pure.
 import type { MembershipSteps } from "../membership-changes.ts";
 import { hasCaughtUp, type MemberHealth } from "./autopilot-plan.ts";
 

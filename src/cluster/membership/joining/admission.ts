@@ -1,5 +1,5 @@
-// The cluster's side of joining: issues challenges and judges the answers to them. It remembers nothing
-// between the two, so a leader can judge the answer to a challenge of the leader before it.
+// The cluster's side of joining: issues challenges and verifies the responses. It keeps no state in between,
+// so a leader can verify the response to its predecessor's challenge.
 
 import type { Transaction } from "#core/state/transaction.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
@@ -25,7 +25,7 @@ import {
 /** A secret that a node must know to join. */
 export interface JoinSecret {
   readonly secret: Uint8Array;
-  /** The secret as only a holder of the cluster's seal can open it. */
+  /** The secret, wrapped by the cluster's seal. */
   readonly blob: Uint8Array;
   readonly seal: { readonly type: string; readonly shares: number; readonly threshold: number };
 }
@@ -66,7 +66,7 @@ export class Admission {
     };
   }
 
-  /** @throws VaultError invalid_request when the answer is wrong */
+  /** @throws VaultError invalid_request when the proof is wrong */
   async answer(answer: JoinResponse): Promise<JsonObject> {
     const request = joinRequestOf(answer);
     const key = this.#provenKey(answer, request);
@@ -81,7 +81,7 @@ export class Admission {
     }
   }
 
-  /** The key of the proofs. @throws VaultError when the answer does not prove that the node knows it */
+  /** The key of the proofs. @throws VaultError unless the response proves that the node knows it */
   #provenKey({ challenge, serverId, pin, answer }: JoinResponse, request: JoinRequest): Uint8Array {
     const { barrier, logTimeMs } = this.#options.thread;
     const proof = decodeBase64(answer);
@@ -135,7 +135,7 @@ export class Admission {
     writeMember(transaction, { ...contact, nodeId, site, wantsVote, joinedAtMs: transaction.nowMs });
     if (!namesake) return [{ action: "add-learner", nodeId: incarnation }];
     markRemoved(transaction, namesake);
-    // The node replaces a lost voter at once: until it votes, the cluster has one voter less.
+    // The node replaces a lost voter immediately: until it votes, the cluster is one voter short.
     const action = namesake.isVoter && wantsVote && namesake.site === site ? "add-voter" : "add-learner";
     return [
       { action: "remove", nodeId: namesake.incarnation },
@@ -154,8 +154,8 @@ export class Admission {
   }
 
   /**
-   * Waits for the end of the silence: an operator who replaces a node has often just stopped the one before
-   * it. Also true when this node cannot tell, since it is no longer the leader.
+   * Waits out the silence period, since an operator who replaces a node has often just stopped the old one.
+   * Also true when this node cannot tell because it no longer leads.
    */
   async #isReachable({ incarnation }: Pick<Member, "incarnation">): Promise<boolean> {
     const { thread, cluster } = this.#options;

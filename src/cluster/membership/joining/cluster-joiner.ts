@@ -1,4 +1,4 @@
-// Makes this node a member of a cluster, on request (sys/storage/raft/join) or by configuration (retry_join).
+// Joins this node to a cluster, on request (sys/storage/raft/join) or by configuration (retry_join).
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Secret } from "#lib/base/secret.ts";
@@ -40,9 +40,9 @@ export interface ClusterJoinerOptions {
   readonly isInitialized: () => boolean;
   /** @throws VaultError when the node was removed from its cluster */
   readonly requireMember: () => void;
-  /** A cluster has admitted this node. Settles when that is stored. */
+  /** Records that a cluster admitted this node. Resolves when that is durable. */
   readonly accepted: (acceptance: Acceptance) => Promise<void>;
-  /** Of a member: looks for its own cluster there. @throws VaultError when it is not found */
+  /** On a member: looks for its own cluster at the target. @throws VaultError when it is not found */
   readonly rejoin: (target: JoinTarget) => Promise<true>;
   /** @returns API addresses of members */
   readonly findMembers: (search: AutoJoin) => Promise<readonly string[]>;
@@ -51,12 +51,12 @@ export interface ClusterJoinerOptions {
   readonly logger: Logger;
 }
 
-/** Between two rounds of attempts, growing. */
+/** Backoff between two rounds of attempts. */
 const MIN_PAUSE_MS = 250;
 const MAX_PAUSE_MS = 5000;
 const DEFAULT_MAX_WAIT_MS = 4000;
 const POLL_MS = 100;
-/** Nodes that are started together are not all reachable at once: failures then are no reason to warn. */
+/** Nodes that start together are not all reachable immediately, so early failures log no warning. */
 const STARTUP_MS = 15_000;
 const NOT_STARTED_CODES = new Set(["ECONNREFUSED", "ECONNRESET", "ENOTFOUND", "EAI_AGAIN"]);
 
@@ -101,8 +101,8 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   }
 
   /**
-   * Makes the next attempts at once, because an operator enters unseal keys. Several attempts may be needed:
-   * the first node of the cluster was perhaps unsealed a moment ago.
+   * Retries immediately, because an operator is entering unseal keys. Several attempts may be needed if the
+   * cluster's first node was unsealed a moment ago.
    * @throws VaultError when the node still belongs to no cluster after `maxWaitMs`
    */
   async joinNow(): Promise<void> {
@@ -148,7 +148,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
     }
   }
 
-  /** Ends early when `#endPause` is called, and does not keep the process alive. */
+  /** Returns early when `#endPause` is called, and does not keep the process alive. */
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, ms).unref();
@@ -160,7 +160,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   }
 
   /**
-   * @param logged the last logged reason by address: the log tells a reason once
+   * @param logged the last logged reason by address, so that each is logged once
    * @returns whether a cluster has admitted this node
    */
   async #try(target: JoinTarget, logged: Map<string, string>): Promise<boolean> {
@@ -182,7 +182,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
     }
   }
 
-  /** With `autoJoin`, at the addresses that are found, until one succeeds. */
+  /** With `autoJoin`, tries the discovered addresses until one succeeds. */
   async #attempt(target: JoinTarget): Promise<void> {
     if (target.autoJoin === undefined) return this.#joinAt(target);
     let lastError: unknown;
@@ -201,7 +201,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
     const { sealType, seal, logger, request } = this.#options;
     using client = new JoinClient(target);
     const challenge = await client.challenge(request());
-    // Seals that unseal automatically may be several, of which this node knows some: the challenge decides.
+    // A cluster may have several auto-unseal seals and this node only some, so the challenge decides.
     if ((challenge.sealType === "shamir") !== (sealType === "shamir")) {
       throw new TypeError(
         `the cluster has a ${challenge.sealType} seal, this node is configured for ${sealType}`,
@@ -246,7 +246,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   }
 }
 
-/** Nothing listens at the address yet, or the node there is sealed or not initialised. */
+/** Nothing listens at the address yet, or the node there is sealed or not initialized. */
 function isNotStarted(error: unknown): boolean {
   if (error instanceof ApiError) return error.status === 503;
   return error instanceof TransportError && NOT_STARTED_CODES.has(error.code);

@@ -16,7 +16,7 @@ import {
 } from "./join-protocol.ts";
 import type { JoinTarget } from "./join-target.ts";
 
-/** A secret that only a holder of the cluster's seal can open. */
+/** A secret that only the cluster's seal can unwrap. */
 export interface SealedSecret {
   readonly kind: JoinSecretKind;
   readonly blob: Uint8Array;
@@ -27,7 +27,7 @@ export interface JoinChallenge {
   readonly sealType: string;
   readonly shares: number;
   readonly threshold: number;
-  /** The answer has to prove knowledge of this secret. */
+  /** The response must prove knowledge of this secret. */
   readonly sealed: SealedSecret;
 }
 
@@ -51,7 +51,7 @@ export class JoinClient implements Disposable {
     });
   }
 
-  /** The cluster address of the node that answers there. @throws ApiError, TransportError, TypeError */
+  /** The cluster address of the target node. @throws ApiError, TransportError, TypeError */
   async address(): Promise<MemberAddress> {
     const envelope = await this.#client.read(CONTACT);
     if (!isJsonObject(envelope?.data)) throw noResponse(CONTACT);
@@ -59,7 +59,7 @@ export class JoinClient implements Disposable {
     return { incarnation: Number(incarnation), clusterAddr: String(clusterAddr) };
   }
 
-  /** @throws ApiError, TransportError; TypeError when the answer is not understood */
+  /** @throws ApiError, TransportError; TypeError when the response is malformed */
   async challenge({ nodeId, pins }: Pick<JoinRequest, "nodeId" | "pins">): Promise<JoinChallenge> {
     const data = await this.#ask(CHALLENGE, { server_id: nodeId, certificate_sha256: pins[0] ?? "" });
     const { challenge, seal_config: config } = data;

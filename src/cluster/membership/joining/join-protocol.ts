@@ -1,6 +1,6 @@
-// How a node joins. It asks the cluster for a challenge, which contains a secret that only a holder of the
-// cluster's seal can open. Both sides then prove by HMACs that they know the secret. The proofs cover the
-// node's name, addresses and certificate, and the members that the cluster names in return.
+// The join protocol. A node requests a challenge, which contains a secret that only the cluster's seal can
+// unwrap. Both sides then prove by HMACs that they know the secret. The proofs cover the node's name,
+// addresses and certificate, and the members that the cluster names in return.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
@@ -29,7 +29,7 @@ export interface Acceptance {
 /** The node that a challenge is for. */
 export interface ChallengedNode {
   readonly serverId: string;
-  /** Of the certificate that the node will present to members; "" from nodes of versions that send none. */
+  /** Pin of the certificate that the node will present to members; "" from versions that send none. */
   readonly pin: string;
 }
 
@@ -45,7 +45,7 @@ export interface JoinResponse extends ChallengedNode {
   readonly isNonVoter: boolean;
 }
 
-/** Clusters of the first release use the wrapped root key in place of a secret made for the challenge. */
+/** Clusters of the first release use the wrapped root key instead of a per-challenge secret. */
 export type JoinSecretKind = "join-secret" | "root-key";
 
 const HKDF_INFO: Readonly<Record<JoinSecretKind, Uint8Array>> = {
@@ -60,9 +60,9 @@ const CHALLENGE_VALID_MS = 60_000;
 const MAX_CHALLENGE_CHARS = 4096;
 
 /**
- * Makes a challenge that contains all that its issuer has to remember, encrypted under the barrier. So any
- * unsealed leader can judge the answer, and requests for challenges take no memory.
- * @param secret what the node has to know to answer
+ * Creates a challenge that carries all of its issuer's state, encrypted under the barrier. So any unsealed
+ * leader can verify the response, and requests for challenges use no memory.
+ * @param secret what the node must know to respond
  * @param nowMs log time
  * @throws VaultError sealed
  */
@@ -79,8 +79,8 @@ export function createChallenge(
 }
 
 /**
- * @returns the secret, which the caller wipes; `undefined` unless this cluster made the challenge for this
- * node, and it is still valid
+ * @returns the secret, which the caller wipes; `undefined` unless this cluster issued the challenge for this
+ * node and it is still valid
  * @throws VaultError sealed
  */
 export function openChallenge(
@@ -136,7 +136,7 @@ export function proveAcceptance(
   return hmacSha256(key, text);
 }
 
-/** A leader of a version without sites finds the proof of a node with one wrong, and so gives it no vote. */
+/** A leader that predates sites rejects the proof of a node with a site, and so never gives it a vote. */
 function requestText(challenge: string, request: JoinRequest): string {
   const { nodeId, isNonVoter, site } = request;
   const text = ["join", challenge, nodeId, contactFields(request), isNonVoter];

@@ -1,5 +1,4 @@
-// Where a node looks for the cluster that it is to join: from sys/storage/raft/join, or from retry_join of
-// the configuration.
+// Where a node looks for the cluster to join: from sys/storage/raft/join, or from retry_join.
 
 /** How to find members, where their addresses are not known. */
 export interface AutoJoin {
@@ -19,17 +18,17 @@ export interface JoinTarget {
   readonly clientKey: string;
   readonly tlsServerName: string;
   readonly isNonVoter: boolean;
-  /** After a failure the node goes on trying in the background. */
+  /** After a failure the node keeps retrying in the background. */
   readonly retries: boolean;
 }
 
-/** Joining as each node answers it for itself, whether it belongs to a cluster or not. */
+/** The join operations that each node serves locally, whether or not it belongs to a cluster. */
 export interface JoiningPort {
   /** Members that lost each other's addresses ask for it. Callers must present a member's certificate. */
   readonly contact: { readonly incarnation: number; readonly nodeId: string; readonly clusterAddr: string };
   /**
-   * Settles when a cluster has admitted the node, or when the node waits for unseal keys to join with.
-   * @returns false when the node goes on trying in the background
+   * Resolves when a cluster has admitted the node, or when the node waits for unseal keys to join with.
+   * @returns false when the node keeps retrying in the background
    * @throws VaultError
    */
   join(target: JoinTarget): Promise<boolean>;

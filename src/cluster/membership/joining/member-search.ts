@@ -1,6 +1,6 @@
-// Finds the other members of this member's cluster when it knows no leader: after all addresses have changed
-// at once, the members' records lead nowhere. Asks the API addresses of retry_join for cluster addresses and
-// has them dialled. Members are recognised there by their certificates.
+// Finds the other members when this one knows no leader, as after all addresses changed simultaneously. It
+// asks the API addresses of retry_join for cluster addresses and dials those. Members are recognized there by
+// their certificates.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -27,9 +27,8 @@ const MAX_PAUSE_MS = 15_000;
 const CHECK_INTERVAL_MS = 1000;
 const LOG_INTERVAL_MS = 60_000;
 /**
- * How long a request to join waits for a leader once a member is found. Each member lets another one in from
- * a new address only after some seconds, and the news of that has to reach the leader before an election can
- * follow.
+ * How long a join request waits for a leader once a member is found. A member accepts another from a new
+ * address only after some seconds, and the news must reach the leader before an election can follow.
  */
 const ELECTION_MS = 30_000;
 const POLL_MS = 50;
@@ -51,7 +50,7 @@ export class MemberSearch {
   }
 
   /**
-   * Answers a request to join of a node that is a member already, and has perhaps lost its cluster.
+   * Handles a join request on a node that is already a member and may have lost its cluster.
    * @returns true when the node knows a leader
    * @throws VaultError
    */
@@ -113,8 +112,8 @@ export class MemberSearch {
   }
 
   /**
-   * Asks the nodes at the target for their cluster addresses, and has these dialled.
-   * @throws ApiError, TransportError, TypeError, VaultError when none of them answers
+   * Asks the nodes at the target for their cluster addresses, and dials these.
+   * @throws ApiError, TransportError, TypeError, VaultError when none of them responds
    */
   async #search(target: JoinTarget): Promise<{ count: number; addresses: readonly MemberAddress[] }> {
     const { findMembers, tryAddresses } = this.#options;

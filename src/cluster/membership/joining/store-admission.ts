@@ -1,7 +1,7 @@
-// How a node becomes a member when the log lies in a shared store. It reads all data from there, the keys of
-// the barrier among them once it is unsealed, and proves that it has those: beside its record it writes the
-// record's hash, encrypted under the barrier. The leader finds both in the store. Members that are gone are
-// forgotten, since their data directories went with them.
+// Joining when the log is in a shared store. A node reads all data from the store, including the barrier's
+// keys once it is unsealed. To prove that it has them, it writes its record together with the record's hash,
+// encrypted under the barrier; the leader finds both in the store. Members that are gone are forgotten, since
+// their data directories are gone too.
 
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import type { Transaction } from "#core/state/transaction.ts";
@@ -28,11 +28,11 @@ export interface StoreAdmissionOptions
 }
 
 const LOOK_MS = 500;
-/** A leader that was just replaced may have taken the application along. */
+/** A leader that was just replaced may have consumed the application. */
 const REPEAT_MS = 3000;
 const GONE_MS = 3_600_000;
 
-/** Asks for admission while this node is unsealed and no member. */
+/** Applies for admission while this node is unsealed and not a member. */
 export class StoreApplication {
   readonly #options: StoreAdmissionOptions;
   readonly #timer: NodeJS.Timeout;
@@ -54,7 +54,7 @@ export class StoreApplication {
     if (thread.barrier.isSealed || verifier.isGenuine(id) || nowMs - this.#appliedAtMs < REPEAT_MS) return;
     this.#appliedAtMs = nowMs;
     const applicant = { id, application: this.#application() };
-    // It is sent again while the node is no member.
+    // The application is resent until the node is a member.
     this.#options.cluster.consensus.call("applyToJoin", applicant).catch(() => {});
   }
 
@@ -114,7 +114,7 @@ class StoreAdmission {
     await this.#forgetOne();
   }
 
-  /** `undefined`: whoever wrote this does not have the keys of the barrier. */
+  /** `undefined`: the writer does not have the barrier's keys. */
   #provenMember(id: number, application: Uint8Array): Member | undefined {
     const { barrier } = this.#options.thread;
     try {
@@ -130,7 +130,7 @@ class StoreAdmission {
     }
   }
 
-  /** A node with the same name, or at the same address, was this one before its last start. */
+  /** A member with the same name or address is this node's previous process. */
   async #admit(transaction: Transaction, member: Member): Promise<MembershipSteps> {
     const { membership } = await this.#options.cluster.consensus.call("clusterStatus");
     const replaced = membership.voters.filter(
@@ -171,7 +171,7 @@ class StoreAdmission {
   }
 }
 
-/** Without a trace: if the node is there after all, it asks to be admitted again. */
+/** Leaves no record: a node that is still running applies again. */
 function forget(transaction: Transaction, incarnation: number): void {
   transaction.delete(memberKey(incarnation));
   transaction.delete(memberSealKey(incarnation));

@@ -1,6 +1,33 @@
-// A site takes over from one that is lost: asks its nodes how much they have, makes them stop, and lets the
-// one with the most begin a new lineage. Runs on the request thread of whichever node was asked; the others
-// learn of the new lineage as soon as it greets them.
+// Disaster recovery (DR) failover: turns a secondary site into the primary when the primary is lost.
+//
+// The secondary's nodes replicate the log without a vote, so Raft can never elect one of them. A failover
+// leaves Raft's rules instead and starts a new lineage (a cluster epoch), in which one node is the only
+// voter. The lineage names the one it replaces and the index where their logs fork. Writes that had not
+// reached the secondary are lost; the old primary lists them when it returns (missing-writes.ts).
+//
+// The node that receives the operator's request coordinates these steps on a request thread:
+//
+// 1. Look. It reads the state of each node of its site. Every node must respond or be named as lost, and none
+//    may still hear a leader unless the operator forces the failover (plan-failover.ts).
+// 2. Pledge. Each node stops replicating and reports the end of its log. If one stops responding, the
+//    coordinator withdraws the pledges and the request fails.
+// 3. Lead. The coordinator picks the node with the newest log and signs the new lineage. That node commits
+//    its whole log, becomes the only voter, and records its site as the primary.
+// 4. Copy. The other nodes adopt the lineage when the new leader connects to them, and autopilot promotes
+//    them later. The coordinator waits up to `COPY_MS` to report which of them have a copy.
+//
+// The coordinator stores nothing. Each node writes its step to node.json (`Halt`) before it acts, and reports
+// a pledge only once its log is durable. A pledge therefore survives a restart: if the coordinator crashes,
+// the site stays halted until the operator repeats or cancels the command. The failover becomes final when
+// the chosen node records the new lineage; after a crash, that node completes step 3 at startup.
+//
+// Invariants:
+//
+// - A pledged node's log does not grow, so the chosen node has every entry that a participant knows to be
+//   committed.
+// - A node leads only under its latest pledge, so a newer attempt or a cancellation fences off an older one.
+// - The old primary yields only to an authentic lineage (failover-signature.ts). Until it learns of one, it
+//   may keep serving: a failover cannot stop a site that it cannot reach.
 
 import { Transaction } from "#core/state/transaction.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -27,7 +54,7 @@ import {
   successorOf,
 } from "./plan-failover.ts";
 
-/** What a node of the site does for it. All of them may be repeated. */
+/** A step that the coordinator sends to a node of its site. Each may be repeated. */
 export type SiteStep =
   | { readonly kind: "look" }
   | { readonly kind: "pledge"; readonly pledge: string }
@@ -40,7 +67,7 @@ export interface FailoverOptions {
   readonly verifier: Pick<MemberVerifier, "genuine">;
   readonly data: { readonly dataDirectory: string; readonly record: Pick<NodeRecord, "incarnation"> };
   readonly steps: {
-    /** Has the member take the step. @throws when it does not answer */
+    /** Runs the step on the member. @throws when it does not respond */
     ask(member: MemberView, step: SiteStep): Promise<NodeState>;
   };
 }
@@ -59,7 +86,7 @@ export class Failover {
     return this.#options.cluster.members.member(this.#options.data.record.incarnation)?.site;
   }
 
-  /** The nodes of this node's site. */
+  /** Reads the state of each node of this site. */
   look(): Promise<SiteNode[]> {
     return Promise.all(this.#members().map((member) => this.#stateAfter(member, { kind: "look" })));
   }
@@ -88,12 +115,12 @@ export class Failover {
     return { leader: leader.nodeId, copies: await this.#copies(taking, leader) };
   }
 
-  /** Lets the nodes of the site take part in their cluster again, after a command that did not end. */
+  /** Cancels an incomplete failover: the site's nodes resume replicating. */
   async withdraw(): Promise<void> {
     await this.#sendAll(await this.look(), { kind: "withdraw" });
   }
 
-  /** What only this node's site had, each time that another one took over. */
+  /** The writes that this site lost, for each failover that replaced it. */
   missingWrites(): Promise<readonly MissingWrites[]> {
     const { data, thread } = this.#options;
     return readMissingWrites(data.dataDirectory, (name, note) => thread.barrier.tryDecrypt(name, note));
@@ -118,7 +145,7 @@ export class Failover {
     try {
       return { incarnation, nodeId, state: await this.#options.steps.ask(member, step) };
     } catch (error) {
-      // A refusal is an answer, and says why the site cannot take over.
+      // A rejection is a response, and says why the site cannot fail over.
       if (error instanceof VaultError) throw error;
       return { incarnation, nodeId, state: undefined };
     }
@@ -138,7 +165,7 @@ export class Failover {
     };
   }
 
-  /** Waits a while until a second node has what the leader has. */
+  /** Waits up to `COPY_MS` until a second node has the leader's log. */
   async #copies(nodes: readonly SiteNode[], leader: RespondingNode): Promise<string[]> {
     const { clock, pause } = this.#options.thread;
     const others = nodes.filter(({ incarnation }) => incarnation !== leader.incarnation);

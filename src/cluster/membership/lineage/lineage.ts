@@ -1,5 +1,5 @@
-// The order of a cluster's lineages: which of two has replaced the other, from where on their logs differ,
-// and who says so. Pure.
+// Orders a cluster's lineages (epochs): which of two replaced the other, where their logs fork, and the proof
+// of that. Pure.
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";
@@ -13,9 +13,9 @@ export type Relation =
   | "replaced"
   /** The other lineage was replaced by this one. */
   | "ahead"
-  /** Two sites took over from the same lineage, and neither knows of the other. */
+  /** Two sites failed over from the same lineage, unaware of each other. */
   | "rival"
-  /** Nothing says what they have to do with each other: an operator recovered one of them by hand. */
+  /** No relation is recorded: an operator recovered one of them manually. */
   | "unrelated";
 
 export function relationOf(own: Lineage, theirs: Lineage): Relation {
@@ -26,12 +26,12 @@ export function relationOf(own: Lineage, theirs: Lineage): Relation {
   return own.replaced?.some(({ id }) => endOf(theirs, id)) ? "rival" : "unrelated";
 }
 
-/** Where lineage `id` ended for `successor`; `undefined`: it is none of those that were replaced. */
+/** Where `successor` forked from lineage `id`; `undefined`: it did not replace that lineage. */
 export function endOf({ replaced = [] }: Lineage, id: string): ReplacedLineage | undefined {
   return replaced.find((lineage) => lineage.id === id);
 }
 
-/** As `endOf`, also if `former` went on by `operator raft recover` while it was being replaced. */
+/** As `endOf`, also if `operator raft recover` continued `former` while it was being replaced. */
 export function endFor(
   successor: Lineage,
   { lineageId, recoveredFrom = [] }: Lineage,
@@ -46,14 +46,14 @@ export function includes({ forkIndex, terms }: ReplacedLineage, { index, term }:
 }
 
 /**
- * Whether `successor` went on with the data of `former`, and not with those of a site that had taken over
- * beside it: then what `former` committed may be there in part only, though both began with the same entries.
+ * Whether `successor` continued with the data of `former` rather than a rival's. If it continued a rival's,
+ * it may have only part of what `former` committed, although both began with the same entries.
  */
 export function descendsFrom({ replaced = [] }: Lineage, former: Lineage): boolean {
   return replaced[former.replaced?.length ?? 0]?.id === former.lineageId;
 }
 
-/** The first entry of which a node that came over can tell that it knows this lineage's own voters. */
+/** The first index at which a node from a replaced lineage is certain to know this lineage's voters. */
 export function leadsFrom({ replaced = [] }: Lineage): number {
   return Math.max(...replaced.map(({ forkIndex }) => forkIndex)) + MAX_CHANGES;
 }

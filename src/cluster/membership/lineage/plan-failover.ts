@@ -1,13 +1,13 @@
-// Decides which node of a site becomes the first of a new lineage, and whether the site may take over. Pure.
+// Decides whether a site may fail over, and which of its nodes starts the new lineage. Pure.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import { endOf, relationOf } from "./lineage.ts";
 
-/** What a node of the site says of itself. */
+/** What a node of the site reports about itself. */
 export interface NodeState {
   readonly lineage: Lineage;
-  /** The last entry of its log. It does not change any more once the node has pledged itself. */
+  /** The last entry of its log. Fixed once the node has pledged. */
   readonly end: LogEnd;
   readonly isLeading: boolean;
   /** It has stopped replicating for a failover that has not completed. */
@@ -16,14 +16,14 @@ export interface NodeState {
   readonly leaderHeardMsAgo: number | undefined;
   /** How long ago it heard any node of another site; `undefined`: not since its start. */
   readonly othersHeardMsAgo: number | undefined;
-  /** The site that took over at the same time, if this is to be decided now. */
+  /** The site that failed over concurrently, if this failover is to resolve that conflict. */
   readonly rival?: Lineage | undefined;
 }
 
 export interface SiteNode {
   readonly incarnation: number;
   readonly nodeId: string;
-  /** `undefined`: it does not answer. */
+  /** `undefined`: the node does not respond. */
   readonly state: NodeState | undefined;
 }
 
@@ -35,7 +35,7 @@ export const FAILOVER_PENDING =
 export interface FailoverRequest {
   /** Names of the nodes of this site that are lost. */
   readonly lost: readonly string[];
-  /** Although a node still hears the leader. */
+  /** Fail over even if a node still hears the leader. */
   readonly force: boolean;
 }
 
@@ -50,7 +50,7 @@ export interface Outcome {
 /** For this long after a failover, the same command counts as a retry whose response was lost. */
 const RETRY_MS = 10 * 60_000;
 
-/** When the site of these nodes, one of which leads, failed over, if that was moments ago. */
+/** When this site failed over, if that was within `RETRY_MS` and one of its nodes leads. */
 export function recentFailoverAtMs(nodes: readonly SiteNode[], wallMs: number): number | undefined {
   const last = nodes.find(({ state }) => state?.isLeading)?.state?.lineage.replaced?.at(-1);
   const isHere = nodes.some(({ nodeId }) => nodeId === last?.by);
@@ -73,7 +73,7 @@ export function outcomeIn(nodes: readonly SiteNode[], wallMs: number): Outcome |
 /** A leader is heard several times a second. */
 const SILENCE_MS = 3000;
 
-/** The nodes that take part. @throws VaultError when the site must not take over */
+/** The nodes that take part. @throws VaultError when the site must not fail over */
 export function participants(nodes: readonly SiteNode[], { lost, force }: FailoverRequest): RespondingNode[] {
   const responding = nodes.filter((node): node is RespondingNode => node.state !== undefined);
   const found = lost.filter((name) => responding.some(({ nodeId }) => nodeId === name));
@@ -99,8 +99,8 @@ export function hearsLeader({ isLeading, leaderHeardMsAgo = Number.POSITIVE_INFI
 
 /**
  * The node of lineage `own` with the latest term, then the highest index, has all that any of them knows to
- * be committed. In another lineage the same numbers name other entries: half of the site may have taken over
- * by itself.
+ * be committed. Other lineages are skipped, since the same numbers name other entries there: half of the site
+ * may have failed over separately.
  */
 export function latest(own: Lineage, nodes: readonly RespondingNode[]): RespondingNode {
   const ofLineage = nodes.filter(({ state }) => state.lineage.lineageId === own.lineageId);
@@ -116,11 +116,11 @@ export interface Successor {
   readonly atMs: number;
 }
 
-/** The lineage that `leader` begins with all its log. It replaces those that took over beside `own` too. */
+/** The lineage that `leader` starts with its whole log. It also replaces the rivals of `own`. */
 export function successorOf(own: Lineage, nodes: readonly RespondingNode[], successor: Successor): Lineage {
   const { lineageId, leader, atMs } = successor;
   const { index: forkIndex, terms } = leader.state.end;
-  // Of an earlier lineage, too, there is no more than the leader has.
+  // No fork index may exceed the end of the leader's log.
   const within = (end: ReplacedLineage) => ({ ...end, forkIndex: Math.min(end.forkIndex, forkIndex) });
   const by = leader.nodeId;
   const known = nodes.flatMap(({ state: { lineage, rival = lineage } }) => [lineage, rival]);
@@ -134,7 +134,7 @@ export function successorOf(own: Lineage, nodes: readonly RespondingNode[], succ
   return { clusterId: own.clusterId, lineageId, replaced: replaced.map(within) };
 }
 
-/** How far two lineages have the same entries that began beside each other. */
+/** How far two rival lineages have the same entries. */
 function commonEnd(own: Lineage, rival: Lineage): Pick<ReplacedLineage, "forkIndex" | "terms"> {
   for (const end of (own.replaced ?? []).toReversed()) {
     const theirs = endOf(rival, end.id);

@@ -1,5 +1,5 @@
-// What a node is to this cluster, when it asks why its connections are rejected. A lineage that a DR failover
-// has replaced has no authority over its successor. Pure.
+// Decides the membership status of a node that asks why its connections are rejected. A lineage that a DR
+// failover has replaced has no authority over its successor. Pure.
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import { relationOf } from "./lineage.ts";
 
@@ -24,9 +24,7 @@ export function standingOf(own: Lineage, { lineage, known }: Requester): MemberS
     : "undecided";
 }
 
-/**
- * Whether the asker may learn of the failover that began `own`: it knows an ID from the cluster's history.
- */
+/** Whether the requester may learn of the failover that began `own`: it is known, or related to it. */
 export function mayLearnOf(own: Lineage, { lineage, known }: Requester): boolean {
   if (!own.replaced?.length || own.clusterId !== lineage.clusterId) return false;
   return known !== undefined || relationOf(own, lineage) !== "unrelated";

@@ -2,7 +2,7 @@ import type { HostPort } from "#lib/address/host-port.ts";
 
 /** Where other nodes find this one. */
 export interface ClusterAddresses {
-  /** False: the node is a cluster of its own for ever, and listens for no others. */
+  /** False: the node is permanently a single-node cluster and opens no cluster port. */
   readonly isClustered: boolean;
   /** Listens for Raft's connections; an empty host stands for every interface. */
   readonly listen: HostPort;

@@ -1,5 +1,5 @@
-// Replaces the node's certificate while the node runs. The next one is made and announced, and used once
-// every member knows its pin. The old pin stays valid until all that the old certificate began has ended.
+// Rotates the node's certificate at runtime. The next one is issued and announced, and used once every member
+// knows its pin. The old pin stays valid until all calls that began with the old certificate have finished.
 import type { Clock } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { ConsensusCaller } from "../consensus-methods.ts";
@@ -16,7 +16,7 @@ export interface CertificateRotationOptions {
   readonly nodeId: string;
   readonly lifetimeMs: number;
   readonly consensus: ConsensusCaller;
-  /** Settles when the request threads use the credentials of the file. */
+  /** Resolves when the request threads use the credentials in the file. */
   readonly renewRequestThreads: () => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -37,7 +37,7 @@ export class CertificateRotation {
   /** When members were told of the next certificate. */
   #announcedAtMs: number | undefined;
   #hasWarned = false;
-  /** How long members still accept the certificate before the one in use. */
+  /** How long members still accept the previous certificate. */
   #previous: { readonly untilMs: number } | undefined;
 
   constructor(options: CertificateRotationOptions) {

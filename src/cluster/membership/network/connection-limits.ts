@@ -2,19 +2,19 @@ import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { Caller } from "#raft/grpc/caller.ts";
 
-/** Limits of a listener for other nodes, to which everybody can connect who reaches the port. */
+/** Limits of a cluster listener, which accepts connections from any host that reaches its port. */
 export interface ListenerLimits {
-  /** A handshake that takes longer is ended. */
+  /** A handshake that takes longer is aborted. */
   readonly handshakeMs: number;
-  /** Concurrent handshakes. One more ends the oldest, so that idle ones do not keep members out. */
+  /** Concurrent handshakes. One more aborts the oldest, so that idle ones do not keep members out. */
   readonly maxHandshakes: number;
   /** New handshakes per second from addresses where no member has connected. */
   readonly unknownPerSecond: number;
-  /** Connections of nodes that are not members. One more ends the oldest. */
+  /** Connections of non-members. One more closes the oldest. */
   readonly maxUnknown: number;
-  /** A connection of a node that is not a member is ended after this time. */
+  /** A connection of a non-member is closed after this time. */
   readonly unknownMs: number;
-  /** Connections of one member. One more ends the oldest. */
+  /** Connections of one member. One more closes the oldest. */
   readonly maxPerMember: number;
 }
 
@@ -27,7 +27,7 @@ export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
   maxPerMember: 16,
 };
 
-/** Addresses of members that are remembered, the newest ones. */
+/** How many recent member addresses are remembered. */
 const MAX_KNOWN = 256;
 
 /**
@@ -55,7 +55,7 @@ export class HandshakeLimiter {
     return this.#underWay.size;
   }
 
-  /** @returns false when the connection must be ended */
+  /** @returns false when the connection must be closed */
   admit(socket: Socket): boolean {
     if (this.#isClosed) return false;
     if (!this.#known.has(socket.remoteAddress ?? "") && !this.#takeToken()) return false;
@@ -66,7 +66,7 @@ export class HandshakeLimiter {
     return true;
   }
 
-  /** The handshake has ended, with or without success. */
+  /** Called when the handshake has succeeded or failed. */
   done(socket: Pick<Socket, "remoteAddress" | "remotePort">): void {
     this.#underWay.delete(nameOf(socket));
   }
@@ -80,7 +80,7 @@ export class HandshakeLimiter {
     if (oldest !== undefined) this.#known.delete(oldest);
   }
 
-  /** Admits no handshake from now on, and ends those under way. */
+  /** Admits no more handshakes, and aborts those in progress. */
   close(): void {
     this.#isClosed = true;
     for (const socket of this.#underWay.values()) socket.destroy();
@@ -136,7 +136,7 @@ export class AcceptedConnections {
     socket.once("close", () => clearTimeout(late));
   }
 
-  /** Ends connections at once, with their streams. */
+  /** Closes connections immediately, with their streams. */
   cut(isDue: (caller: Caller) => boolean): void {
     for (const [socket, caller] of this.#callers) if (isDue(caller)) socket.destroy();
   }

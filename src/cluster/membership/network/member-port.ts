@@ -40,7 +40,7 @@ export class MemberPort {
     return this.#listener.listen();
   }
 
-  /** The membership has changed. */
+  /** Called when the membership has changed. */
   rejudge(): void {
     this.#listener.rejudge();
   }

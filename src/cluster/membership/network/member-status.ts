@@ -28,7 +28,7 @@ export interface MemberStatusRequest extends Introduction {
 
 export interface MemberStatusResponse {
   readonly status: MemberStatus;
-  /** Of the responder; version 0.1.0 names none. */
+  /** The responder's lineage; version 0.1.0 sends none. */
   readonly lineage?: Lineage | undefined;
   readonly members?: Introduction["members"];
 }

@@ -23,7 +23,7 @@ export class MemberTable {
     this.#self = self;
   }
 
-  /** By incarnation, as of the applied state. */
+  /** By Raft ID, as of the applied state. */
   get members(): ReadonlyMap<number, Member> {
     return this.#applied;
   }
@@ -119,12 +119,12 @@ export class MemberTable {
 
 export type MemberAddress = Pick<MemberContact, "incarnation" | "clusterAddr">;
 
-/** For one member. A new address replaces the one that would be tried last. */
+/** Per member. A new address replaces the one that would be tried last. */
 const MAX_ADDRESSES = 8;
 
 /**
- * Addresses to try before those of the table when several members have moved at once. A search or another
- * member has found them. They are not trusted: the certificate that is presented there decides.
+ * Addresses to try before those of the table when several members have moved together. A search or another
+ * member found them. They are not trusted: the certificate presented there decides.
  */
 export class AlternativeAddresses {
   /** Of each member, in the order in which they are tried. */

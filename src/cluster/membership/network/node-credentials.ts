@@ -1,5 +1,4 @@
-// A node's own key and certificate. The certificate is self-signed: members recognise each other by its
-// SHA-256, the pin.
+// A node's key and self-signed certificate. Members recognize each other by its SHA-256, the pin.
 import { chmodSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
@@ -33,7 +32,7 @@ export type PresentedCertificate =
 export function presentedCertificate(socket: TLSSocket, wallMs: number): PresentedCertificate {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return { kind: "missing" };
-  // The start of its validity is not checked: it may be in the future of a clock that is slow.
+  // The start of validity is not checked, since the local clock may be behind.
   if (certificate.validToDate.getTime() < wallMs) return { kind: "expired" };
   return { kind: "shown", pin: certificatePin(certificate.raw) };
 }
@@ -44,14 +43,14 @@ const NEXT = "node-next.pem";
 /** Long, so that a node can come back after years. Rotation limits the use of a stolen key. */
 const VALID_DAYS = 3650;
 
-/** Reads the credentials in use; makes them at the first start. */
+/** Reads the credentials in use, or issues them at the first start. */
 export async function openCredentials(directory: string, commonName: string): Promise<NodeCredentials> {
   const path = join(directory, CURRENT);
   if (!existsSync(path)) await make(path, commonName);
   return read(path);
 }
 
-/** Wall time at which the credentials in use were made. */
+/** Wall time at which the credentials in use were issued. */
 export function credentialsIssuedAtMs(directory: string): number {
   return statSync(join(directory, CURRENT)).mtimeMs;
 }

@@ -41,17 +41,17 @@ export interface PeerNetworkOptions {
   /** The name that operators use. */
   readonly nameOf: (peer: number) => string;
   readonly received: (from: number, batch: PeerBatch) => void;
-  /** The peer's process has ended. */
+  /** The peer's process has exited. */
   readonly lost: (peer: number) => void;
   readonly unreachable: (peer: number) => void;
   readonly greeted: (peer: number, theirs: Lineage) => void;
-  /** A peer has reported something new of itself. */
+  /** A peer has reported new facts about itself. */
   readonly learned: (peer: number, facts: PeerDescription) => void;
-  /** Also of a former member. */
+  /** Also finds former members. */
   readonly recordOf: (incarnation: number) => Pick<Member, "pins" | "removedAtMs"> | undefined;
-  /** A member has answered that this node was removed from the cluster. */
+  /** A member has responded that this node was removed from the cluster. */
   readonly removed: () => void;
-  /** A member refuses this process, because another one runs with a copy of the same data directory. */
+  /** A member rejects this process, because another one runs with a copy of the same data directory. */
   readonly duplicate: (reason: string) => void;
   readonly clock: Clock;
   readonly random: (bound: number) => number;
@@ -61,8 +61,8 @@ export interface PeerNetworkOptions {
 /** For name resolution and connection. */
 const DIAL_MS = 1500;
 /**
- * Both processes take part in a handshake, and after a restart of all nodes on a busy machine each has
- * several at once: those that are given up early only take time from the next ones.
+ * Generous, because after a restart of all nodes on a busy machine each runs several handshakes concurrently,
+ * and aborting them early only takes time from the next ones.
  */
 const HANDSHAKE_MS = 10_000;
 /** How often the log repeats which members cannot be reached. */
@@ -133,7 +133,7 @@ export class PeerNetwork implements Transport {
     return this.#table;
   }
 
-  /** Number of refused connections since the start. */
+  /** Number of rejected connections since the start. */
   get rejections(): number {
     return this.#listener.rejections;
   }
@@ -146,7 +146,7 @@ export class PeerNetwork implements Transport {
     this.#transport.send(peer, batch);
   }
 
-  /** The members from entry `index` on. Connections of all others end. */
+  /** Sets the members from entry `index` on, and closes the connections of all others. */
   apply(index: number, members: readonly Member[]): void {
     this.#change(() => this.#table.apply(index, members));
     this.#transport.announce();
@@ -213,9 +213,9 @@ export class PeerNetwork implements Transport {
     this.#follow();
   }
 
-  /** Applies `change`, and connects again to peers whose address has changed with it. */
+  /** Applies `change`, and reconnects to peers whose address it changed. */
   #changes(change: () => boolean): boolean {
-    // A change of its certificates alone is no reason: the one that the peer presented is still valid.
+    // A new certificate alone needs no reconnect: the one that the peer presented is still valid.
     const before = new Map(this.#table.peers.map((peer) => [peer, this.#addressOf(peer)]));
     if (!change()) return false;
     for (const [peer, address] of before) {
@@ -279,7 +279,7 @@ export class PeerNetwork implements Transport {
     if (isFollowed && members) this.receiveMembers(members);
   }
 
-  /** @param refusal of the witness, which names the address of the process that was there first */
+  /** @param rejection the witness's message, which names the address of the process that was there first */
   #duplicateOf(witness: number, rejection: string): string {
     const { self, nameOf, facts } = this.#options;
     const name = this.#table.members.get(self)?.nodeId ?? nameOf(self);

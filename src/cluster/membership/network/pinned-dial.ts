@@ -1,5 +1,5 @@
-// Connects to a node whose certificate is known: TLS 1.3, with a certificate of both sides. Only the pin is
-// trusted, so OpenSSL's verification of the certificate is ignored.
+// Connects to a node with a known certificate over mutual TLS 1.3. Only the pin is trusted, so OpenSSL's
+// verification of the certificate is ignored.
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { NO_SESSION_TICKETS } from "#lib/crypto/tls-hardening.ts";
 import { DialError } from "#raft/grpc/peer-dialer.ts";
@@ -16,7 +16,7 @@ export interface DialOptions {
   readonly credentials: NodeCredentials;
   /** For name resolution and connection. */
   readonly timeoutMs: number;
-  /** For the TLS handshake that follows; by default as long. */
+  /** For the TLS handshake that follows. Default: `timeoutMs`. */
   readonly handshakeMs?: number;
   readonly wallMs: number;
 }
@@ -24,7 +24,7 @@ export interface DialOptions {
 /** Node accepts no address as a server name. The other side ignores the name. */
 const SERVER_NAME = "node.coffer.internal";
 
-/** Made once: an absent member is dialled many times a second, while the others hold an election. */
+/** Cached, since an absent member is dialed many times a second while the others hold an election. */
 const contexts = new WeakMap<NodeCredentials, SecureContext>();
 
 function contextOf(credentials: NodeCredentials): SecureContext {

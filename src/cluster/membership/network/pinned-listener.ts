@@ -1,6 +1,5 @@
-// Accepts connections of other nodes: TLS 1.3 with a certificate on both sides. The caller's pin decides
-// whether it is a member, and so which gRPC services it can call. After every change of the membership all
-// connections are judged anew.
+// Accepts connections of other nodes over mutual TLS 1.3. The caller's pin decides whether it is a member,
+// and so which gRPC services it can call. Every membership change rechecks all connections.
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from "node:tls";
 import {
@@ -32,7 +31,7 @@ export interface PinnedListenerOptions {
   readonly memberOf: (pin: string) => number | undefined;
   readonly services: { readonly members: GrpcServer; readonly strangers: GrpcServer | undefined };
   readonly clock: Clock;
-  /** Called for refused connections, once per source and reason. */
+  /** Called for rejected connections, once per source and reason. */
   readonly rejected: (rejection: Rejection) => void;
   readonly limits?: Partial<ListenerLimits>;
 }
@@ -54,7 +53,7 @@ export class PinnedListener {
     this.#rejections = new RejectionLog(options.rejected, nowMs);
     this.#connections = new AcceptedConnections(limits);
     this.#tls = this.#makeTls(limits);
-    // A server of its own accepts connections, so that no TLS handshake begins over the limit.
+    // A separate TCP server accepts connections, so that no TLS handshake begins over the limit.
     this.#server = createServer({ noDelay: true }, (socket) => this.#arrived(socket));
   }
 
@@ -62,7 +61,7 @@ export class PinnedListener {
   listen(): Promise<number> {
     const { address, isShared } = this.#options;
     return new Promise((resolve, reject) => {
-      // Later errors are of single connections that could not be accepted.
+      // Later errors concern single connections that could not be accepted.
       this.#server.on("error", reject);
       const host = address.host === "" ? {} : { host: address.host };
       this.#server.listen({ ...host, port: address.port, reusePort: isShared }, () => {
@@ -72,7 +71,7 @@ export class PinnedListener {
     });
   }
 
-  /** Number of refused connections since the start. */
+  /** Number of rejected connections since the start. */
   get rejections(): number {
     return this.#rejections.rejections;
   }
@@ -82,7 +81,7 @@ export class PinnedListener {
     return { ...this.#connections.counts, handshakes: this.#handshakes.underWay };
   }
 
-  /** The membership has changed: ends the connections whose caller is judged differently now. */
+  /** After a membership change, closes the connections whose caller's status has changed. */
   rejudge(): void {
     this.#connections.cut(({ pin, member }) => this.#options.memberOf(pin) !== member);
   }
@@ -147,7 +146,7 @@ export class PinnedListener {
     injectInto(service, socket, caller);
   }
 
-  /** @returns the caller, or why the connection is refused */
+  /** @returns the caller, or why the connection is rejected */
   #callerOn(socket: TLSSocket): Caller | string {
     if (socket.alpnProtocol !== "h2") return "it does not speak HTTP/2";
     const certificate = presentedCertificate(socket, this.#options.clock.wallMs());

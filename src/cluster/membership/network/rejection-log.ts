@@ -1,11 +1,11 @@
-// Logs refused connections once per source and reason, so that a port scan does not fill the disk.
+// Logs rejected connections once per source and reason, so that a port scan does not fill the disk.
 
 export interface Rejection {
   readonly source: string;
   readonly reason: string;
 }
 
-/** After this time the same refusal is logged again. */
+/** After this time the same rejection is logged again. */
 const REPEAT_MS = 3_600_000;
 const MAX_KNOWN = 1024;
 
@@ -21,7 +21,7 @@ export class RejectionLog {
     this.#nowMs = nowMs;
   }
 
-  /** Number of refusals, logged or not. */
+  /** Includes those that were not logged. */
   get rejections(): number {
     return this.#rejections;
   }

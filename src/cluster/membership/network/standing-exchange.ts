@@ -11,7 +11,7 @@ export interface StandingExchangeOptions {
   readonly self: number;
   readonly table: MemberTable;
   readonly cluster: () => Lineage | undefined;
-  /** Also of a former member. */
+  /** Also finds former members. */
   readonly recordOf: (incarnation: number) => Pick<Member, "pins" | "removedAtMs"> | undefined;
   readonly dial: () => DialOptions;
   /**
@@ -24,7 +24,7 @@ export interface StandingExchangeOptions {
 
 export class StandingExchange {
   readonly #options: StandingExchangeOptions;
-  /** One question to each node at a time. */
+  /** One request per node at a time. */
   readonly #asking = new Set<number>();
 
   constructor(options: StandingExchangeOptions) {

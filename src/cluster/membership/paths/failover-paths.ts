@@ -1,5 +1,5 @@
-// A site that takes over from one that is lost: sys/site/take-over, and the path that Vault's licensed
-// edition has for it. The node that is asked serves them, since nobody leads then.
+// DR failover: sys/site/take-over, and Vault Enterprise's path for it. The node that receives the request
+// serves it, since there is no leader.
 
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

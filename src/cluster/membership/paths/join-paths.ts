@@ -1,5 +1,5 @@
-// sys/storage/raft/join, which each node answers for itself, and sys/storage/raft/bootstrap/*, by which a
-// joining node talks to the cluster.
+// sys/storage/raft/join, which each node serves locally, and sys/storage/raft/bootstrap/*, which a joining
+// node calls on the cluster.
 
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import { VaultError } from "#lib/base/vault-error.ts";

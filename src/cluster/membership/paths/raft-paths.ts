@@ -23,7 +23,7 @@ export function raftPaths(cluster: MembershipOperations): AnyPath<unknown>[] {
     systemPath({
       pattern: "storage/raft/configuration",
       summary: "The members of the cluster.",
-      // Vault has POST for clusters that follow another one, and answers it everywhere.
+      // Vault has POST for DR secondaries, and accepts it on every cluster.
       operations: { read: configuration, update: configuration },
     }),
     systemPath({
@@ -65,8 +65,8 @@ function memberPath(
 }
 
 /**
- * Each node tells of its own site. Vault's free edition says `mode`; its other editions tell of each kind,
- * and clients look for either.
+ * Each node reports its own site. Vault Community returns `mode`, Vault Enterprise one status per replication
+ * type, and clients look for either.
  */
 export function replicationPaths(cluster: MembershipOperations): AnyPath<unknown>[] {
   const path = (

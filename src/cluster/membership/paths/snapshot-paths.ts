@@ -11,18 +11,18 @@ import type { Response } from "#sdk/logical/response.ts";
 export interface SnapshotPort {
   /** Issues a ticket, on the leader. Every archive needs one. @throws VaultError */
   ticket(): Promise<number>;
-  /** Makes an archive of this node's state, on any node. @throws VaultError */
+  /** Creates an archive of this node's state, on any node. @throws VaultError */
   save(ticket: number): Promise<ReadableStream<Uint8Array>>;
   /**
-   * Replaces all data by those of the archive. Settles when the node serves them, or is sealed because they
-   * are under another root key.
-   * @throws VaultError; unless the outcome is unknown, nothing has changed then
+   * Replaces all data with the archive's. Resolves when the node serves it, or is sealed because the archive
+   * has another root key.
+   * @throws VaultError; nothing has changed then, unless the outcome is unknown
    */
   restore(archive: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<void>;
 }
 
 export interface RestoreOptions {
-  /** Accepts an archive that was made under another root key. */
+  /** Accepts an archive that was created under another root key. */
   readonly isForced: boolean;
 }
 
@@ -30,7 +30,7 @@ const SAVE = {
   only_ticket: boolean("For a standby that creates the snapshot itself: request a ticket from the leader."),
 };
 
-/** Each node answers a read from its own data. */
+/** Each node serves a read from its own data. */
 export const SNAPSHOT = "storage/raft/snapshot";
 
 export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {

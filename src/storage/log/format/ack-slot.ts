@@ -1,7 +1,7 @@
-// The acknowledgement record: the end of the log that the previous sync made durable. Two slots, written in
-// turn, each on a page of its own: a torn write loses the newer one and leaves the older. It tells a torn
-// tail from damage (Alagappan et al., "Protocol-Aware Recovery", FAST '18): an unreadable record at or below
-// it was once durable.
+// The acknowledgement record: the end of the log that the previous sync made durable. Two slots on separate
+// pages are written in turn, so a torn write loses the newer one and leaves the older. It distinguishes a
+// torn tail from damage (Alagappan et al., "Protocol-Aware Recovery", FAST '18): an unreadable record at or
+// below it was once durable.
 import { crc32c } from "#lib/base/crc32c.ts";
 import { HASH_BYTES } from "./layout.ts";
 import { readU64, writeU64 } from "./u64.ts";

@@ -43,7 +43,7 @@ export function finishBody(record: Uint8Array, items: number): void {
   record.set(sha256(record.subarray(RECORD_HEADER_BYTES)), BODY_HASH_AT);
 }
 
-/** Gives a finished record its place in the chain. Returns the record's hash, in memory of its own. */
+/** Gives a finished record its place in the chain. Returns a copy of the record's hash. */
 export function sealRecord(record: Uint8Array, link: ChainLink): Uint8Array {
   const view = new DataView(record.buffer, record.byteOffset, record.byteLength);
   view.setUint32(0, MARKER);
@@ -55,7 +55,7 @@ export function sealRecord(record: Uint8Array, link: ChainLink): Uint8Array {
   return hash;
 }
 
-/** Checks the record that begins at `offset` of `bytes` by itself, not its place in the chain. */
+/** Checks the record that begins at `offset` in isolation, not its place in the chain. */
 export function checkRecord(bytes: Uint8Array, offset: number): RecordCheck {
   const room = bytes.length - offset;
   if (room < 4) return room <= 0 ? { kind: "blank" } : invalid("the file ends in a record's header");

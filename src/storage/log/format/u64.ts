@@ -8,7 +8,7 @@ export function writeU64(view: DataView, offset: number, value: number): void {
   view.setUint32(offset + 4, value >>> 0);
 }
 
-/** @throws RangeError when the value is no safe integer */
+/** @throws RangeError when the value is not a safe integer */
 export function readU64(view: DataView, offset: number): number {
   const value = view.getUint32(offset) * UPPER + view.getUint32(offset + 4);
   if (!Number.isSafeInteger(value)) throw new RangeError("integer out of range");

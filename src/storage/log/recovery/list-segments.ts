@@ -1,4 +1,3 @@
-// Lists the segments in a log's directory.
 import type { Disk } from "../../disk/disk.ts";
 import { SPARE_NAMES, segmentOfName } from "../format/layout.ts";
 import { LogFormatError } from "../log-errors.ts";

@@ -48,7 +48,7 @@ function isZero(page: Uint8Array): boolean {
 export interface RecoverLogOptions {
   readonly disk: Disk;
   readonly directory: string;
-  /** Of new segments. */
+  /** Size of new segments. */
   readonly segmentBytes: number;
   readonly whenAbsent: "create" | "refuse";
 }

@@ -41,8 +41,8 @@ function readWhole(disk: Disk, path: string, scratch: Uint8Array): Uint8Array {
 }
 
 /**
- * Frees the memory of an image at once. The thread of the log makes hardly any garbage, so its collector
- * would leave the 32 MiB of two segments lying there for days.
+ * Frees an image's memory immediately. The log thread produces little garbage, so its collector would
+ * otherwise keep the 32 MiB of two segments for days.
  */
 export function releaseBytes({ bytes }: SegmentImage): void {
   (bytes.buffer as ArrayBuffer).transfer(0);

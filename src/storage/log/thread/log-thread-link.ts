@@ -1,5 +1,5 @@
 // The consensus thread's end of the log thread: collects the writes of a turn, sends them as one, and reports
-// when they are durable. Reads entries back itself, from the segment files, by the positions in each answer.
+// when they are durable. Reads entries back from the segment files itself, by the positions in each response.
 import type { MessagePort } from "node:worker_threads";
 import { assert, unreachable } from "#lib/base/assert.ts";
 import type { Disk } from "../../disk/disk.ts";
@@ -19,7 +19,7 @@ export interface LogThreadLinkOptions {
   readonly directory: string;
   /** Must equal the log thread's. */
   readonly limits?: LogLimits;
-  /** The log has failed; the process is about to end. Called once; no other callback follows. */
+  /** The log has failed and the process is about to exit. Called once; no other callback follows. */
   readonly onFailure: (reason: string) => void;
   readonly onGroup?: (timing: GroupTiming) => void;
 }
@@ -43,7 +43,7 @@ export class LogThreadLink {
   #isOver = false;
   #onClosed: (() => void) | undefined;
 
-  /** Waits until its thread has opened the log. One that does not open is reported to `onFailure` alone. */
+  /** Waits until the thread has opened the log. A failure to open is reported only to `onFailure`. */
   static open(options: LogThreadLinkOptions): Promise<LogThreadLink> {
     return new Promise((resolve) => {
       let link: LogThreadLink | undefined;
@@ -98,7 +98,7 @@ export class LogThreadLink {
     this.#send({ kind: "write", records }, buffers);
   }
 
-  /** Settles once everything sent is durable and the log thread has closed the log. */
+  /** Resolves once everything sent is durable and the log thread has closed the log. */
   close(): Promise<void> {
     this.flush();
     return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-// The log thread's main loop: wait, take all waiting requests, write and sync them once, answer once. It
+// The log thread's main loop: wait, take all waiting requests, write and sync them once, respond once. It
 // blocks in each step, so nothing else may run on its thread. It never waits for more writes: measured under
 // load, that makes groups no larger.
 import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
@@ -78,12 +78,12 @@ export interface LogThreadOptions extends OpenLogOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
 }
 
-/** Length of a pause in writes after which the last group's acknowledgement is written on its own. */
+/** After this long without writes, the last group's acknowledgement is written alone. */
 const IDLE_MS = 10;
 
 /**
- * Opens the log and serves it until it is told to close. On any failure it reports on the port and throws:
- * the worker must then end the process, which its owner does on the worker's `error`.
+ * Opens the log and serves it until it is told to close. On any failure it reports on the port and throws;
+ * the worker's owner then stops the process on the worker's `error` event.
  * @throws LogFailure, LogDamageError, LogFormatError, InvariantError
  */
 export function runLogThread(options: LogThreadOptions): void {

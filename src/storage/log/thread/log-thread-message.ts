@@ -26,8 +26,8 @@ export interface DurableWrite {
 export type LogThreadResponse =
   /** First, once: the log is open in this state. */
   | { readonly kind: "opened"; readonly state: LogStateDump }
-  /** The oldest unanswered write requests are durable, one element each. */
+  /** The oldest pending write requests are durable, one element each. */
   | { readonly kind: "durable"; readonly writes: readonly DurableWrite[]; readonly timing: GroupTiming }
-  /** Last: nothing further will be durable, and the process must end. */
+  /** Last: nothing further will be durable, and the process must exit. */
   | { readonly kind: "failed"; readonly reason: string }
   | { readonly kind: "closed" };

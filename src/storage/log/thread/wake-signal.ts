@@ -14,7 +14,7 @@ export class WakeSignal {
     return this.#words.buffer;
   }
 
-  /** Changes with every ring. Read it before looking for work: a ring in between ends the wait at once. */
+  /** Changes with every ring. Read it before looking for work, so that a ring in between cancels the wait. */
   get rings(): number {
     return Atomics.load(this.#words, RINGS);
   }

@@ -25,7 +25,7 @@ export function endOfLog(log: Pick<LogPort, "hardState" | "lastIndex" | "term">)
   return { ...placeAt(log, log.lastIndex), terms };
 }
 
-/** The entries that are not shared, page by page. @param isShared true up to some entry, false behind it */
+/** The entries that are not shared, page by page. @param isShared true up to some entry, false after it */
 export function* entriesBehind(
   log: Pick<LogPort, "firstIndex" | "lastIndex" | "term" | "entries">,
   isShared: (place: LogPlace) => boolean,
@@ -38,7 +38,7 @@ export function* entriesBehind(
   }
 }
 
-/** The last entry known to be committed. After a crash its state may be ahead of the log's word. */
+/** The last entry known to be committed. After a crash the state may be ahead of the log's commit index. */
 export function committedPlace(log: Pick<LogPort, "hardState" | "term">, applied: number): LogPlace {
   return placeAt(log, Math.max(log.hardState.commit, applied));
 }

@@ -1,5 +1,5 @@
-// Data that a node keeps beside a checkpoint or snapshot: the membership there, if it stopped cleanly, and
-// how far it knew the members' logs to be.
+// Data that a node stores with a checkpoint or snapshot: the membership there, whether it stopped cleanly,
+// and how far each member had acknowledged the log.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
@@ -34,7 +34,7 @@ export function encodeNodeMark({ membership, isClean, acknowledged = [] }: NodeM
   return out.finish().slice();
 }
 
-/** @throws UnknownFormatError, RangeError when cut */
+/** @throws UnknownFormatError, RangeError when truncated */
 export function decodeNodeMark(bytes: Uint8Array): NodeMark {
   const input = new ByteReader(bytes);
   const layout = input.u8();
@@ -54,7 +54,7 @@ export function decodeNodeMark(bytes: Uint8Array): NodeMark {
   return { membership, isClean: (flags & CLEAN) !== 0, acknowledged };
 }
 
-/** Nodes that go over to another lineage may give up entries that they have acknowledged in this one. */
+/** Nodes that switch to another lineage may discard entries that they acknowledged in this one. */
 export function withoutAcknowledgements({ mark }: Pick<LogPort, "mark">): Pick<LogWork, "snapshot"> {
   if (mark === undefined) return {};
   return { snapshot: { ...mark, data: encodeNodeMark({ ...decodeNodeMark(mark.data), acknowledged: [] }) } };
@@ -72,7 +72,7 @@ export function stateMarkWrite({ index, term, data }: LogMark): StateWrite {
   return { key: STATE_MARK_KEY, value: out.finish().slice() };
 }
 
-/** @throws UnknownFormatError, RangeError when cut */
+/** @throws UnknownFormatError, RangeError when truncated */
 export function decodeStateMark(bytes: Uint8Array): LogMark {
   const input = new ByteReader(bytes);
   const layout = input.u8();

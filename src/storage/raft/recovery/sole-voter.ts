@@ -11,7 +11,7 @@ import type { LogPort, LogWork } from "#raft/node/ports.ts";
 import { withoutAcknowledgements } from "./recovery-marks.ts";
 
 const PAGE_BYTES = 1 << 20;
-/** The most entries that `changesToSoleVoter` makes. First members of a lineage get their votes later. */
+/** The most entries that `changesToSoleVoter` returns. A lineage's other members get their votes later. */
 export const MAX_CHANGES = 3;
 const LEAVE_JOINT: ConfChange = { transition: "auto", steps: [], context: EMPTY_BYTES };
 

@@ -1,5 +1,5 @@
 // Applies committed entries in batches, off the path that commits them: while one batch is written, arriving
-// entries form the next. Readers see a batch before any caller is answered.
+// entries form the next. Readers see a batch before any caller gets its outcome.
 import { assert } from "#lib/base/assert.ts";
 import { decodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import { type Entry, entryBytes } from "#raft/core/entry.ts";
@@ -31,7 +31,7 @@ export interface ApplierOptions {
   ) => void;
   /** Another state is about to replace the whole one. Threads begin to read it one after the other. */
   readonly onReplacing: () => void;
-  /** It has replaced it. */
+  /** The replacement is complete. */
   readonly onReplaced: (machine: StateMachine) => void;
   /** The checksums are right. */
   readonly onSound: () => void;
@@ -47,7 +47,7 @@ interface ReadEntry {
   readonly committed: CommittedEntry;
 }
 
-/** A batch ends once it holds this much: the entries behind it should not wait long. */
+/** Maximum size of a batch, so that later entries do not wait long. */
 const BATCH_BYTES = 128 * 1024;
 /** Units of work that a follower collects until the next tick. */
 const MAX_DEFERRED = 64;
@@ -79,8 +79,8 @@ export class Applier {
   }
 
   /**
-   * Requests may be served: the disk gives back what was written, as after a clean stop, and no replay is
-   * under way. The hash, which also finds faults of LevelDB and of this program, may still be under way.
+   * Whether requests may be served: the checksums match, as after a clean stop, and no replay is running. The
+   * hash scan, which also finds faults of LevelDB and of Coffer, may still be running.
    */
   get isWhole(): boolean {
     return (this.#isVerified || this.#isChecked === true) && !this.#machine.isReplaying;
@@ -139,7 +139,7 @@ export class Applier {
     );
   }
 
-  /** In order; a restore is a batch of its own. */
+  /** Applies entries in order; a restore is a separate batch. */
   #carryOut(entries: readonly ReadEntry[], done: () => void): void {
     const [first] = entries;
     if (first === undefined) {
@@ -165,7 +165,7 @@ export class Applier {
     });
   }
 
-  /** In a replay it is done already, or the state before it is whole again by now. */
+  /** In a replay the restore is either done already, or the state before it is whole again by now. */
   #isRestore({ index, payload }: CommittedEntry): boolean {
     return index > this.#machine.restoredAt && switchOf(payload) !== undefined;
   }

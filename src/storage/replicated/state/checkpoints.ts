@@ -10,7 +10,7 @@ export interface CheckpointLimits {
   readonly trailingBytes: number;
   /** For an active member that lags further, up to this much stays. */
   readonly laggingBytes: number;
-  /** For a member without a vote, perhaps silent for hours behind a narrow link. A start reads all of it. */
+  /** For a non-voter, which may be silent for hours behind a slow link. A start reads all of it. */
   readonly farBytes: number;
 }
 
@@ -43,7 +43,7 @@ export class Checkpoints {
   /** The state was replaced up to here: an older checkpoint must not be recorded after that. */
   #replacedThrough = 0;
 
-  /** @param lastAtMs when the last one was made */
+  /** @param lastAtMs time of the last checkpoint */
   constructor(options: CheckpointsOptions, lastAtMs: number) {
     this.#options = options;
     this.#last = options.log.last;
@@ -58,7 +58,7 @@ export class Checkpoints {
     if (isShortNow || (!this.#isInProgress && this.#isDue(nowMs))) this.begin(nowMs);
   }
 
-  /** Makes one now, after the one under way. `done` when the log has recorded it durably. */
+  /** Starts a checkpoint after any running one. Calls `done` when the log has recorded it durably. */
   begin(nowMs: number, done: () => void = () => {}, isClean = false): void {
     if (this.#isInProgress) {
       this.#waiting.push(() => this.begin(nowMs, done, isClean));
@@ -88,12 +88,12 @@ export class Checkpoints {
     else log.record(position, isClean, finish);
   }
 
-  /** Waiting callers are called whatever came of the last checkpoint: a stop of the process may wait here. */
+  /** Calls waiters whatever the last checkpoint's result, since a shutdown may be waiting here. */
   #goOn(): void {
     this.#waiting.shift()?.();
   }
 
-  /** The state up to `index` is another one, and durable. */
+  /** The state up to `index` was replaced, and is durable. */
   replaced(index: number): void {
     this.#replacedThrough = index;
     this.#last = index;

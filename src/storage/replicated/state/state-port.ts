@@ -1,5 +1,5 @@
-// The state store as the applying loop uses it: callbacks instead of promises, so that the simulator can run
-// the loop in virtual time. Any failure ends the process through the owner; no callback comes then.
+// The state store as the apply loop uses it: callbacks instead of promises, so that the simulator can run the
+// loop in virtual time. On any failure the owner stops the process, and no callback follows.
 import type { StagedState } from "../../ordered-log.ts";
 import type { RawRecord, StateWrite } from "../../state/applied-state.ts";
 import type { StateMachine } from "../../state/state-machine.ts";
@@ -26,20 +26,20 @@ export interface StatePort {
   flush(done: () => void): void;
 
   /**
-   * Compares what lay on the disk at the start with its checksums: far sooner done than a scan of all
-   * records. `done` hears whether all is as it was written, as far as that can be said.
+   * Verifies the checksums of what was on disk at the start, which is much faster than a scan of all records.
+   * `done` gets whether the data is intact, as far as checksums can tell.
    */
   check(done: (isSound: boolean) => void): void;
 
   /**
    * All raw records but the state machine's own, as they are now, unaffected by later writes.
-   * @param isUrgent whether somebody waits for the end of the scan; else it leaves most of the time to others
+   * @param isUrgent whether a caller waits for the scan; otherwise it yields most of the time to other work
    */
   scan(isUrgent: () => boolean): StateScan;
 
-  /** Carries out an entry that replaces this state with an archive: durably, at once and for good. */
+  /** Executes an entry that replaces this state with an archive, durably, atomically and permanently. */
   restore(entry: RestoreEntry, done: (machine: StateMachine) => void): void;
 
-  /** Replaces this store's content with the staged one, durably, at once and for good. */
+  /** Replaces this store's content with the staged one, durably, atomically and permanently. */
   install(staged: StagedState, done: (machine: StateMachine) => void): void;
 }
