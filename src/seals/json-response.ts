@@ -16,10 +16,7 @@ export class UnusableResponseError extends Error {
   }
 }
 
-/**
- * The quoted string at `path`, if any, sharing memory with `response`.
- * @throws UnusableResponseError if the response is not a JSON object
- */
+/** A view of the quoted string at `path`, if any. @throws UnusableResponseError unless a JSON object */
 function quotedAt(response: Uint8Array, ...path: readonly string[]): Uint8Array | undefined {
   let value: Uint8Array | undefined = response;
   try {

@@ -41,9 +41,7 @@ export function withoutChecksum(bytes: Uint8Array): Uint8Array | undefined {
   return isWhole ? bytes.subarray(0, end) : undefined;
 }
 
-/**
- * Decodes a blob of this seal type. The body shares memory with `bytes`. @param purpose required, if given
- */
+/** Decodes a blob of this seal type, checking `purpose` if given. The body shares memory with `bytes`. */
 export function decodeBlob(
   bytes: Uint8Array,
   type: string,

@@ -17,10 +17,7 @@ export type ShamirOpening =
   | { readonly kind: "opened"; readonly seal: Seal }
   | { readonly kind: "refused"; readonly reason: string };
 
-/**
- * A seal under a new key, and the shares that restore this key: the caller must distribute and wipe them.
- * @throws ShamirError share-counts
- */
+/** A new seal and its key's shares, which the caller must wipe. @throws ShamirError share-counts */
 export function createShamirSeal(
   counts: ShareCounts,
   random: Random = secureRandom,
@@ -50,19 +47,13 @@ export async function withShamirSeal<T>(key: Uint8Array, work: (seal: Seal) => P
   }
 }
 
-/**
- * The seal of the key that `shares` combine to, right or wrong: only unwrapping proves them (`wrong-key` if
- * not). The shares are wiped in every case.
- */
+/** Combines `shares` to a seal, and always wipes them. Wrong shares show only as `wrong-key` on unwrap. */
 export function openShamirSeal(shares: readonly Secret[]): ShamirOpening {
   const key = joinShares(shares);
   return key instanceof Secret ? { kind: "opened", seal: shamirSealUnder(key) } : key;
 }
 
-/**
- * The key that `shares` combine to, right or wrong; the caller must wipe it. The shares are wiped in any
- * case.
- */
+/** Combines `shares` to an unverified key, which the caller must wipe. Always wipes the shares. */
 export function joinShares(shares: readonly Secret[]): Secret | { kind: "refused"; reason: string } {
   try {
     const key = combineShares(shares.map((share) => share.reveal()));

@@ -39,10 +39,7 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/**
- * Standard base64 with padding; `undefined` when `text` is anything else. As in Go, line breaks inside are
- * skipped and bits after the last byte are ignored.
- */
+/** Padded standard base64, else `undefined`. Like Go, skips line breaks and ignores trailing bits. */
 export function decodeBase64(text: string): Uint8Array | undefined {
   if (/[ \t\f]/.test(text) || text.replace(/[\r\n]+/g, "").length % 4 !== 0) return undefined;
   try {

@@ -13,10 +13,7 @@ export function doubleQuotedWord(text: string): string {
   return /["$`\\!]/.test(text) ? shellWord(text) : `"${text}"`;
 }
 
-/**
- * A shell command with every argument quoted. Flags without a value are omitted.
- * @param start the program, subcommands and fixed flags
- */
+/** Appends quoted arguments to the fixed command `start`. Flags without a value are omitted. */
 export function commandLine(
   start: string,
   flags: Readonly<Record<string, string | undefined>>,

@@ -1,5 +1,4 @@
-// Trims slashes from paths and addresses. An expression such as /\/+$/ would take quadratic time for a long
-// run of slashes in the middle.
+// Trims slashes from paths and addresses. /\/+$/ would take quadratic time on a long inner run of slashes.
 
 export function withoutSlashes(text: string): string {
   let start = 0;

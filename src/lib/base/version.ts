@@ -1,5 +1,4 @@
-// The versions that the server reports. Clients branch on the Vault version (no `+ent`: they would expect the
-// Enterprise features).
+// Reported versions. Clients branch on the Vault version; `+ent` would make them expect Enterprise features.
 
 /** As in package.json (a test compares them). */
 export const COFFER_VERSION = "0.2.0";

@@ -1,5 +1,4 @@
-// A login on behalf of a workload. Its token is renewed while the workload uses it, and replaced by a new
-// login before it expires.
+// A workload's login. Its token is renewed while in use, and replaced by a new login before it expires.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { AuthInfo, Envelope } from "./envelope.ts";

@@ -143,9 +143,7 @@ export class VaultClient implements Disposable {
     return isJsonObject(body) ? readEnvelope(body) : undefined;
   }
 
-  /**
-   * For paths of `sys/` that respond without an envelope. @returns `undefined` when the response has no body
-   */
+  /** For `sys/` paths that respond without an envelope. @returns `undefined` for an empty body */
   async json(request: ApiRequest): Promise<Json | undefined> {
     const { bytes } = await this.call(request);
     return bytes.length === 0 ? undefined : readJson(bytes, this.#askedFor(request));

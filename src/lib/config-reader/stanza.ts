@@ -1,5 +1,4 @@
-// Reads one block: each declared key has a typed value from flag, environment or file. Errors are collected
-// as problems, and reading goes on.
+// Reads one block's typed values from flags, environment or file. Errors are collected, not thrown.
 import { assert } from "#lib/base/assert.ts";
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { HclError, type HclObject, type HclPosition, type HclValue } from "#lib/base/hcl/ast.ts";

@@ -1,5 +1,4 @@
-// Generates RSA keys. 2048 bits take about 80 ms of CPU time and 8192 up to a minute, so callers choose the
-// thread.
+// Generates RSA keys. Callers choose the thread: 2048 bits take about 80 ms of CPU, 8192 up to a minute.
 import { generateKeyPair, generateKeyPairSync } from "node:crypto";
 import { promisify } from "node:util";
 

@@ -1,5 +1,4 @@
-// A listener's Hono app. Routes match the raw path, so routing and authorization cannot read a URL
-// differently.
+// A listener's Hono app. Routes match the raw path, so routing and authorization read a URL the same way.
 import type { HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
 import type { Logger } from "#lib/base/logger.ts";

@@ -112,10 +112,7 @@ export class Listener {
     return listen(this.#server, { ...place, backlog: BACKLOG });
   }
 
-  /**
-   * Applies to new connections only.
-   * @throws the TLS library's error if certificate and key do not match; the old ones stay in use
-   */
+  /** Affects new connections only. @throws if certificate and key do not match; the old ones stay in use */
   setTls(tls: TlsOptions): void {
     if ("setSecureContext" in this.#server) this.#server.setSecureContext(secureContextOf(tls));
   }

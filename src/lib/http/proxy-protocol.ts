@@ -129,7 +129,7 @@ interface ProxyHeader {
 const NO_HEADER: ProxyHeader = { length: 0, client: undefined };
 const TEXT_START = Buffer.from("PROXY ");
 const BINARY_START = Buffer.from("\r\n\r\n\0\r\nQUIT\n");
-/** With its line end. */
+/** The longest version 1 header, including its line break. */
 const MAX_TEXT_BYTES = 107;
 const BINARY_HEAD_BYTES = 16;
 

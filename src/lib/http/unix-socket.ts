@@ -12,10 +12,7 @@ export interface SocketPlace {
   readonly group: string;
 }
 
-/**
- * Deletes the socket of a program that was killed.
- * @throws Error when another program listens there, or when the file is not a socket
- */
+/** Deletes a killed process's socket. @throws Error if it is in use, or the file is not a socket */
 export async function removeStaleSocket(socketPath: string): Promise<void> {
   const found = lstatSync(socketPath, { throwIfNoEntry: false });
   if (!found) return;

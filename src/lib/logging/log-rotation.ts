@@ -1,5 +1,4 @@
-// Renames the log file when it is large or old, and deletes the oldest renamed files. Only the main thread
-// does this.
+// Rotates the log file by size or age, and deletes the oldest files. Runs only on the main thread.
 import { closeSync, openSync, readdirSync, renameSync, statSync, unlinkSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";

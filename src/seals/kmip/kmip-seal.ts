@@ -34,9 +34,7 @@ const IV_BYTES = 12;
 const TAG_BYTES = 16;
 /** Encrypt and Decrypt came with 1.2. */
 const LEAST_VERSION = 2;
-/**
- * Since 1.4 the tag has a separate field. Before that it follows the data, as it still does on some servers.
- */
+/** Since 1.4 the tag has a separate field. Earlier versions, and some servers still, append it. */
 const TAG_FIELD_SINCE = 4;
 const PARAMETERS = item.structure(
   "cryptographicParameters",

@@ -68,10 +68,7 @@ export class PeerSession {
     return endsAtMs === undefined ? undefined : Math.max(0, (endsAtMs - this.#nowMs) / 1000);
   }
 
-  /**
-   * Posts JSON. @returns the response's body, which the caller must wipe. @throws CredentialError, ApiError,
-   * TransportError
-   */
+  /** Posts JSON. The caller must wipe the result. @throws CredentialError, ApiError, TransportError */
   async send(path: string, body: Uint8Array): Promise<Uint8Array> {
     const token = this.#token ?? (await this.#obtain());
     try {

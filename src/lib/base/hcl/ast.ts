@@ -133,8 +133,7 @@ export class HclBudget {
   }
 }
 
-// Vault 1.21 rejects an argument given twice in one object, since two parsers could disagree on its value.
-// Repeated blocks are allowed.
+// Rejects duplicate arguments (not blocks) like Vault 1.21: parsers could disagree on the value.
 export class ArgumentNames {
   readonly #seen = new Set<string>();
 

@@ -1,5 +1,4 @@
-// Converts HCL values to types. As in Vault, a number may replace a string, and numbers and booleans may be
-// quoted.
+// Converts HCL values. As in Vault, a number may replace a string, and numbers and booleans may be quoted.
 import { parseBoolean } from "../boolean-text.ts";
 import { HclError, type HclList, type HclValue } from "./ast.ts";
 

@@ -1,5 +1,4 @@
-// JSON text that is kept as the bytes that were received: big numbers survive, and a secret never becomes a
-// string.
+// JSON kept as the received bytes: big numbers survive, and a secret never becomes a string.
 
 export type JsonValue = null | boolean | number | string | readonly JsonValue[] | JsonObject | RawJson;
 export interface JsonObject {

@@ -41,10 +41,7 @@ export function required<T>(value: T | undefined): T {
   return value;
 }
 
-/**
- * @param algorithm AlgorithmIdentifier content
- * @throws RangeError for an unknown algorithm, OpenSSL's error for a wrong password
- */
+/** @param algorithm AlgorithmIdentifier. @throws RangeError if unknown, OpenSSL's for a wrong password */
 export function decrypted(algorithm: Uint8Array, data: Uint8Array, password: string): Uint8Array {
   const [id, parameters] = derValues(algorithm);
   const name = oidText(required(id).content);

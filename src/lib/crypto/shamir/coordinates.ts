@@ -1,5 +1,4 @@
-// The coordinates at which the polynomials are evaluated: distinct non-zero bytes in random order. They are
-// not secret.
+// Draws the shares' x coordinates: distinct non-zero bytes in random order. They are not secret.
 import { assert } from "#lib/base/assert.ts";
 import type { Random } from "#lib/base/random.ts";
 

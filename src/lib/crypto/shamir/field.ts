@@ -1,7 +1,6 @@
-// Arithmetic of GF(2^8) with Rijndael's polynomial (FIPS 197 §4.2). Shares and secrets pass through here, so
-// no timing or memory access may depend on a value: no table, no branch, no operator of variable time.
-// CVE-2023-25000 describes the leak through logarithm tables. `test/unit/lib/crypto/shamir/source-rules.test.ts` reads
-// this file and enforces the rule.
+// GF(2^8) arithmetic with Rijndael's polynomial (FIPS 197 §4.2). Timing and memory access must not depend on
+// secrets, so it has no tables (CVE-2023-25000), branches or variable-time operators.
+// `test/unit/lib/crypto/shamir/source-rules.test.ts` enforces this.
 
 const POLYNOMIAL = 0x11b;
 
@@ -41,10 +40,7 @@ export function evaluateAt(x: number, coefficients: readonly Uint8Array[], value
   }
 }
 
-/**
- * The weight of the value at `x` in the value at 0 when the other values are at `others` (Lagrange; minus is
- * plus here).
- */
+/** The Lagrange basis polynomial of `x` over `others`, evaluated at 0. Subtraction is XOR here. */
 export function weightAtZero(x: number, others: Uint8Array): number {
   let above = 1;
   let below = 1;

@@ -22,10 +22,7 @@ interface SignedMessage {
   readonly signature: Uint8Array;
 }
 
-/**
- * The content, if one of `trusted` signed it. Embedded certificates are ignored.
- * @param message DER or BER
- */
+/** The content of a DER or BER message, if one of `trusted` signed it. Ignores embedded certificates. */
 export function signedContent(message: Uint8Array, trusted: readonly Certificate[]): Uint8Array | undefined {
   let read: SignedMessage | undefined;
   try {

@@ -101,10 +101,7 @@ class Families {
   }
 }
 
-/**
- * Characters that the format does not allow become underscores.
- * @param dotted with its prefix
- */
+/** Replaces disallowed characters with underscores. @param dotted includes the prefix */
 export function textNameOf(dotted: string, type: Family["type"], format: TextFormat): string {
   const name = dotted.replace(/[^a-zA-Z0-9_:]/g, "_");
   if (!isOwn(dotted)) return name;

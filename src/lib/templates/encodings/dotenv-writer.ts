@@ -1,5 +1,4 @@
-// Writes a map as a `.env` file. The keys of nested maps are joined by `_`: `database` → `url` becomes
-// `DATABASE_URL`.
+// Writes a map as a `.env` file, joining nested keys with `_`: `database` → `url` becomes `DATABASE_URL`.
 import { dotenvValue } from "#lib/base/dotenv.ts";
 import { FunctionError } from "../function-error.ts";
 import { PLAIN } from "../print/flags.ts";

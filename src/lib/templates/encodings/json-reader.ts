@@ -1,5 +1,4 @@
-// JSON (RFC 8259) to values, with the messages of Go's encoding/json. They contain at most one character of
-// the text, never a value.
+// Parses JSON (RFC 8259) with Go's error messages, which quote at most one character and never a value.
 import { FunctionError } from "../function-error.ts";
 import { isUtf8, ofCode, runesOf } from "../text/byte-text.ts";
 import { quoteRune } from "../text/quoted.ts";
@@ -28,9 +27,7 @@ const LITERALS: Readonly<Record<string, readonly [string, Value]>> = {
   n: ["null", null],
 };
 
-/**
- * @param text a byte text. @param keepsNumbers as JsonNumber, for responses of Vault. @throws FunctionError
- */
+/** @param text a byte text. @param keepsNumbers as JsonNumber, for Vault responses. @throws FunctionError */
 export function readJson(text: string, keepsNumbers = false): Value {
   return new JsonReader(text, keepsNumbers).document();
 }

@@ -16,7 +16,7 @@ const MAX_SIMPLE_KEY = 128;
 const BASE64_LINE = /.{1,70}/g;
 
 interface Layout {
-  /** Of the container; -1 at the top level. */
+  /** The container's indentation; -1 at the top level. */
   indent: number;
   /** Within a map, a list keeps the indentation of its key. */
   isInMap: boolean;

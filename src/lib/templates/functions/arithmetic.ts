@@ -1,5 +1,4 @@
-// consul-template's arithmetic. The last argument is the left operand, so that pipes read naturally: `{{ 5 |
-// subtract 2 }}` is 3.
+// consul-template's arithmetic. The last argument is the left operand: `{{ 5 | subtract 2 }}` is 3.
 import { FunctionError } from "../function-error.ts";
 import { printValue } from "../print/values.ts";
 import { integerOf, typeName } from "../values/kinds.ts";

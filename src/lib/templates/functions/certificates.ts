@@ -1,5 +1,4 @@
-// Functions of External Secrets for certificates and keys
-// (https://external-secrets.io/latest/guides/templating/).
+// Certificate functions of External Secrets (https://external-secrets.io/latest/guides/templating/).
 import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";

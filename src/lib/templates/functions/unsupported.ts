@@ -1,5 +1,4 @@
-// Functions of consul-template that need Consul or Nomad, or run programs. Calling one is an error with the
-// reason.
+// consul-template functions that need Consul or Nomad, or run programs. Calling one fails with the reason.
 import { FunctionError } from "../function-error.ts";
 import { defineOpen, type Functions } from "./define.ts";
 

@@ -1,5 +1,4 @@
-// Evaluates pipelines: variables, fields and function calls. Errors and the positions in messages are those
-// of Go's text/template.
+// Evaluates pipelines: variables, fields and calls. Errors and their positions match Go's text/template.
 import { FunctionError } from "../function-error.ts";
 import { fromBytes, toBytes } from "../text/byte-text.ts";
 import { quote } from "../text/quoted.ts";

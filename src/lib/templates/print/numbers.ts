@@ -1,5 +1,4 @@
-// Formats numbers and characters by the verbs of `printf` (https://pkg.go.dev/fmt). Returns undefined for
-// unsupported verbs.
+// Formats numbers and characters for `printf` (https://pkg.go.dev/fmt); undefined for unsupported verbs.
 import { ofCode } from "../text/byte-text.ts";
 import { type FloatForm, formatFloat } from "../text/float-text.ts";
 import { isPrintable } from "../text/letters.ts";

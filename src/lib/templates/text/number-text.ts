@@ -16,10 +16,7 @@ export const MIN_INT64 = -(2n ** 63n);
 export const MAX_INT64 = 2n ** 63n - 1n;
 export const MAX_UINT64 = 2n ** 64n - 1n;
 
-/**
- * @param options.isUnsigned does not accept a sign. @param options.isLiteral accepts base prefixes and `_`,
- * like source code
- */
+/** `isUnsigned` rejects a sign; `isLiteral` accepts base prefixes and `_`, as in source code. */
 export function parseInteger(
   text: string,
   options: { isUnsigned?: boolean; isLiteral?: boolean } = {},

@@ -17,7 +17,7 @@ export interface ParsedTime {
   zone: Zone;
 }
 
-/** In its zone. */
+/** A time as calendar fields in its zone. */
 export interface CivilTime {
   zone: Zone;
   year: number;

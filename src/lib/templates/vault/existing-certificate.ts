@@ -1,5 +1,4 @@
-// Finds the certificate of an earlier `pkiCert` in the file that the template wrote, so that a restart does
-// not need another one.
+// Finds an earlier `pkiCert` certificate in the rendered file, so that a restart does not issue another.
 import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";

@@ -1,5 +1,4 @@
-// sprig's date functions that do not depend on the time zone of the machine
-// (https://masterminds.github.io/sprig/date.html).
+// sprig's date functions that need no local time zone (https://masterminds.github.io/sprig/date.html).
 import { formatDuration, parseDurationMs } from "#lib/base/duration.ts";
 import { FunctionError } from "../../function-error.ts";
 import { fromBytes, toBytes } from "../../text/byte-text.ts";
