@@ -30,7 +30,7 @@ export type Access = "token" | "sudo" | "self" | "node" | "none";
  */
 export type ServingNode = "leader" | "asked" | "any";
 
-/** A listener's setting that opens paths to callers without a token (core/model/tokenless-access.ts decides). */
+/** A listener setting that opens paths to callers without a token (core/model/tokenless-access.ts). */
 export type ListenerOpening = "metrics" | "in-flight requests" | "rekey" | "generate-root";
 
 /** How a body that is neither JSON nor a form reaches the handler. */
@@ -150,7 +150,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   operations: Partial<Record<DeclaredOperation, OperationDeclaration<E, F>>>;
   /**
    * Restores the object from `request.recovery.source`, also at another path. Default: a `read` in the
-   * snapshot and an `update` here, which commits only if it stores the same records (core/model/exact-recovery.ts).
+   * snapshot and an `update` here, which commits only if it stores the same records
+   * (core/model/exact-recovery.ts).
    */
   recover?: OperationDeclaration<E, F>;
   /** A read returns all of the object, and the record differs only by its version and modification time. */
@@ -158,8 +159,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   /** An update enables the mount named by the captured `path`, so `recover` restores that mount. */
   enablesMount?: "secret" | "auth";
   /**
-   * The paths of an item in the `key_info` of a list, its main one first. A deny rule on any of them hides the
-   * item's details (core/model/denied-details.ts). Default: the key below the path of the list.
+   * The paths of an item in the `key_info` of a list, its main one first. A deny rule on any of them hides
+   * the item's details (core/model/denied-details.ts). Default: the key below the path of the list.
    */
   itemPaths?: (item: ListedItem) => readonly string[];
   /** Defaults of a new record, by the names of fields. Forms and documentation show it. */

@@ -79,8 +79,8 @@ export async function dropChangedIdentities<T extends Named>(
 }
 
 /**
- * The user's first login happened on both servers, so this cluster's entity gives up the alias. It is disabled
- * with the imported one, since the tokens of that login still belong to it.
+ * The user's first login happened on both servers, so this cluster's entity gives up the alias. It is
+ * disabled with the imported one, since the tokens of that login still belong to it.
  */
 export function yieldToEntity(
   { entities }: IdentityRecords,

@@ -1,5 +1,5 @@
-// With `-only`, imported logins keep the old server's policies, whose rules do not follow a mount to a new path.
-// The import stops if those policies would grant more at the new path than they did at the old one.
+// With `-only`, imported logins keep the old server's policies, whose rules do not follow a mount to a new
+// path. The import stops if those policies would grant more at the new path than they did at the old one.
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { BUILT_IN, type Came, mountOf } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";

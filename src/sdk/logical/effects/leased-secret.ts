@@ -69,7 +69,7 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   exists(engine: E, internal: I, externalCall: ExternalCall): Promise<boolean | "unknown">;
   /** Absent: the server cannot list these accounts, or they cannot be told from others. */
   readonly listing?: AccountListing<E>;
-  /** @throws RejectedCallError. @returns "absent" if the server has no such account: a new one may appear later */
+  /** @throws RejectedCallError. @returns "absent" if the server has no such account: it may appear later */
   revoke(engine: E, internal: I, externalCall: ExternalCall): Promise<void> | Promise<"absent" | undefined>;
   /** The replication delay of a new account. Default: `KNOWN_AFTER_MS`. */
   readonly knownAfterMs?: number;
