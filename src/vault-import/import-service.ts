@@ -27,11 +27,10 @@ import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { ImportProgress, progressAt } from "./import-progress.ts";
 import { ImportReport } from "./import-report.ts";
 import { clusterIdOf, importVault } from "./import-vault.ts";
-import { BASE, PlanFolders } from "./plan-folders.ts";
+import { BASE, PlanDirectories } from "./plan-directories.ts";
 import { KeptSource } from "./source/kept-source.ts";
 import type { OpenSeal } from "./source/old-seal.ts";
 import { IMPORT_STORE, readImportRequest, receiveVault } from "./source/received-vault.ts";
-import { addedAtOnce } from "./staged/added-at-once.ts";
 import { changesSincePlan } from "./staged/changes-since-plan.ts";
 import {
   type EarlierImport,
@@ -42,6 +41,7 @@ import {
   requireNotOlder,
 } from "./staged/earlier-import.ts";
 import { type CheckedCommit, commitIfCurrent, recordBase } from "./staged/plan-base.ts";
+import { commitIfSmall } from "./staged/small-import.ts";
 
 export interface ImportServiceOptions {
   readonly thread: CoreResources;
@@ -72,14 +72,14 @@ interface Undo {
 
 export class ImportService {
   readonly #options: ImportServiceOptions;
-  readonly #plans: PlanFolders;
+  readonly #plans: PlanDirectories;
   readonly #kept: KeptSource;
   /** The mounts of the running cluster. */
   #mounts: Mounts | undefined;
 
   constructor(options: ImportServiceOptions) {
     this.#options = options;
-    this.#plans = new PlanFolders(options.dataDirectory);
+    this.#plans = new PlanDirectories(options.dataDirectory);
     this.#kept = new KeptSource(options.dataDirectory, options.record.nodeId);
   }
 
@@ -185,7 +185,7 @@ export class ImportService {
     using progress = this.#progressOf(id, request);
     await using base = await this.#open(id, true, BASE);
     const guard: CheckedCommit = (commit) => commitIfCurrent(thread, { staged, base }, commit);
-    if (await addedAtOnce(thread, staged, { maxEntryBytes, guard })) return;
+    if (await commitIfSmall(thread, staged, { maxEntryBytes, guard })) return;
     progress.begin("distributing", await sizeOfFiles(this.#plans.path(id)));
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes });
     undo.distribute = () => staging.discard();

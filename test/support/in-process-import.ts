@@ -22,7 +22,7 @@ export async function aStagedCore(policyTexts: Record<string, string> = {}): Pro
     replace: () => {},
     dependOn: () => {},
     isChangedHere: () => true,
-    failoverwritten: () => false,
+    takeOverwritten: () => false,
     run: (work: Parameters<typeof thread.transactor.run>[0]) =>
       node.turns.during(thread.transactor.run(work)),
   } as unknown as ImportPart["core"];

@@ -18,14 +18,14 @@ export interface BuildOptions {
 
 const MIB = 1024 * 1024;
 /** Disk space reserved for the cluster's own data. */
-const LEAVES_BYTES = 128 * MIB;
+const RESERVED_BYTES = 128 * MIB;
 /** The current keyring decrypts all older records, and must never be replaced by an old one. */
-const KEYS_OF_TODAY: readonly string[] = [KEYRING_KEY, ROOT_KEY_UPGRADE_KEY];
+const LIVE_KEYS: readonly string[] = [KEYRING_KEY, ROOT_KEY_UPGRADE_KEY];
 /** Contains plaintext records that a sealed node reads. */
 const WITH_PLAIN = "core/";
 
-export function isOfToday(key: string): boolean {
-  return KEYS_OF_TODAY.includes(key);
+export function isLiveKey(key: string): boolean {
+  return LIVE_KEYS.includes(key);
 }
 
 /** Leaves nothing behind on failure. @throws ArchiveError, VaultError disk_full, or a disk error */
@@ -34,9 +34,9 @@ export async function buildCopy(
   { directory, freeBytes, barrier }: BuildOptions,
 ): Promise<void> {
   const select = (records: readonly ContentRecord[], bytes: number): readonly ContentRecord[] => {
-    if (bytes + LEAVES_BYTES > freeBytes) throw withoutRoom(freeBytes);
+    if (bytes + RESERVED_BYTES > freeBytes) throw withoutRoom(freeBytes);
     for (const record of records) requireOwnKey(barrier, record);
-    return records.filter(({ key }) => !isOfToday(key));
+    return records.filter(({ key }) => !isLiveKey(key));
   };
   await writeSecondState(directory, (target) =>
     writeRecords(archive, target, { meta: requireOwnMeta, select }),
@@ -44,7 +44,7 @@ export async function buildCopy(
 }
 
 function withoutRoom(freeBytes: number): VaultError {
-  const room = `the disk has ${Math.floor(freeBytes / MIB)} MiB left, of which ${LEAVES_BYTES / MIB} stay free`;
+  const room = `the disk has ${Math.floor(freeBytes / MIB)} MiB left, of which ${RESERVED_BYTES / MIB} stay free`;
   return new VaultError("disk_full", `the snapshot was not loaded: ${room}`);
 }
 

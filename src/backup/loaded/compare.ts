@@ -34,17 +34,17 @@ type Content = ReadonlyMap<string, string> | "deleted" | undefined;
 
 const MAX_PATHS = 1000;
 
-/** @param asked a secret or a folder; it may begin with a child namespace @throws VaultError */
+/** @param requested a secret or a folder; it may begin with a child namespace @throws VaultError */
 export async function compare(
   call: SystemReadCall,
   snapshot: DataSource,
-  asked: string,
+  requested: string,
 ): Promise<Difference> {
   const own = call.request.namespacePath ?? "";
-  const namespace = [...namespacesDownTo(call.transaction, `${own}${asked}/`)].at(-1) ?? call.request;
+  const namespace = [...namespacesDownTo(call.transaction, `${own}${requested}/`)].at(-1) ?? call.request;
   const { namespacePath = "" } = namespace;
   const shownPrefix = namespacePath.slice(own.length);
-  const path = asked.slice(shownPrefix.length);
+  const path = requested.slice(shownPrefix.length);
   const folder = path.endsWith("/") ? path : `${path}/`;
   const place = { namespace: namespace.namespace, namespacePath };
   const live = call.findRoute(folder, place);
@@ -53,7 +53,7 @@ export async function compare(
   const isVisible = call.requests.reaches(shownPrefix + (route?.mount.entry.path ?? ""));
   if (isVisible && hasMoved(snapshot, place.namespace, old?.mount.entry, live?.mount.entry))
     throwInvalidRequest(
-      `the mount of ${asked} was moved or upgraded after the snapshot: read its secrets at their former paths with -snapshot-id`,
+      `the mount of ${requested} was moved or upgraded after the snapshot: read its secrets at their former paths with -snapshot-id`,
     );
   const { path: mount = "", type, options } = route?.mount.entry ?? {};
   const kvMount = isKvType(type) && options?.version === "2" ? mount : undefined;
@@ -69,7 +69,7 @@ export async function compare(
     comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
   for (const start of readingsOf(path, mount, kvMount !== undefined))
     if (await comparison.compare(start)) return comparison.found;
-  return throwInvalidRequest(`nothing is stored at ${asked}, neither in the snapshot nor now`);
+  return throwInvalidRequest(`nothing is stored at ${requested}, neither in the snapshot nor now`);
 }
 
 /** Equal paths then name different data on the two sides, so a comparison would hide what was lost. */

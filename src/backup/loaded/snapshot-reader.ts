@@ -15,7 +15,7 @@ import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StagedCore } from "../staging/staged-core.ts";
-import { isOfToday } from "./build-copy.ts";
+import { isLiveKey } from "./build-copy.ts";
 import { restoreMount } from "./restore-mount.ts";
 
 export interface SnapshotReaderOptions {
@@ -114,7 +114,7 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
 /** The records that the copy takes from the live data. */
 function keysOf(live: KvReader): KvReader {
   return {
-    get: (key) => (isOfToday(key) ? live.get(key) : undefined),
+    get: (key) => (isLiveKey(key) ? live.get(key) : undefined),
     keys: async () => [],
     entries: async () => [],
     children: async () => [],

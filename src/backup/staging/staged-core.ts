@@ -75,7 +75,7 @@ export class StagedCore {
       changes: new ChangeRingWriter(changes),
       monotonicMs: thread.monotonicMs,
       firstVersion: thread.status.get("appliedIndex") + VERSIONS_AHEAD,
-      isMadeHere: earlier && ((key) => earlier.isMadeHere(key)),
+      isWrittenHere: earlier && ((key) => earlier.isWrittenHere(key)),
       exists: earlier && ((key) => live.get(key) !== undefined),
     });
     const ofImport = createCoreResources({
@@ -114,7 +114,7 @@ export class StagedCore {
 
   /** Whether this cluster has created or changed the record since the last full import. */
   isChangedHere(key: string): boolean {
-    return this.#wiring.earlier?.isMadeHere(key) === true;
+    return this.#wiring.earlier?.isWrittenHere(key) === true;
   }
 
   /** Replaces these records too, although this cluster has changed them. Call with `replace`. */
@@ -145,8 +145,8 @@ export class StagedCore {
    * Whether the writes since the last call have undone a change in this cluster.
    * @param wasImported the last import had the item, so creating it undoes a deletion
    */
-  failoverwritten(wasImported = false): boolean {
-    return this.#wiring.store.failoverwritten(wasImported);
+  takeOverwritten(wasImported = false): boolean {
+    return this.#wiring.store.takeOverwritten(wasImported);
   }
 
   /** Runs `work` and discards its writes. */

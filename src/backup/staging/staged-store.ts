@@ -39,17 +39,17 @@ export interface StagedStoreOptions {
   /** Higher than all versions of `live`. */
   readonly firstVersion: number;
   /** Whether this cluster created or changed the record since an earlier full import. */
-  readonly isMadeHere?: ((key: string) => boolean) | undefined;
+  readonly isWrittenHere?: ((key: string) => boolean) | undefined;
   /** Whether the cluster has the record, even if `live` hides it. */
   readonly exists?: ((key: string) => boolean) | undefined;
 }
 
 /** Areas with users' data. Other areas, such as indexes, are derived from it. */
-export const OF_PEOPLE = ["policy/", "token-role/", "identity/", "logical/", "settings/"] as const;
+export const USER_DATA = ["policy/", "token-role/", "identity/", "logical/", "settings/"] as const;
 
 /** Changes in this cluster to these are listed when an import overwrites them. */
 const LISTED = [
-  ...OF_PEOPLE,
+  ...USER_DATA,
   CORS_KEY,
   QUOTA_SETTINGS_KEY,
   PAGE_HEADERS_KEY,
@@ -101,7 +101,7 @@ export class StagedStore implements KvStore, Consensus {
   async dryRun(work: (run: DryRun) => Promise<void>): Promise<void> {
     const run = new DryRun((key) => {
       if (!this.#stored(key)) return "deleted";
-      return this.#options.isMadeHere?.(key) ? "changed" : "unchanged";
+      return this.#options.isWrittenHere?.(key) ? "changed" : "unchanged";
     });
     this.#dryRun = run;
     try {
@@ -136,7 +136,7 @@ export class StagedStore implements KvStore, Consensus {
    * Whether the writes since the last call have undone a change in this cluster.
    * @param wasImported the last import had the item, so this cluster deleted it if none of its records exist
    */
-  failoverwritten(wasImported = false): boolean {
+  takeOverwritten(wasImported = false): boolean {
     const { overwritten, created, existing } = this.#seen;
     this.#seen = { overwritten: false, created: false, existing: false };
     return overwritten || (wasImported && created && !existing);
@@ -228,11 +228,11 @@ export class StagedStore implements KvStore, Consensus {
 
   #note(key: string, hasValue: boolean): void {
     if (!LISTED.some((area) => key.startsWith(area)) && !AUTHENTICATOR.test(key)) return;
-    const { isMadeHere = (one) => this.#isOwnSetting(one), exists, staged } = this.#options;
+    const { isWrittenHere = (one) => this.#isOwnSetting(one), exists, staged } = this.#options;
     if (exists?.(key)) this.#seen.existing = true;
     else this.#seen.created ||= hasValue;
     this.#seen.overwritten ||=
-      isMadeHere(key) &&
+      isWrittenHere(key) &&
       !this.#waiting.has(key) &&
       !this.#writing.has(key) &&
       staged.getRaw(key) === undefined;

@@ -39,7 +39,7 @@ export class WithoutEarlierImport implements KvReader {
   }
 
   /** Whether the record exists and was created or changed in this cluster since the imports. */
-  isMadeHere(key: string): boolean {
+  isWrittenHere(key: string): boolean {
     const found = this.#live.get(key);
     return found !== undefined && !this.#versions.has(found.version);
   }

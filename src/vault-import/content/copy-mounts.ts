@@ -13,7 +13,7 @@ import { forgetLeasesOf } from "./imported-leases.ts";
 import { adoptAccessor, pathConflict, type VaultMount, writeImportedMount } from "./imported-mounts.ts";
 import { reportLostWrites, reportReplacement } from "./replaced-mounts.ts";
 
-export interface Came {
+export interface CopiedMount {
   readonly old: VaultMount;
   readonly entry: MountEntry;
   /** The operator's choice for the data that the mount already has. Absent: the import merges it. */
@@ -39,7 +39,7 @@ export async function copyMounts(
   options: Options,
   mounts: readonly VaultMount[],
   choice: ImportChoice,
-): Promise<Came[]> {
+): Promise<CopiedMount[]> {
   const { former } = options;
   const isWhole = choice.only.length === 0;
   requireKnown(
@@ -49,30 +49,36 @@ export async function copyMounts(
   // First, because other mounts may take over their paths.
   for (const gone of former.without(mounts)) await removeMount(options, gone.entry);
   await followMoves(options, mounts, choice);
-  const came: Came[] = [];
+  const copied: CopiedMount[] = [];
   for (const old of mounts) {
     if (!isWhole && !choice.only.includes(old.entry.path)) continue;
-    const one = await (BUILT_IN.has(old.entry.type) ? adopt(options, old) : bring(options, old, choice));
-    if (one) came.push(one);
+    const one = await (BUILT_IN.has(old.entry.type)
+      ? adopt(options, old)
+      : importMount(options, old, choice));
+    if (one) copied.push(one);
   }
-  if (!isWhole && came.length === 0) options.report.obstacle("none of the mounts in -only can be imported");
-  return came;
+  if (!isWhole && copied.length === 0) options.report.obstacle("none of the mounts in -only can be imported");
+  return copied;
 }
 
-async function adopt(options: Options, old: VaultMount): Promise<Came | undefined> {
+async function adopt(options: Options, old: VaultMount): Promise<CopiedMount | undefined> {
   const entry = await adoptMount(options, old.entry);
   return entry && { old, entry };
 }
 
 /** A mount that was imported before is merged only if the last full import is the base of its data. */
-async function bring(options: Options, old: VaultMount, choice: ImportChoice): Promise<Came | undefined> {
+async function importMount(
+  options: Options,
+  old: VaultMount,
+  choice: ImportChoice,
+): Promise<CopiedMount | undefined> {
   const { core, former, report } = options;
   const { path } = old.entry;
   const { result: present } = await core.run((transaction) => mountOf(core, transaction, old.entry));
   const presentData = present && (["replace", "keep"] as const).find((one) => choice[one].includes(path));
   if (present && !presentData && !hasBase(options, present)) {
     const keeping = choice.only.length === 0 ? `-keep=${path}` : "omit it from -only";
-    const advice = wayForward(core, path, `, or ${keeping} to keep that data`);
+    const advice = adviceFor(core, path, `, or ${keeping} to keep that data`);
     report.obstacle(`${core.namespacePath}${path} was imported before and cannot be merged: ${advice}`);
     return { old, entry: present, presentData: "keep" };
   }
@@ -86,7 +92,7 @@ async function bring(options: Options, old: VaultMount, choice: ImportChoice): P
 }
 
 /** `replace` and `keep` name only mounts of the root namespace. */
-function wayForward({ namespacePath }: StagedCore, path: string, alternative = ""): string {
+function adviceFor({ namespacePath }: StagedCore, path: string, alternative = ""): string {
   return namespacePath === ""
     ? `add -replace=${path} to replace all of its data in this cluster${alternative}`
     : "disable the mount in this cluster, which deletes its data, then import without -since";
@@ -181,7 +187,7 @@ async function isBlockedByUpgrade(
   if (old.type !== "kv" || versionOf(present) === versionOf(former.get(old) ?? old)) return false;
   if (former.hasTable(old) && !(await vault.hasChanged(prefix))) return false;
   report.obstacle(
-    `${core.namespacePath}${present.path} is KV version ${versionOf(present)} in this cluster, so the old server's data cannot be merged into it: ${wayForward(core, old.path)}`,
+    `${core.namespacePath}${present.path} is KV version ${versionOf(present)} in this cluster, so the old server's data cannot be merged into it: ${adviceFor(core, old.path)}`,
   );
   return true;
 }

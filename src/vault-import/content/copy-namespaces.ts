@@ -29,7 +29,7 @@ export async function copyNamespaces(root: ImportPart): Promise<NamespaceRecord[
   const stored = await storedNamespaces(vault);
   if (stored.length === 0 && (await hasAny(vault, FOLDERS)))
     report.left("the namespaces", "only OpenBao namespaces can be imported");
-  const came: NamespaceRecord[] = [];
+  const copied: NamespaceRecord[] = [];
   const skipped: string[] = [];
   for (const old of stored) {
     // The lock, quotas and MFA enforcements of a namespace also restrict those below it.
@@ -47,14 +47,14 @@ export async function copyNamespaces(root: ImportPart): Promise<NamespaceRecord[
       const before = former.find(({ id }) => id === old.id);
       const isChanged = await copyNamespace(root, old, before);
       if (isChanged) report.came("namespaces");
-      came.push(old);
+      copied.push(old);
       skipped.pop();
     });
   }
   const ids = new Set(stored.map(({ id }) => id));
   for (const gone of former.filter(({ id }) => !ids.has(id)))
     if (await removeNamespace(root, gone)) await checkPathUnused(root, gone, stored);
-  return came;
+  return copied;
 }
 
 async function storedNamespaces(vault: StoredVault): Promise<NamespaceRecord[]> {

@@ -5,7 +5,7 @@ import { canonicalPath } from "#lib/http/request-target.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import { onlyGrants, type WatchedRecord } from "./dropped-restrictions.ts";
 import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
@@ -16,7 +16,7 @@ import { reportLostWrites } from "./replaced-mounts.ts";
 /** The data to import; `undefined`: nothing has changed since the last import. */
 async function sourceFor(
   part: ImportPart,
-  { old, entry, presentData }: Came,
+  { old, entry, presentData }: CopiedMount,
   importer: VaultImport,
   { isSame, local }: { readonly isSame: boolean; readonly local: LocalChanges },
 ): Promise<StoredVault | undefined> {
@@ -48,7 +48,7 @@ async function sourceFor(
 /** Deletes stored passwords of the mount, with their scheduled rotations. */
 async function forgetCredentials(
   core: ImportPart["core"],
-  { accessor }: Came["entry"],
+  { accessor }: CopiedMount["entry"],
   isReplaced: (key: string) => boolean,
 ): Promise<void> {
   const { namespace } = core;
@@ -61,25 +61,25 @@ async function forgetCredentials(
   }
 }
 
-export async function fillMount(part: ImportPart, came: Came, former: FormerMounts): Promise<void> {
+export async function fillMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
   const { core, report } = part;
-  const { old, entry } = came;
-  const local = new LocalChanges(part, came);
+  const { old, entry } = copied;
+  const local = new LocalChanges(part, copied);
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
-  const source = importer && (await sourceFor(part, came, importer, { isSame: former.isSame(old), local }));
+  const source = importer && (await sourceFor(part, copied, importer, { isSame: former.isSame(old), local }));
   if (!importer || !source) return;
-  if (!came.presentData && former.get(old.entry) && !former.isSame(old))
+  if (!copied.presentData && former.get(old.entry) && !former.isSame(old))
     report.warning(
       `the old server has upgraded ${core.namespacePath}${entry.path}, so this import replaces all changes to it in this cluster`,
     );
-  const mount = importedMount(part, came, source, local);
+  const mount = importedMount(part, copied, source, local);
   // Whatever the importer did not reach may restrict what it has written.
   await attemptRestriction(report, `a part of ${entry.path}`, () => importer.fill(mount));
 }
 
 function importedMount(
   { core, report }: ImportPart,
-  { old, entry }: Came,
+  { old, entry }: CopiedMount,
   source: StoredVault,
   local: LocalChanges,
 ): ImportedMount {
@@ -114,13 +114,13 @@ function importedMount(
       );
       rejected = isWritten ? undefined : path;
       hasFailed = !isWritten;
-      if (core.failoverwritten(wasImported)) report.overwritten(entry.path + path);
+      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + path);
     },
     change: async (work, path) => {
       local.checkWrite(path);
       if (path !== rejected) rejected = undefined;
       const result = await changeStorage(core, entry, work);
-      if (core.failoverwritten(wasImported)) report.overwritten(entry.path + (path ?? ""));
+      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + (path ?? ""));
       return result;
     },
     came(kind, count) {

@@ -38,7 +38,7 @@ export async function setByRequest(
     await finish?.();
     report.came(kind);
   });
-  if (core.failoverwritten(wasImported)) report.overwritten(what);
+  if (core.takeOverwritten(wasImported)) report.overwritten(what);
 }
 
 interface Renewable {

@@ -81,7 +81,7 @@ export async function importApplications(
         if (isGone) remove(storage, name);
         else write(storage, name, jsonOf(value));
       });
-      if (core.failoverwritten(vault.before?.has(prefix + name)))
+      if (core.takeOverwritten(vault.before?.has(prefix + name)))
         report.overwritten(`identity/oidc/${folder}${name}`);
       if (!isGone) report.came(title);
     }

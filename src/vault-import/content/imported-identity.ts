@@ -15,7 +15,7 @@ import {
   successorsOf,
 } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
-import { ENFORCEMENTS, storedEnforcements } from "./imported-factors.ts";
+import { ENFORCEMENTS, storedEnforcements } from "./imported-mfa.ts";
 import {
   dropChangedIdentities,
   type IdentityKind,
@@ -70,7 +70,7 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
       yieldToGroup(records, linked, { own: own.groups, report });
       records.groups.save(undefined, linked);
     });
-    if (core.failoverwritten()) report.overwritten(`the group ${group.name}`);
+    if (core.takeOverwritten()) report.overwritten(`the group ${group.name}`);
     report.came("groups");
   }
   await relinkOwnGroups(options, own.groups);
@@ -163,7 +163,7 @@ async function importEntities(
         );
       records.entities.save(records.entities.byId(entity.id), { ...entity, name });
     });
-    if (core.failoverwritten()) report.overwritten(`the entity ${entity.name}`);
+    if (core.takeOverwritten()) report.overwritten(`the entity ${entity.name}`);
     report.came("entities");
   }
 }

@@ -60,7 +60,7 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       ...terms,
       ...(token && { token: nameOf(utf8(token)) }),
     };
-    const { result: hasCome } = await core.run((transaction) => {
+    const { result: isImported } = await core.run((transaction) => {
       const present = findLease(transaction, core.namespace, id);
       // Revoked in this cluster since the last import.
       if (present ? present.state !== "live" : former && vault.isIncremental) return false;
@@ -69,7 +69,7 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       addLease(transaction, core.namespace, id, merged);
       return true;
     });
-    if (hasCome) report.came("leases");
+    if (isImported) report.came("leases");
   }
 }
 

@@ -5,7 +5,7 @@ import { StoredLocks } from "#core/lockout/stored-locks.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { decompressed } from "#sdk/vault-format/compression.ts";
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 
 /** Keys end in `<mount accessor>/<alias name>`; values are the Unix time of the last failed login. */
@@ -13,13 +13,13 @@ const LOCKED_USERS = "core/login/lockedUsers/";
 
 export async function importLockouts(
   { core, vault, report }: ImportPart,
-  came: readonly Came[],
+  copied: readonly CopiedMount[],
 ): Promise<void> {
   const { thread } = core;
   const hasher = new TokenIdHasher(thread.cache);
   const locks = new StoredLocks({ ...thread, hashText: (text) => hasher.nameOf(text) });
   for await (const [key, value] of vault.entries(LOCKED_USERS)) {
-    const { entry } = came.find((one) => `/${key}`.includes(`/${one.entry.accessor}/`)) ?? {};
+    const { entry } = copied.find((one) => `/${key}`.includes(`/${one.entry.accessor}/`)) ?? {};
     const rule = entry && lockoutRuleOf(entry, thread.lockouts);
     if (!entry || !rule) continue;
     const name = key.slice(key.indexOf(`${entry.accessor}/`) + entry.accessor.length + 1).toLowerCase();

@@ -80,7 +80,7 @@ export async function importServerSettings(part: ImportPart): Promise<void> {
     for (const { path } of last.filter(isDeleted)) {
       await core.request("delete", path, {});
       report.removed("settings");
-      if (core.failoverwritten()) report.overwritten(path);
+      if (core.takeOverwritten()) report.overwritten(path);
     }
     for (const setting of next)
       await setByRequest(part, { ...setting, wasImported: last.some(({ path }) => path === setting.path) });

@@ -53,7 +53,7 @@ async function importKind(part: ImportPart, kind: SettingKind): Promise<void> {
         restricts,
         wasImported: Boolean(last),
       });
-    else if (core.failoverwritten()) report.overwritten(path);
+    else if (core.takeOverwritten()) report.overwritten(path);
   }
 }
 

@@ -57,7 +57,7 @@ export async function importIdentityTokens(part: ImportPart, identityPrefix: str
     await attempt(report, "the issuer of identity tokens", async () => {
       await core.request("update", "identity/oidc/config", { issuer });
     });
-  if (core.failoverwritten()) report.overwritten("the issuer of identity tokens");
+  if (core.takeOverwritten()) report.overwritten("the issuer of identity tokens");
 }
 
 /** Call after the roles and clients that used the keys are deleted. */
@@ -73,7 +73,7 @@ async function remove({ core, report }: ImportPart, path: string, kind: string):
     report.obstacle(
       `the old server has deleted ${core.namespacePath}${path}, but it cannot be deleted here (${failure}): delete it in this cluster, then import again`,
     );
-  if (core.failoverwritten()) report.overwritten(path);
+  if (core.takeOverwritten()) report.overwritten(path);
 }
 
 interface StoredKey {

@@ -239,7 +239,7 @@ async function importCubbyholes({ core, vault, report, cubbyholes }: TokenImport
       if (path.endsWith("/response"))
         storage.write(cubbyholeRecord, path.replace(/response$/, "details"), new RawJson(WRAPPED_DETAILS));
     });
-    if (core.failoverwritten()) report.overwritten("cubbyhole data");
+    if (core.takeOverwritten()) report.overwritten("cubbyhole data");
   }
 }
 

@@ -6,7 +6,7 @@ import type { DryRun, LocalState } from "#backup/staging/dry-run.ts";
 import { EMPTY_BYTES, sameBytes } from "#lib/base/bytes.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import { attemptRestriction, failureOf, type ImportPart } from "./import-part.ts";
 import { changeStorage, mountData, type RecordVisitor } from "./mount-access.ts";
 
@@ -20,7 +20,7 @@ const UUID = /^\/[\da-f-]{36}$/;
 
 export class LocalChanges {
   readonly #part: ImportPart;
-  readonly #came: Came;
+  readonly #copied: CopiedMount;
   /** By the name of the old server's record. */
   readonly #records = new Map<string, LocalChange>();
   /** Paths of deleted data that the importer does not convert record by record. */
@@ -31,15 +31,15 @@ export class LocalChanges {
   #shared: RegExp | undefined;
   #decided: string | undefined;
 
-  constructor(part: ImportPart, came: Came) {
+  constructor(part: ImportPart, copied: CopiedMount) {
     this.#part = part;
-    this.#came = came;
+    this.#copied = copied;
   }
 
   /** To be called while the mount's present data is still visible. */
   async find(importer: VaultImport, before: StoredVault): Promise<void> {
     const { core, report } = this.#part;
-    const { entry } = this.#came;
+    const { entry } = this.#copied;
     this.#shared = importer.sharedRecords;
     const failure = await failureOf(() => core.dryRun((run) => importer.fill(this.#dryMount(run, before))));
     if (failure !== undefined)
@@ -50,7 +50,7 @@ export class LocalChanges {
     for (const path of this.#untraced)
       await attemptRestriction(report, `the deletion of ${entry.path}${path}`, async () => {
         await core.request("delete", entry.path + path, {});
-        if (core.failoverwritten()) report.overwritten(entry.path + path);
+        if (core.takeOverwritten()) report.overwritten(entry.path + path);
       });
   }
 
@@ -59,7 +59,7 @@ export class LocalChanges {
     const found = this.#records.get(name);
     if (!found) return true;
     const { vault, report } = this.#part;
-    const { old, entry } = this.#came;
+    const { old, entry } = this.#copied;
     const read = (from?: StoredVault): Uint8Array => from?.bytes(old.prefix + name) ?? EMPTY_BYTES;
     const staysDeleted = found.isDeleted && vault.isIncremental && sameBytes(read(vault), read(vault.before));
     if (staysDeleted) report.left(entry.path + found.path, "it was deleted in this cluster");
@@ -72,13 +72,13 @@ export class LocalChanges {
     const { core, vault, report } = this.#part;
     if (vault.isIncremental && this.#others.delete(path))
       report.obstacle(
-        `-since would restore data that this cluster has deleted at ${core.namespacePath}${this.#came.entry.path}${path}: delete it on the old server too, or run a full import`,
+        `-since would restore data that this cluster has deleted at ${core.namespacePath}${this.#copied.entry.path}${path}: delete it on the old server too, or run a full import`,
       );
   }
 
   #dryMount(run: DryRun, before: StoredVault): ImportedMount {
     const { core } = this.#part;
-    const { old, entry } = this.#came;
+    const { old, entry } = this.#copied;
     const open: string[] = [];
     const visitor: RecordVisitor = { enter: (name) => open.push(name) > 0, leave: () => void open.pop() };
     const ignore = (): void => {};
@@ -133,7 +133,7 @@ export class LocalChanges {
   }
 
   #isGone(record: string | undefined): boolean {
-    return record !== undefined && !this.#part.vault.bytes(this.#came.old.prefix + record);
+    return record !== undefined && !this.#part.vault.bytes(this.#copied.old.prefix + record);
   }
 
   #discardChanged(written: ReadonlyMap<string, LocalState>, record = "", path?: string): void {
@@ -143,7 +143,7 @@ export class LocalChanges {
       const isOfOthers = this.#shared?.test(name) && !(UUID.test(id) && name.endsWith(id));
       if (state !== "changed" || isOfOthers) continue;
       this.#changedKeys.add(key);
-      this.#part.report.overwritten(this.#came.entry.path + (path ?? record));
+      this.#part.report.overwritten(this.#copied.entry.path + (path ?? record));
     }
   }
 }

@@ -47,7 +47,7 @@ export async function protectOwnIdentities<T extends Named>(
         if (!present || !records.isIndexed(present)) records.save(undefined, present ?? rewritten.get(id));
       });
     // Their content is unchanged.
-    core.failoverwritten();
+    core.takeOverwritten();
   };
 }
 
@@ -73,7 +73,7 @@ export async function dropChangedIdentities<T extends Named>(
       records.save(present, undefined);
       return present?.name;
     });
-    if (core.failoverwritten()) report.overwritten(`the ${title} ${name}`);
+    if (core.takeOverwritten()) report.overwritten(`the ${title} ${name}`);
   }
   return own;
 }
@@ -128,6 +128,6 @@ export async function relinkOwnGroups({ core, report }: ImportPart, own: Readonl
         groups.save(group, { ...group, parentGroupIds, memberGroupIds });
       return group.name;
     });
-    if (core.failoverwritten()) report.overwritten(`the group ${name}`);
+    if (core.takeOverwritten()) report.overwritten(`the group ${name}`);
   }
 }

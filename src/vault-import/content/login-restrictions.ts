@@ -1,17 +1,20 @@
 // An auth method that is imported alone has no policies, identities or MFA enforcements. The import stops if
 // these restrict its logins on the old server.
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import type { StoredGroup } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
-import { storedEnforcements } from "./imported-factors.ts";
 import { storedGroups, storedIdentities } from "./imported-identity.ts";
+import { storedEnforcements } from "./imported-mfa.ts";
 import { vaultMounts } from "./imported-mounts.ts";
 import { checkLoginPolicies } from "./login-policies.ts";
 import { listsBelow } from "./policy-names.ts";
 
-export async function checkLoginRestrictions(part: ImportPart, came: readonly Came[]): Promise<void> {
+export async function checkLoginRestrictions(
+  part: ImportPart,
+  copied: readonly CopiedMount[],
+): Promise<void> {
   const { vault, report } = part;
-  const methods = came.map(({ entry }) => entry).filter(({ kind }) => kind === "auth");
+  const methods = copied.map(({ entry }) => entry).filter(({ kind }) => kind === "auth");
   if (methods.length === 0) return;
   const stop = (what: string): void =>
     report.obstacle(
@@ -37,13 +40,13 @@ export async function checkLoginRestrictions(part: ImportPart, came: readonly Ca
   }
   const groups = prefix ? await storedGroups({ ...part, mounts, prefix }) : [];
   addNames(ofIdentities, groupPolicies(groups, entityIds));
-  await checkLoginPolicies(part, { direct: await policiesOfMethods(vault, came), ofIdentities });
+  await checkLoginPolicies(part, { direct: await policiesOfMethods(vault, copied), ofIdentities });
 }
 
 /** The policies that the roles and users of the auth methods among `mounts` name. */
 export async function policiesOfMethods(
   vault: ImportPart["vault"],
-  mounts: readonly Came[],
+  mounts: readonly CopiedMount[],
 ): Promise<Set<string>> {
   const found = new Set<string>();
   for (const { old } of mounts.filter(({ entry }) => entry.kind === "auth"))

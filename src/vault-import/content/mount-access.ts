@@ -5,7 +5,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import type { ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { decompressed } from "#sdk/vault-format/compression.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import { ACCESS_RECORDS, WatchedRecord } from "./dropped-restrictions.ts";
 import type { ImportPart } from "./import-part.ts";
 
@@ -64,7 +64,7 @@ export function mountData(vault: StoredVault, prefix: string, visitor: RecordVis
 
 export async function changeStorage<T>(
   core: ImportPart["core"],
-  entry: Came["entry"],
+  entry: CopiedMount["entry"],
   work: (views: ImportViews) => T,
 ) {
   const { result } = await core.run((transaction) => {

@@ -1,7 +1,7 @@
 // With `-only`, imported logins keep the old server's policies, whose rules do not follow a mount to a new
 // path. The import stops if those policies would grant more at the new path than they did at the old one.
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
-import { BUILT_IN, type Came, mountOf } from "./copy-mounts.ts";
+import { BUILT_IN, type CopiedMount, mountOf } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
 import { POLICIES } from "./imported-settings.ts";
@@ -10,9 +10,9 @@ import { policiesOfMethods } from "./login-restrictions.ts";
 import { rulesOf } from "./policy-paths.ts";
 import { grantsOnMount, treatsAlike } from "./policy-reach.ts";
 
-export async function checkMovedMounts(part: ImportPart, came: readonly Came[]): Promise<void> {
+export async function checkMovedMounts(part: ImportPart, copied: readonly CopiedMount[]): Promise<void> {
   const { vault, report } = part;
-  const chosen = new Set(came.map(({ entry }) => entry.uuid));
+  const chosen = new Set(copied.map(({ entry }) => entry.uuid));
   const imported = await importedMounts(part);
   for (const { old, entry } of imported) {
     const [from, to] = [old.entry.path, entry.path];
@@ -37,8 +37,8 @@ export async function checkMovedMounts(part: ImportPart, came: readonly Came[]):
 }
 
 /** The old server's mounts that this or an earlier import has added. */
-async function importedMounts({ core, vault }: ImportPart): Promise<Came[]> {
-  const found: Came[] = [];
+async function importedMounts({ core, vault }: ImportPart): Promise<CopiedMount[]> {
+  const found: CopiedMount[] = [];
   for (const old of await vaultMounts(vault)) {
     if (BUILT_IN.has(old.entry.type)) continue;
     const { result: entry } = await core.run((transaction) => mountOf(core, transaction, old.entry));

@@ -5,7 +5,7 @@ import type { Rule } from "#core/policies/document/rule.ts";
 import { storedNames } from "#core/policies/policy-store.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
 import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
 import { POLICIES } from "./imported-settings.ts";
@@ -23,31 +23,33 @@ export async function ownPolicies({ core, vault }: ImportPart): Promise<string[]
 }
 
 /** Call after the policies are imported. */
-export async function checkPolicyNames(options: Options, came: readonly Came[]): Promise<void> {
+export async function checkPolicyNames(options: Options, copied: readonly CopiedMount[]): Promise<void> {
   const { core, vault, report } = options;
   const own = new Set(await ownPolicies(options));
-  const named = await namedAmong(own, options, came);
+  const named = await namedAmong(own, options, copied);
   // If the last import already had the name, its policy was created here deliberately.
-  const known = vault.before ? await namedAmong(named, { ...options, vault: vault.before }, came) : new Set();
+  const known = vault.before
+    ? await namedAmong(named, { ...options, vault: vault.before }, copied)
+    : new Set();
   for (const name of named.difference(known))
     report.obstacle(
       `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: rename it in this cluster, then import again`,
     );
-  await checkDeletedPolicies(options, came);
+  await checkDeletedPolicies(options, copied);
 }
 
-async function checkDeletedPolicies(options: Options, came: readonly Came[]): Promise<void> {
+async function checkDeletedPolicies(options: Options, copied: readonly CopiedMount[]): Promise<void> {
   const { core, vault, report } = options;
   if (!vault.isIncremental) return;
   const deleted = await deletedRestrictions(options);
   if (deleted.size === 0) return;
   // A changed policy or group can grant more to a holder whose own record is unchanged.
-  const identity = came.filter(({ old }) => old.entry.type === "identity");
+  const identity = copied.filter(({ old }) => old.entry.type === "identity");
   const mayGrant = await vault.hasChanged(
     POLICIES.folder,
     ...identity.map(({ old }) => `${old.prefix}packer/`),
   );
-  for (const name of await namedAmong(deleted, { ...options, vault: mayGrant ? vault.whole : vault }, came))
+  for (const name of await namedAmong(deleted, { ...options, vault: mayGrant ? vault.whole : vault }, copied))
     report.obstacle(
       `the policy ${core.namespacePath}${name} was deleted in this cluster, but may restrict tokens, roles, users, entities or groups of the old server: write it again in this cluster, import, and then delete it`,
     );
@@ -77,19 +79,22 @@ async function deletedRestrictions({ core, vault }: ImportPart): Promise<Set<str
 async function namedAmong(
   wanted: ReadonlySet<string>,
   options: Options,
-  came: readonly Came[],
+  copied: readonly CopiedMount[],
 ): Promise<Set<string>> {
   const found = new Set<string>();
   if (wanted.size === 0) return found;
-  for await (const policies of policyLists(options, came))
+  for await (const policies of policyLists(options, copied))
     for (const name of policies.map((one) => one.trim().toLowerCase())) if (wanted.has(name)) found.add(name);
   return found;
 }
 
-async function* policyLists(options: Options, came: readonly Came[]): AsyncGenerator<readonly string[]> {
+async function* policyLists(
+  options: Options,
+  copied: readonly CopiedMount[],
+): AsyncGenerator<readonly string[]> {
   yield* listsBelow(options.vault, "sys/token/id/");
   yield* listsBelow(options.vault, "sys/token/roles/");
-  for (const { old } of came) {
+  for (const { old } of copied) {
     if (old.entry.kind === "auth" && old.entry.type !== "token") yield* listsBelow(options.vault, old.prefix);
     if (old.entry.type !== "identity") continue;
     const identity = { ...options, prefix: old.prefix };

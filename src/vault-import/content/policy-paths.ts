@@ -6,7 +6,7 @@ import type { Rule } from "#core/policies/document/rule.ts";
 import { pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";
 import { type NamespaceRecord, namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { BUILT_IN, type Came } from "./copy-mounts.ts";
+import { BUILT_IN, type CopiedMount } from "./copy-mounts.ts";
 import { FormerMounts } from "./former-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
@@ -17,7 +17,7 @@ export interface ImportedNamespace {
   readonly part: ImportPart;
   /** `undefined`: the root namespace. */
   readonly namespace?: NamespaceRecord;
-  readonly came: readonly Came[];
+  readonly copied: readonly CopiedMount[];
 }
 
 interface PathCheck {
@@ -53,12 +53,12 @@ async function checksFor({ core }: ImportPart, all: readonly ImportedNamespace[]
   const checks: PathCheck[] = [];
   const imported = new Set<string>();
   const old: { path: string; isNew: boolean }[] = [];
-  for (const { part, namespace, came } of all) {
+  for (const { part, namespace, copied } of all) {
     const former = await FormerMounts.of(part.vault, namespace);
     const present = await vaultMounts(part.vault, namespace);
     for (const { entry } of [...former.without(present), ...present]) imported.add(entry.uuid);
     for (const { entry } of present) old.push({ path: pathFromRoot(entry), isNew: !former.hasTable(entry) });
-    for (const one of came)
+    for (const one of copied)
       if (one.old.entry.path !== one.entry.path) checks.push(moved(one, !former.hasTable(one.old.entry)));
   }
   for (const entry of await storedMounts(core.thread.store, core.thread.cache)) {
@@ -79,7 +79,7 @@ async function storedNamespaces(core: ImportPart["core"]): Promise<NamespaceReco
   return result;
 }
 
-function moved({ old, entry }: Came, isNew: boolean): PathCheck {
+function moved({ old, entry }: CopiedMount, isNew: boolean): PathCheck {
   const [from, to] = [pathFromRoot(old.entry), pathFromRoot(entry)];
   const fault = `has rules for ${from} that differ from those for ${to}, the mount's path in this cluster, which could widen access: give both paths the same rules on the old server, or move the mount there, then import again`;
   return {

@@ -5,16 +5,16 @@ import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { credentialPrefix, credentialRecord } from "#core/effects/credential-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { ImportChoice } from "../import-choice.ts";
-import type { Came } from "./copy-mounts.ts";
+import type { CopiedMount } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 
 export async function checkSharedCredentials(
   { core, report }: ImportPart,
-  came: readonly Came[],
+  copied: readonly CopiedMount[],
   { allowsRotation }: ImportChoice,
 ): Promise<void> {
   if (core.parts.effectServices.effectsOwner.holdReason() !== undefined) return;
-  for (const { entry } of came) {
+  for (const { entry } of copied) {
     const { path, accessor, plugin } = entry;
     // A plugin's storage is opaque, so any plugin may have a rotation scheduled.
     const isScheduled = plugin !== undefined || (await hasRotation(core, accessor));

@@ -1,6 +1,6 @@
 // Lists what was created or changed since the plan of an import, and the import would overwrite.
 
-import { OF_PEOPLE } from "#backup/staging/staged-store.ts";
+import { USER_DATA } from "#backup/staging/staged-store.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -25,7 +25,7 @@ export async function changesSincePlan({ thread, mounts, staged, base }: Options
   const entries = await storedMounts(thread.store, thread.cache);
   const byUuid = new Map(entries.map((entry) => [entry.uuid, entry]));
   const names = new Set<string>();
-  for (const area of [...OF_PEOPLE, "token/", "lease/"]) {
+  for (const area of [...USER_DATA, "token/", "lease/"]) {
     for await (const key of sharedKeys(thread.store, staged, area)) {
       if (thread.store.get(key)?.version === base.get(key)?.version) continue;
       const name = nameOf(key, mounts, byUuid);

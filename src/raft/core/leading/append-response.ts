@@ -23,12 +23,12 @@ export function handleHeartbeatResponse(
   response: MessageOf<"heartbeat-response">,
 ): void {
   progress.recentlyActive = true;
-  askHowFar(state, progress, response.from);
+  probeMember(state, progress, response.from);
   handleReadRound(state, response.from, response.round);
 }
 
 /** Appends to the member may have been lost: the response to this one, even if empty, shows its position. */
-function askHowFar(state: RaftState, progress: Progress, member: number): void {
+function probeMember(state: RaftState, progress: Progress, member: number): void {
   const isProbed = progress.state === "probe";
   if (isProbed && progress.flowPaused && !state.options.repeatsProbes) {
     sendReminder(state, member, progress);

@@ -19,7 +19,7 @@ export const NO_NEEDS: LogNeeds = {
 };
 
 /** A member that is unreachable for longer pulls a snapshot. */
-const AWAY_MS = 4 * 3_600_000;
+const MAX_ABSENCE_MS = 4 * 3_600_000;
 
 export class FarMembers {
   readonly #heardAtMs = new Map<number, number>();
@@ -36,7 +36,8 @@ export class FarMembers {
     for (const { id, match, learner, recentlyActive } of members) {
       if (recentlyActive || !this.#heardAtMs.has(id)) this.#heardAtMs.set(id, nowMs);
       const silentMs = nowMs - (this.#heardAtMs.get(id) ?? nowMs);
-      if (learner && match > 0 && silentMs <= AWAY_MS) this.#neededAfter = Math.min(this.#neededAfter, match);
+      if (learner && match > 0 && silentMs <= MAX_ABSENCE_MS)
+        this.#neededAfter = Math.min(this.#neededAfter, match);
     }
     for (const id of this.#heardAtMs.keys())
       if (!members.some((one) => one.id === id)) this.#heardAtMs.delete(id);

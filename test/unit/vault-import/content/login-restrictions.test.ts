@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
-import type { Came } from "#vault-import/content/copy-mounts.ts";
+import type { CopiedMount } from "#vault-import/content/copy-mounts.ts";
 import { checkLoginRestrictions } from "#vault-import/content/login-restrictions.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 
@@ -23,7 +23,7 @@ async function obstaclesOf(limits: string, here: Record<string, string> = {}, en
   });
   const report = new ImportReport();
   const core = await aStagedCore({ writer: WRITER, ...here });
-  await checkLoginRestrictions({ core, vault, report }, [METHOD as Came]);
+  await checkLoginRestrictions({ core, vault, report }, [METHOD as CopiedMount]);
   return String(report.describe().obstacles);
 }
 
@@ -104,7 +104,7 @@ test("-only warns if this cluster's default policy has more rules than the old s
   const warningsOf = async (text: string) => {
     const report = new ImportReport();
     const core = await aStagedCore({ default: text });
-    await checkLoginRestrictions({ core, vault: aVault({}), report }, [METHOD as Came]);
+    await checkLoginRestrictions({ core, vault: aVault({}), report }, [METHOD as CopiedMount]);
     return report.describe().warnings;
   };
   assert.match(String(await warningsOf(WRITER)), /this cluster's default policy/);

@@ -22,7 +22,7 @@ export const ENFORCEMENTS = "sys/login-mfa/enforcement/";
 const AUTHENTICATORS = "sys/mfa/totpkeys/";
 const ALGORITHMS = ["SHA1", "SHA256", "SHA512"] as const;
 
-export async function importFactors(part: ImportPart): Promise<void> {
+export async function importMfa(part: ImportPart): Promise<void> {
   const { core, vault, report } = part;
   if (!(await vault.hasChanged(METHODS, ENFORCEMENTS, AUTHENTICATORS))) return;
   await importAuthenticators(part);
@@ -130,7 +130,7 @@ async function importAuthenticators({ core, vault, report }: ImportPart): Promis
         new Authenticators(transaction, core.namespace).remove({ entityId, formerIds: [] }, methodId),
       );
       report.removed("TOTP authenticators");
-      if (core.failoverwritten()) report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
+      if (core.takeOverwritten()) report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
       continue;
     }
     const secret = decodeBase32(jsonOf(stored).key ?? "");
@@ -139,7 +139,7 @@ async function importAuthenticators({ core, vault, report }: ImportPart): Promis
       new Authenticators(transaction, core.namespace).put(entityId, methodId, secret),
     );
     report.came("TOTP authenticators");
-    if (core.failoverwritten(vault.before?.has(AUTHENTICATORS + name)))
+    if (core.takeOverwritten(vault.before?.has(AUTHENTICATORS + name)))
       report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
   }
 }

@@ -13,7 +13,7 @@ const KEPT_MS = 24 * 60 * 60 * 1000;
 /** For clocks that were set back a little. */
 const MARGIN_MS = 60_000;
 
-export class PlanFolders {
+export class PlanDirectories {
   readonly #dataDirectory: string;
 
   constructor(dataDirectory: string) {

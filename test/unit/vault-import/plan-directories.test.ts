@@ -6,14 +6,14 @@ import { type TestContext, test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 import { removeOtherStates } from "#storage/disk/state-directory.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
-import { BASE, PlanFolders } from "#vault-import/plan-folders.ts";
+import { BASE, PlanDirectories } from "#vault-import/plan-directories.ts";
 
 const HOUR_MS = 3_600_000;
 
 function aPlan(t: TestContext) {
   const directory = mkdtempSync(join(tmpdir(), "coffer-plans-"));
   t.after(() => rmSync(directory, { recursive: true }));
-  const plans = new PlanFolders(directory);
+  const plans = new PlanDirectories(directory);
   const path = plans.path("0123456789abcdef");
   mkdirSync(path);
   for (const suffix of ["source", BASE]) writeFileSync(`${path}.${suffix}`, "");

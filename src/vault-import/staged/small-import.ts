@@ -22,7 +22,7 @@ interface Options {
 }
 
 /** @returns false when one entry cannot hold the changes: nothing was written. @throws VaultError */
-export async function addedAtOnce(
+export async function commitIfSmall(
   needs: ProposalNeeds & Pick<CoreResources, "status">,
   staged: LevelStore,
   { maxEntryBytes, guard }: Options,

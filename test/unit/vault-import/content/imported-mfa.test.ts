@@ -5,11 +5,11 @@ import { readFactorSettings, writeFactorSettings } from "#core/identity/mfa/fact
 import { utf8 } from "#lib/base/bytes.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aStagedCore, aTotpMethod, aVault } from "#test/in-process-import.ts";
-import { importFactors } from "#vault-import/content/imported-factors.ts";
+import { importMfa } from "#vault-import/content/imported-mfa.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 
-type Options = Parameters<typeof importFactors>[0];
+type Options = Parameters<typeof importMfa>[0];
 
 const KEYS = "sys/mfa/totpkeys/";
 const SECRET = utf8('{"key":"GEZDGNBVGY3TQOJQ"}');
@@ -19,7 +19,7 @@ async function aNamespace() {
   const { node, thread } = await aCore();
   const core = {
     namespace: "team",
-    failoverwritten: () => false,
+    takeOverwritten: () => false,
     run: (work: Parameters<typeof thread.transactor.run>[0]) =>
       node.turns.during(thread.transactor.run(work)),
   };
@@ -37,7 +37,7 @@ async function aNamespace() {
       },
       async *changes() {},
     };
-    await importFactors({ core, vault, report: new ImportReport() } as unknown as Options);
+    await importMfa({ core, vault, report: new ImportReport() } as unknown as Options);
     const user = { entityId: "ada", formerIds: [] };
     return (await core.run((transaction) => new Authenticators(transaction, "team").has(user, "of-the-root")))
       .result;
@@ -63,7 +63,7 @@ test("an import stops if it would delete a method that this cluster's enforcemen
   const core = await aStagedCore();
   const report = new ImportReport();
   const before = aTotpMethod("otp");
-  await importFactors({ core, vault: aVault(before), report });
+  await importMfa({ core, vault: aVault(before), report });
   const targets = { mountAccessors: [], mountTypes: ["userpass"], groupIds: [], entityIds: [] };
   await core.run((transaction) =>
     writeFactorSettings(transaction, core.namespace, {
@@ -71,6 +71,6 @@ test("an import stops if it would delete a method that this cluster's enforcemen
       enforcements: [{ id: "own", name: "own", methodIds: ["otp"], ...targets }],
     }),
   );
-  await importFactors({ core, vault: aVault({}, before), report });
+  await importMfa({ core, vault: aVault({}, before), report });
   assert.match(String(report.describe().obstacles), /MFA enforcement own uses a method/);
 });
