@@ -1,5 +1,4 @@
-// An archive's content: this node's state at one point in time, without cluster-specific records, plus a
-// ticket for a later restore.
+// An archive's content: a point-in-time state without cluster-specific records, plus a restore ticket.
 
 import { LAST_TICKET_KEY, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";

@@ -107,9 +107,7 @@ export class SnapshotService implements SnapshotPort {
       await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
   }
 
-  /**
-   * Once the switch is logged, every node needs the new state. Assumes that all disks have a similar size.
-   */
+  /** Once the switch is logged, every node needs the new state. Assumes disks of similar size. */
   async #requireRoom(stateBytes: number): Promise<void> {
     const free = await freeBytesAt(this.#options.data.dataDirectory);
     const missing = stateBytes + SECOND_STATE_LEAVES_BYTES - free;

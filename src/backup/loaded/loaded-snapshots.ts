@@ -35,10 +35,7 @@ export class LoadedSnapshots {
     this.#options = options;
   }
 
-  /**
-   * @param source replaces the same schedule's snapshot once the new one is complete
-   * @throws VaultError
-   */
+  /** @param source replaces that schedule's snapshot once the new one is complete @throws VaultError */
   async load(
     archive: AsyncIterable<Uint8Array>,
     source?: LoadedSnapshot["source"],

@@ -70,10 +70,7 @@ interface HeartbeatResponse extends TermedEnvelope {
   readonly round: number;
 }
 
-/**
- * Leader to member: the entries that the member needs are compacted, so it must pull this snapshot
- * (InstallSnapshot, Raft paper §7).
- */
+/** Leader to member: pull this snapshot; the needed entries are compacted (Raft paper §7). */
 interface InstallSnapshot extends TermedEnvelope {
   readonly kind: "snapshot";
   readonly snapshot: Snapshot;

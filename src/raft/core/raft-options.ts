@@ -1,5 +1,4 @@
-// Options that an embedding sets once, when it creates a node. Limits are in bytes of `entryBytes` or of
-// data, as noted.
+// Options that are set when a node is created. Limits count `entryBytes` or data bytes, as noted.
 import { assert } from "#lib/base/assert.ts";
 import type { LogStorage } from "./log-storage.ts";
 

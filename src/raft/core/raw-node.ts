@@ -45,10 +45,7 @@ export class RawNode {
     tick(this.#state);
   }
 
-  /**
-   * This many ticks have passed, and a message waits: work that is due because of them waits for the next
-   * `tick`, and may not be due anymore by then.
-   */
+  /** Counts ticks while a message waits. Work that they make due is reconsidered at the next `tick`. */
   elapse(ticks: number): void {
     elapse(this.#state, ticks);
   }
@@ -170,9 +167,7 @@ export class RawNode {
     randomizeElection(this.#state);
   }
 
-  /**
-   * Changes how often a leader sends heartbeats; a quorum must acknowledge several in an election timeout.
-   */
+  /** Sets the heartbeat interval; a quorum must acknowledge several heartbeats per election timeout. */
   setHeartbeatTicks(ticks: number): void {
     const { electionTicks } = this.#state.options;
     assert(

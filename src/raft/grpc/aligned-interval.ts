@@ -1,11 +1,9 @@
-// Aligns a thread's intervals and long delays, so that an idle thread wakes once for all of them: a wakeup
-// costs far more than their work.
+// Aligns a thread's timers so that an idle thread wakes once for all: a wakeup costs far more than their
+// work.
 import { performance } from "node:perf_hooks";
 
 const WAKEUP_MS = 250;
-/**
- * Work that starts at a wakeup and lasts whole intervals finishes at another one, even if it started late.
- */
+/** Work that starts late after a wakeup and lasts whole intervals still finishes at a wakeup. */
 const LATE_MS = 20;
 
 interface Interval {
@@ -35,10 +33,7 @@ function wakeUp(): void {
   }
 }
 
-/**
- * Like `setInterval`, but does not keep the thread alive and may first fire early.
- * @returns a function that stops it
- */
+/** Like an unreferenced `setInterval`, but may first fire early. @returns a function that stops it */
 export function alignedInterval(ms: number, run: () => void): () => void {
   if (ms % WAKEUP_MS !== 0) {
     const own = setInterval(run, ms).unref();

@@ -2,10 +2,7 @@
 import type { PeerBatch } from "#raft/node/ports.ts";
 import type { Lineage, PeerDescription } from "./peer-protocol.ts";
 
-/**
- * Transport events arrive in separate event loop turns; the owner records them and acts at the end of its
- * turn.
- */
+/** Each event arrives in a separate turn; the owner records it and acts at the end of its turn. */
 export interface TransportEvents {
   received(from: number, batch: PeerBatch): void;
   /** The peer's process is gone: its connection broke, and it refuses new ones. */

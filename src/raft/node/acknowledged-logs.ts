@@ -2,10 +2,7 @@
 // stores it with its checkpoints. A member whose data is behind it has lost entries that a quorum relied on.
 import type { MemberStatus, Status } from "#raft/core/status.ts";
 
-/**
- * `member` has acknowledged the entries up to `index` to the leader of `term`: its log never is behind that
- * again.
- */
+/** `member` acknowledged entries up to `index` to the leader of `term`; its log must never fall behind. */
 export interface Acknowledgement {
   readonly member: number;
   readonly term: number;

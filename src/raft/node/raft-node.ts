@@ -229,10 +229,7 @@ export class RaftNode {
     this.#maintenance.snapshots.active(peer, this.#time.nowMs);
   }
 
-  /**
-   * The part of the log that members still need. A follower keeps what its leader keeps for far members: it
-   * may be the next leader.
-   */
+  /** The log that members still need. A follower retains what its leader does, since it may lead next. */
   logNeeds(): LogNeeds {
     if (this.#role.role === "leader") return this.#maintenance.logNeeds();
     return { ...NO_NEEDS, far: this.#readiness.neededAfter };

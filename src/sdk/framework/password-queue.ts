@@ -74,8 +74,7 @@ export class PasswordQueue implements PasswordHasher {
     return queue.run(async () => {
       await onTurn();
       if (stored !== undefined) return this.#scheme.isPassword(password.reveal(), stored);
-      // Takes as long as for an existing user, so that the time does not tell whether the user exists
-      // (CVE-2025-6011).
+      // Takes as long as for an existing user, to prevent user enumeration (CVE-2025-6011).
       await this.#scheme.hash(password.reveal());
       return false;
     });

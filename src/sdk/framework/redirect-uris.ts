@@ -1,10 +1,7 @@
 // Where a provider may send the browser after a login.
 import { LOOPBACK } from "./web-address.ts";
 
-/**
- * The redirect URI to use for the requested one; `undefined`: not allowed. OpenBao's client doubles the slash
- * after the mount.
- */
+/** The URI to use; `undefined`: not allowed. OpenBao's client doubles the slash after the mount. */
 export function allowedRedirect(wanted: string, allowed: readonly string[]): string | undefined {
   const tidy = wanted.replace(/(?<!:)\/{2,}/g, "/");
   return [wanted, tidy].find((uri) => isAllowedRedirect(uri, allowed));

@@ -27,10 +27,7 @@ export class CredentialError extends Error {
   }
 }
 
-/**
- * White space at the ends of a file is ignored. @returns a copy that the caller must wipe.
- * @throws CredentialError
- */
+/** Trims a file's content. @returns a copy that the caller must wipe. @throws CredentialError */
 export function readCredential(location: SecretLocation, what: string): Secret {
   if (location.kind === "value") return new Secret(location.secret.reveal().slice());
   const buffer = new Uint8Array(MAX_CREDENTIAL_BYTES + 1);

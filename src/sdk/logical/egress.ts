@@ -87,9 +87,7 @@ export const UNSENT_FAILURES: ReadonlySet<EgressFailure> = new Set<EgressFailure
   "untrusted",
 ]);
 
-/**
- * No usable response arrived. The message names the server and the cause for the log, and holds no secret.
- */
+/** No usable response arrived. The message, for the log, names the server and cause but no secret. */
 export class EgressError extends Error {
   readonly failure: EgressFailure;
 
@@ -238,10 +236,7 @@ export interface Egress extends EgressExchange {
    * @throws EgressError
    */
   readProof(proof: HostProof, rules: ProofRules): Promise<readonly Uint8Array[]>;
-  /**
-   * One exchange, within a time limit. Redirects of a GET are followed on the configured origin only.
-   * @throws EgressError
-   */
+  /** One time-limited exchange. A GET follows redirects on the configured origin only. @throws EgressError */
   request(request: EgressRequest): Promise<EgressResponse>;
   /** Resends the request while there is no response. @throws EgressError */
   exchangeDatagrams(exchange: DatagramExchange): Promise<Uint8Array>;

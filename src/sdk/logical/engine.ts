@@ -11,10 +11,7 @@ import type { SearchedNames } from "./searched-names.ts";
 import type { JobStarter, MountViews } from "./storage-view.ts";
 import type { VaultImport } from "./vault-import.ts";
 
-/**
- * A secrets engine or auth method: one folder and one line in the catalog. `E` is the type that `open`
- * returns for a mount.
- */
+/** A secrets engine or auth method. `E` is the type that `open` returns for a mount. */
 export interface Engine<E = unknown> {
   type: string;
   kind: "secret" | "auth";
@@ -80,15 +77,9 @@ export type AnyEngine = Engine<any>;
 
 /** Converts the stored data of a mount after a change of its options, as a durable job. */
 export interface EngineUpgrade {
-  /**
-   * Runs in the transaction that changes the options. The engine then rejects requests until the upgrade
-   * completes.
-   */
+  /** Runs in the transaction that changes the options. The engine then rejects requests until done. */
   begin(views: MountViews): void;
-  /**
-   * One bounded step, whose writes are one proposal. It may run again after a conflict. @returns whether it
-   * was the last
-   */
+  /** One bounded step and one proposal; retried after a conflict. @returns whether it was the last */
   step(views: MountViews): MaybePromise<boolean>;
 }
 
@@ -99,9 +90,7 @@ export function defineEngine<E>(engine: Engine<E>): Engine<E> {
 
 export interface TaskViews extends MountViews, JobStarter {}
 
-/**
- * Work that an engine does once a minute, on one thread of the leader, for each mount that stores anything.
- */
+/** Runs once a minute, on one thread of the leader, for each mount that stores anything. */
 export interface PeriodicTask<E> {
   /**
    * One bounded step, whose writes are one proposal. It may run again after a conflict.

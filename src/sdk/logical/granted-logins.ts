@@ -14,10 +14,7 @@ export interface GrantedLogins {
   policiesOf(view: ReadStorageView, name: string): readonly string[] | undefined;
   /** Other records that `policiesOf` reads, as API paths in the mount. Absent: none. */
   sourcesOf?(view: ReadStorageView, name: string): readonly string[];
-  /**
-   * Policies that the method's settings assign to every login. Absent: none.
-   * @param isListed a record has this name
-   */
+  /** Policies that the settings assign to every login. @param isListed a record has this name */
   policiesOfAll?(views: Views, isListed: boolean): readonly string[];
   /** What a user in these directory groups gets. Only for methods that also admit users without a record. */
   policiesOfLogin?(views: Views, name: string, groups: readonly string[]): readonly string[];

@@ -1,5 +1,5 @@
-// The server's own cloud identities, from its environment, pod, container or machine. Mounts without
-// configured credentials use them.
+// The server's cloud identities (from environment, pod, container or machine), for mounts without
+// credentials.
 
 /** An absent member: mounts may not use that identity. Each throws if the server has none. */
 export interface OwnCloudIdentity {

@@ -77,10 +77,7 @@ export interface WriteCall<F extends Fields = Fields> extends CallBase<F>, JobSt
   readonly storage: StorageView;
   readonly cachedStorage: StorageView;
   readonly credentials: Credentials;
-  /**
-   * Tells subscribers what this call changes, once its writes are committed.
-   * @param type such as `kv-v2/data-write`
-   */
+  /** Notifies subscribers once this call's writes commit. @param type such as `kv-v2/data-write` */
   emitEvent(type: string, details?: EventDetails): void;
 }
 

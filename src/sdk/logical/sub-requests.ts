@@ -67,10 +67,7 @@ export interface SubRequests {
   obtain(path: string): Promise<Obtained>;
   /** Whether an obtained lease is still valid. */
   holds(leaseId: string): Promise<boolean>;
-  /**
-   * Counts as a use of a bearer's token, so it is only for handlers that run once: those with at most one
-   * read and no write.
-   */
+  /** Spends a use of a bearer's token, so only for handlers that run once: one read at most, no write. */
   update(path: string, parameters: ReadonlyMap<string, Parameter>): Promise<Response | undefined>;
   /**
    * Reads for this caller with the delegator's permissions.

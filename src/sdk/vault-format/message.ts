@@ -1,5 +1,4 @@
-// Messages in the wire format of Protocol Buffers, read by field number. Vault's own schemas are short, and
-// few of their fields matter here.
+// Reads protobuf messages by field number, since the import needs only a few fields of Vault's schemas.
 import "#proto/without-long.js";
 import protobuf from "protobufjs/minimal.js";
 import { EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";

@@ -71,8 +71,7 @@ function policyParameters(stored: StoredJson, nowMs: number): JsonObject | undef
   const { Raw: policy, AllowSlashesInIdentityTemplates: allowsSlashes = true } = stored;
   const expiresAtMs = timeMsOf(stored.Expiration);
   if (expiresAtMs > 0 && expiresAtMs <= nowMs) return undefined;
-  // Vault always allows slashes in template values, such as the GitLab project shop/web; OpenBao has a
-  // setting.
+  // Vault always allows slashes in template values (GitLab project shop/web); OpenBao has a setting.
   const isTemplated = typeof policy === "string" && policy.includes("{{");
   return {
     policy,

@@ -106,10 +106,7 @@ export class LocalChanges {
     };
   }
 
-  /**
-   * The first write for a record decides: later ones only add to what it has created.
-   * @returns whether anything was written
-   */
+  /** Only a record's first write decides; later ones add to it. @returns whether anything was written */
   #note(run: DryRun, record: string | undefined, path: string | undefined): boolean {
     const written = run.takeStates();
     const states = new Set(written.values());

@@ -33,8 +33,7 @@ function leadNewMembership(state: RaftState): void {
   state.lease.suspend();
   const self = tracker.progressOf(state.id);
   if (self === undefined || self.learner) {
-    // Without the option it keeps leading until another node takes over, and does not count itself (Raft
-    // paper §6).
+    // Otherwise it leads, without counting itself, until another node takes over (Raft paper §6).
     if (state.options.stepDownOnRemoval) becomeFollower(state, state.term, 0);
     return;
   }

@@ -51,8 +51,7 @@ function admitTerm(state: RaftState, message: TermedMessage): boolean {
       // A pre-vote request changes no term.
       return message.transfer || !protectsLeader(state);
     case "pre-vote-response":
-      // A granted pre-vote repeats the future term of this node's own request; a rejection carries a real
-      // term.
+      // A granted pre-vote repeats this node's future term; a rejection carries a real term.
       if (message.rejected) becomeFollower(state, message.term, 0);
       return true;
     case "vote":

@@ -1,5 +1,4 @@
-// The end of the leader's own log: assigns indexes to entries, and counts the leader's own copy only once it
-// is durable.
+// The leader's own log: assigns indexes to entries, and counts the leader's copy only once it is durable.
 import { type Entry, type ProposedEntry, payloadBytes } from "../entry.ts";
 import { send } from "../state/outbox.ts";
 import type { RaftState } from "../state/raft-state.ts";
@@ -39,8 +38,7 @@ export function releaseUncommitted(state: RaftState, bytes: number): void {
   state.uncommittedBytes = Math.max(0, state.uncommittedBytes - bytes);
 }
 
-// The first proposal is accepted whatever its size, or it could never be appended; so is every entry without
-// data.
+// Always accepts empty entries, and the first proposal: an oversized one could never be appended later.
 function reserveUncommitted(state: RaftState, bytes: number): boolean {
   const total = state.uncommittedBytes + bytes;
   if (state.uncommittedBytes > 0 && bytes > 0 && total > state.options.maxUncommittedBytes) return false;

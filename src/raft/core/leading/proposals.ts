@@ -75,8 +75,7 @@ function rejectChange(state: RaftState, data: Uint8Array, pendingConfIndex: numb
   const leaves = change.steps.length === 0;
   if (joint && !leaves) return "the joint configuration must be left first";
   if (!joint && leaves) return "there is no joint configuration to leave";
-  // With no other change pending it will be applied to this very membership, where a rejection stops all
-  // nodes.
+  // No other change is pending, so it will apply to this membership, where a rejection stops all nodes.
   const outcome = applyChange(state.tracker.membership, change);
   return outcome.ok ? undefined : outcome.rejection;
 }

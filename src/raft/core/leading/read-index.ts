@@ -42,8 +42,7 @@ function serveRead(state: RaftState, request: ReadRequest): void {
 
 function mayUseLease(state: RaftState): boolean {
   if (state.options.readMode !== "lease" || state.transferee !== 0) return false;
-  // Not `state.electionTicks`, which may have grown: a follower that has not heard of the longer timeout
-  // promises only this one.
+  // Not `state.electionTicks`, which may have grown without the followers knowing.
   return state.lease.holds(state.ticks, state.options.electionTicks);
 }
 

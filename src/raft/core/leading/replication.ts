@@ -52,10 +52,7 @@ export function broadcastAppend(state: RaftState): void {
   for (const id of state.tracker.members) if (id !== state.id) sendAppend(state, id, true);
 }
 
-/**
- * After a commit. A member that is being removed may get no further heartbeat, so a configuration change is
- * announced to all immediately.
- */
+/** Announces a configuration change to all immediately: a removed member may get no further heartbeat. */
 export function broadcastCommit(state: RaftState): void {
   const isChanging = state.pendingConfIndex > state.log.applied;
   if (state.options.promptCommits || isChanging) broadcastAppend(state);

@@ -21,8 +21,7 @@ export function stepCandidate(state: RaftState, message: Message): void {
       if (state.role === "pre-candidate") countVote(state, message);
       return;
     default:
-      // Responses to an earlier leadership, a late request to campaign, requests that only a leader can
-      // serve.
+      // Responses to an earlier leadership, a late request to campaign, and leader-only requests.
       return;
   }
 }

@@ -21,8 +21,7 @@ export function stepLeader(state: RaftState, message: Message): void {
       startTransfer(state, message.transferee);
       return;
     default:
-      // Votes that came after the election was decided, and messages that another leader of this term cannot
-      // have sent.
+      // Late votes, and messages that would imply a second leader in this term.
       return;
   }
 }

@@ -73,8 +73,7 @@ export class RaftState {
     this.heartbeatTicks = options.heartbeatTicks;
     this.electionTicks = options.electionTicks;
     this.randomizedElectionTicks = options.electionTicks;
-    // Responses to an earlier process of this node may still be in flight: start at a number that it surely
-    // has not used.
+    // Start at random, since responses to an earlier process of this node may still be in flight.
     this.nextReadContext = 1 + options.random(2 ** 48);
     if (!isEmptyHardState(hardState)) this.#load(hardState);
     if (options.applied > 0) this.log.appliedTo(options.applied, 0);

@@ -1,5 +1,4 @@
-// Collects everything that has changed since the last `Ready`, and keeps the messages that its
-// acknowledgement will release.
+// Collects the changes since the last `Ready`, and holds the messages that its acknowledgement releases.
 import { assert } from "#lib/base/assert.ts";
 import { type Entry, entriesBytes, payloadBytes } from "../entry.ts";
 import { type HardState, isEmptyHardState, type Snapshot, sameHardState } from "../log-storage.ts";

@@ -119,9 +119,7 @@ const FAST = { level: 1 };
 
 class SessionCall implements GrpcCall {
   readonly #stream: ClientHttp2Stream;
-  /**
-   * For a distant member: compressed after the messages to nearby members, on which clients wait, are sent.
-   */
+  /** For a distant member: compressed after nearby members' messages, on which clients wait, are sent. */
   #waiting: Uint8Array[] = [];
 
   constructor(stream: ClientHttp2Stream) {

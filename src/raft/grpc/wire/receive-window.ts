@@ -4,10 +4,7 @@
 import type { Http2Server, Http2Session } from "node:http2";
 import type { Server } from "@grpc/grpc-js";
 
-/**
- * Enough for 8 MB/s at 250 ms. With more, pings would queue behind data on a slow line until the connection
- * is taken for dead.
- */
+/** Enough for 8 MB/s at 250 ms. With more, pings would time out behind data on a slow link. */
 export const WINDOW_BYTES = 2 * 1024 * 1024;
 
 /** For the connection as a whole. */

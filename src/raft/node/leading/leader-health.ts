@@ -15,10 +15,7 @@ export interface CommitWatchOptions {
 const ELECTION_TIMEOUTS = 6;
 /** A slower connection than this counts as broken. */
 const LEAST_BYTES_PER_MS = 256;
-/**
- * Each step-down without success doubles the wait, up to this factor: where all connections are bad, changes
- * of leader do not help.
- */
+/** Each futile step-down doubles the wait, up to this factor: if all links are bad, no leader does better. */
 const MAX_TIMEOUT = 16;
 const FORGET_MS = 120_000;
 

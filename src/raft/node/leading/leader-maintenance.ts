@@ -8,8 +8,7 @@ import type { Readiness } from "../timing/readiness.ts";
 import { CommitWatch, StallWatch, successor } from "./leader-health.ts";
 import { FarMembers, type LogNeeds } from "./log-needs.ts";
 
-// Members that wait for a snapshot. The offer may be lost and the member may die: one that shows no activity
-// for a while is offered another.
+// Repeats the offer to a member that awaits a snapshot but is inactive: it may have been lost.
 class SnapshotWatch {
   readonly #raw: RawNode;
   readonly #timeoutMs: number;

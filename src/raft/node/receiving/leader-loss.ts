@@ -75,8 +75,7 @@ export class LeaderLoss {
       this.#turns = undefined;
       return;
     }
-    // An election that has begun since, its own or another's, is left undisturbed for a round. A reluctant
-    // node skips its turn.
+    // Any election that has started since gets a round undisturbed. A reluctant node skips its turn.
     if (term === turns.term && isFit()) raw.campaign();
     turns.term = term;
     turns.dueMs = nowMs + (turns.places * turns.round + turns.place) * turnMs;

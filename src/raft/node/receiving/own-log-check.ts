@@ -29,10 +29,7 @@ export class OwnLogCheck {
     return this.#heard.size >= this.#needed;
   }
 
-  /**
-   * @returns whether the messages may be handled
-   * @throws LostEntriesError when this node has acknowledged more than it has
-   */
+  /** @returns whether to handle the messages @throws LostEntriesError if acknowledged entries are lost */
   hear(from: number, { messages, note }: PeerBatch): boolean {
     // Other batches do not carry what the sender knows. Senders of older versions know nothing.
     if (!messages.every(isReplication)) {

@@ -76,8 +76,7 @@ export class SnapshotPulls {
   }
 
   #notify(offer: Offer, { snapshot }: StagedSnapshot): void {
-    // Content of a later term than the offer's came from a leader that has been deposed meanwhile: keep it
-    // for the next leader's offer.
+    // Content from a later term means that the offer is stale: keep it for the next leader's offer.
     if (snapshot.term <= offer.term) this.#options.step({ ...offer, snapshot });
   }
 }

@@ -1,5 +1,4 @@
-// Carries out the core's storage work: on the log with its newest entries in memory, on the state machine,
-// and on snapshots between the two.
+// Executes the core's storage work on the log and its entry cache, the state machine, and snapshots.
 import { assert } from "#lib/base/assert.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import { type Entry, entryBytes } from "#raft/core/entry.ts";

@@ -119,9 +119,7 @@ export class Budget {
 
 type Call = () => ReturnType<Overloads["call"]>;
 
-/**
- * `map` and `filter` append in every iteration, and copying an array is much faster than iterating a list.
- */
+/** `map` and `filter` append on every iteration; copying an array is much faster than iterating a list. */
 const elements = new WeakMap<CelList, readonly CelValue[]>();
 
 function concatenated(first: CelList, second: CelList): CelList {

@@ -23,10 +23,7 @@ export const programField = {
 const MAX_CHARACTERS = 65_536;
 /** Per expression, since parsing cannot be interrupted. Stored programs are not checked. */
 const MAX_TOKENS = 10_000;
-/**
- * A comment, raw string, string, word or symbol. An unclosed string ends with the text, so nothing
- * backtracks.
- */
+/** A comment, raw string, string, word or symbol. Unclosed strings match to the end, without backtracking. */
 const TOKEN = /\/\/.*|b?r("""|'''|"|')[\s\S]*?(?:\1|$)|("""|'''|"|')(?:\\[\s\S]|[\s\S])*?(?:\2|$)|\w+|\S/gi;
 const NAME = /^[A-Za-z_]\w*$/;
 

@@ -12,9 +12,7 @@ import {
   file_google_protobuf_timestamp,
 } from "@bufbuild/protobuf/wkt";
 
-/**
- * Field types: a scalar, `timestamp`, `map` (of strings), or a message or enum of the table; `[]`: a list.
- */
+/** Field types: a scalar, `timestamp`, `map` (of strings), a message or enum of the table; `[]`: a list. */
 export type MessageFields = Readonly<Record<string, string>>;
 
 export interface MessageTypes {

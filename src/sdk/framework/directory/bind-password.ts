@@ -112,10 +112,7 @@ export function bindPasswords(credentials: ReadCredentials, directory: Directory
 
 type Values = Pick<Credential, "current" | "next" | "previous">;
 
-/**
- * The configured password is current until the first rotation completes. An interrupted rotation may have
- * taken effect.
- */
+/** The configured password is current until a rotation completes. An interrupted one may have applied. */
 function valuesOf(credential: Values | undefined, { bindpass }: DirectorySettings): string[] {
   const { current, next, previous } = credential ?? {};
   const others = [next, previous].flatMap((password) => (password ? textOf(password) : []));

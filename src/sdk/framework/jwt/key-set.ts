@@ -191,9 +191,7 @@ export function parsePublicKeys(field: string, pems: readonly string[]): PublicK
   });
 }
 
-/**
- * The unverified claims; `undefined`: not a JWT, or a claim occurs twice (parsers disagree on which wins).
- */
+/** The unverified claims; `undefined`: not a JWT, or a duplicate claim, on which parsers disagree. */
 export function claimsOf(token: string): JsonObject | undefined {
   if (token.length > MAX_TOKEN_LENGTH || !/^[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) return undefined;
   try {

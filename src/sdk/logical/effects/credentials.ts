@@ -30,10 +30,7 @@ export interface ReadCredentials {
 export interface Credentials extends ReadCredentials {
   /** Stores a value that is already valid, such as one an operator set. Cancels a pending rotation. */
   put(kind: string, name: string, given: CredentialInForce): void;
-  /**
-   * Recomputes the next rotation after a schedule change.
-   * @param place the account's server; default: unchanged
-   */
+  /** Call after a schedule change. @param place the account's server; default: unchanged */
   reschedule(kind: string, name: string, place?: Connection): void;
   delete(kind: string, name: string): void;
   /**

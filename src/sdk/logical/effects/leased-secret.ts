@@ -101,13 +101,9 @@ export function defineExternalSecret<E>(): <I extends JsonObject, P, M>(
 }
 
 export interface SecretSteps<E, F extends Fields, I extends JsonObject, P, M> {
-  /**
-   * Like any handler, may be retried and has no external effects. `plan` goes to `create` and is not stored.
-   */
+  /** May be retried, so it has no external effects. `plan` goes to `create` and is not stored. */
   prepare(engine: E, call: WriteCall<F>): MaybePromise<NewAccount<I> & { plan: P }>;
-  /**
-   * Builds the response and writes the engine's records. May be retried. Absent: returns `create`'s result.
-   */
+  /** Writes the engine's records and responds. May be retried. Absent: returns `create`'s result. */
   commitOutcome?(engine: E, made: M, call: WriteCall<F>): MaybePromise<Response>;
 }
 
