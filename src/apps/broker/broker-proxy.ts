@@ -18,8 +18,23 @@ import type { Destination } from "./credentials/request-head.ts";
 import { Forwarder } from "./forwarder.ts";
 import { InterceptedTunnels } from "./listener/intercepted-tunnels.ts";
 import { networksOf, type OtherHosts } from "./listener/other-hosts.ts";
-import { tokenIn } from "./listener/program-token.ts";
 import type { Origins } from "./origin/origins.ts";
+
+const TOKEN = /^(?:hv[sbr]|[sbr])\./;
+
+/**
+ * Reads the token of a proxy URL: `http://TOKEN@host:port`, or with any word as user or password. @param
+ * header `Proxy-Authorization`. @returns `undefined` if there is none
+ */
+function tokenIn(header: string | undefined): string | undefined {
+  const [, encoded] = /^basic\s+(.+)$/i.exec(header ?? "") ?? [];
+  if (encoded === undefined) return /^bearer\s+(\S+)$/i.exec(header ?? "")?.[1];
+  const pair = Buffer.from(encoded, "base64").toString();
+  const at = pair.indexOf(":");
+  const [user, password] = at < 0 ? [pair, ""] : [pair.slice(0, at), pair.slice(at + 1)];
+  const isUser = password === "" || TOKEN.test(user);
+  return (isUser ? user : password) || undefined;
+}
 
 export interface BrokerProxyOptions {
   readonly host: string;

@@ -1,7 +1,9 @@
 // How a program shows a server who it is at its cloud: with a question that it has signed.
+
+import { encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { aliCloudCredentialSource } from "./alicloud/alicloud-credentials.ts";
+import { type AliCloudCredentials, aliCloudRequest } from "./alicloud/alicloud-request.ts";
 import type { AliCloudCredentialSettings } from "./alicloud/alicloud-settings.ts";
-import { signedAliCloudIdentity } from "./alicloud/signed-identity.ts";
 import { awsCredentialSource } from "./aws/aws-credentials.ts";
 import type { AwsCredentialSettings } from "./aws/aws-settings.ts";
 import { signedIdentity } from "./aws/signed-identity.ts";
@@ -30,4 +32,23 @@ export async function proveByCloud(
   }
   const { value } = await awsCredentialSource(credentials, () => region || "us-east-1", context).obtain();
   return await signedIdentity(value, { region, serverId }, context.wallMs());
+}
+
+/**
+ * Signs a single-use GetCallerIdentity request (https://help.aliyun.com/document_detail/43767.html). @param
+ * region "": the service for all regions. @returns the parameters of a login with "alicloud"
+ */
+function signedAliCloudIdentity(
+  credentials: AliCloudCredentials,
+  region: string,
+  nowMs: number,
+): Record<string, string> {
+  const url = `https://${region === "" ? "sts" : `sts.${region}`}.aliyuncs.com/`;
+  const call = { url, action: "GetCallerIdentity", version: "2015-04-01", parameters: {} };
+  const { body = new Uint8Array() } = aliCloudRequest(call, nowMs, credentials);
+  const base64 = (text: string) => encodeBase64(utf8(text));
+  return {
+    identity_request_url: base64(`${url}?${utf8Text(body)}`),
+    identity_request_headers: base64(JSON.stringify({ Accept: ["application/json"] })),
+  };
 }

@@ -1,7 +1,11 @@
 // The way out of one mount: HTTP with pooled connections, a time limit, and limits of waiting and reading.
 import { readFile } from "node:fs/promises";
+import { isIP, Socket } from "node:net";
 import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { cleanPem } from "#lib/base/pem.ts";
+import { trustOnly } from "#lib/base/trust-anchors.ts";
 import { COFFER_VERSION } from "#lib/base/version.ts";
 import { NodeTransport } from "#lib/client/node-transport.ts";
 import { proxyFor } from "#lib/client/proxy.ts";
@@ -28,9 +32,42 @@ import {
   type SocketPlace,
 } from "#sdk/logical/egress.ts";
 import { exchangeDatagrams } from "./datagrams.ts";
-import { openDriverSocket } from "./driver-socket.ts";
 import { type ProofPorts, readProof } from "./host-proof.ts";
 import { publicLookup, requirePublicName } from "./named-by-responses.ts";
+
+/**
+ * Opens a socket for a driver. A driver never chooses the address: a server's response, an environment
+ * variable or a package default could redirect it, and a password with it.
+ */
+function openDriverSocket(place: SocketPlace): Socket {
+  const socket = new PlacedSocket(place);
+  if ("path" in place || !place.tls) return socket;
+  const { tls } = place;
+  const host = tls.certifiedName || place.host;
+  const secured = connectTls({
+    socket,
+    host,
+    ...(isIP(host) === 0 && { servername: host }),
+    ...(tls.caPem && trustOnly(tls.caPem)),
+    ...(tls.identity && { cert: cleanPem(tls.identity.certificatePem), key: cleanPem(tls.identity.keyPem) }),
+    rejectUnauthorized: !tls.isUnverified,
+  });
+  // Node reports a lost connection on the inner socket too, where nobody listens.
+  socket.on("error", (error) => secured.destroy(error));
+  return secured;
+}
+
+class PlacedSocket extends Socket {
+  constructor(place: SocketPlace) {
+    super();
+    super.connect("path" in place ? { path: place.path } : { host: place.host, port: place.port });
+    this.setNoDelay(true);
+  }
+
+  override connect(): this {
+    return this;
+  }
+}
 
 /** The directory at which Kubernetes mounts a pod's service account. */
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";

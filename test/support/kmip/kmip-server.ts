@@ -1,7 +1,6 @@
 // The engine `kmip` of a core in this process, behind a real port.
 import assert from "node:assert/strict";
-import { tlsOf } from "#apps/server/request/kmip/kmip-listeners.ts";
-import { respondToMessage } from "#apps/server/request/kmip/respond-to-message.ts";
+import { respondToMessage, tlsOf } from "#apps/server/request/kmip/kmip-listeners.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import type { RequestOfNode } from "#apps/server/request/requests-of-node.ts";
 import { wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";

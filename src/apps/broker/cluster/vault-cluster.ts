@@ -2,14 +2,22 @@
 // must authorize and audit every request before the proxy sends it.
 import { setTimeout as delay } from "node:timers/promises";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { isJsonObject, type JsonObject, numberOf, textOf } from "#lib/client/json-text.ts";
+import { isJsonObject, type JsonObject, numberOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
-import type { BrokerCluster, Credential, OnWait, Program, Session, Use } from "./broker-cluster.ts";
+import type {
+  BrokerCluster,
+  Credential,
+  OnWait,
+  Place,
+  Program,
+  Service,
+  Session,
+  Use,
+} from "./broker-cluster.ts";
 import { LastKnown } from "./last-known.ts";
-import { readService } from "./read-service.ts";
 import { ShortMemory, type TimedValue } from "./short-memory.ts";
 
 export interface VaultClusterOptions {
@@ -126,4 +134,25 @@ function rejectionText(error: ApiError, mount: string): string {
 
 function kept<T>(data: JsonObject, value: T): TimedValue<T> {
   return { value, ttlMs: (numberOf(data.ttl) ?? 0) * 1000 };
+}
+
+/** Services that 0.1.0 created from the telegram template lack the prefix of file downloads. */
+function currentFormat(format: string): string {
+  return format === "/bot{credential}/" ? `${format}, /file${format}` : format;
+}
+
+export function readService(name: string, data: JsonObject): Service {
+  return {
+    name,
+    hosts: textsOf(data.hosts),
+    methods: textsOf(data.methods),
+    paths: textsOf(data.paths),
+    approve: textsOf(data.approve),
+    place: textOf(data.place) as Place,
+    placeName: textOf(data.place_name),
+    placeFormat: currentFormat(textOf(data.place_format)),
+    username: textOf(data.username),
+    placeholder: textOf(data.placeholder),
+    allowedAddresses: textsOf(data.allowed_addresses),
+  };
 }

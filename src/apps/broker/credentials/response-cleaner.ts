@@ -3,9 +3,46 @@
 import { Transform } from "node:stream";
 import type { CredentialForm } from "./credential-forms.ts";
 import { readSpellings, spellingsOf } from "./escapes.ts";
-import { separatorsFor, startOfLastWord } from "./withheld-end.ts";
 
-const [LF, CR, BACKSLASH, LETTER_N, LETTER_R, ASTERISK = 0] = Buffer.from("\n\r\\nr*");
+/** Characters that API keys do not contain. None occurs in an escape of another character, either. */
+const KEY_SEPARATOR = /[^!-~]|["'`,<>[\]{}]/;
+const LINE_SEPARATOR = /[^ -~\x80-\uffff]/;
+const [LF, CR] = [0x0a, 0x0d];
+/** Encoders wrap base64 and hex at 60, 64 or 76 columns. */
+const MIN_WRAPPED_LINE = 60;
+const BASE64 = /^[\w+/-]+$/;
+
+/** For each byte value, whether no form of the credential can contain it, except as a wrapped line's end. */
+type Separators = readonly boolean[];
+
+/**
+ * Separators decide how much of a live stream must wait for more data. The stream is never compared with the
+ * credential: a delay after a partial match would reveal it one character at a time. There are only three
+ * possible results, so the choice reveals next to nothing about `secrets`.
+ */
+function separatorsFor(secrets: readonly string[]): Separators {
+  const pattern = [KEY_SEPARATOR, LINE_SEPARATOR].find((one) => !secrets.some((secret) => one.test(secret)));
+  return Array.from({ length: 256 }, (_, byte) => pattern?.test(String.fromCharCode(byte)) ?? false);
+}
+
+/** @returns where the unfinished last word starts. It may continue over single line breaks. */
+function startOfLastWord(bytes: Buffer, separators: Separators): number {
+  const wordStart = (end: number): number => {
+    let at = end;
+    while (at > 0 && !separators[bytes[at - 1] ?? 0]) at--;
+    return at;
+  };
+  for (let start = wordStart(bytes.length); ; ) {
+    let lineEnd = bytes[start - 1] === LF ? start - 1 : start;
+    if (bytes[lineEnd - 1] === CR) lineEnd--;
+    // A complete line is sent at once, unless it looks like wrapped base64.
+    const least = start === bytes.length ? MIN_WRAPPED_LINE : 1;
+    const ending = bytes.toString("latin1", Math.max(0, lineEnd - least), lineEnd);
+    if (lineEnd === start || ending.length < least || !BASE64.test(ending)) return start;
+    start = wordStart(lineEnd);
+  }
+}
+
 /** `\r\n`, escaped in a JSON string. */
 const MAX_BREAK_BYTES = 4;
 /** Relative to hex, the longest form. It allows for every character to be escaped twice. */

@@ -1,7 +1,7 @@
 // Looks for what would keep a server from starting, or from working well, with the same configuration,
 // environment and user as the server itself. It changes nothing.
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync, statfsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { inspectStore, storeSettings } from "#apps/server/consensus/open-store.ts";
 import { openSeals } from "#apps/server/main/open-seals.ts";
 import { assertPortsFree } from "#apps/server/main/process.ts";
@@ -16,7 +16,59 @@ import type { SharedStoreSettings } from "#physical/store-types.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { describeLog, LOG_REJECTED } from "#storage/log/describe-log.ts";
 import { LEASE_KEY } from "#storage/shared-log/shared-store.ts";
-import { checkMachine } from "./machine.ts";
+
+/** Each client has a connection, and the state some hundred files. */
+const FEW_FILES = 4096;
+const FEW_BYTES = 1024 ** 3;
+const FULL_PART = 0.9;
+
+/** @param folder of the server's data; absent: none is configured */
+function checkMachine(folder: string | undefined): Check {
+  return groupOf("Check Operating System", [
+    checkFiles(),
+    ...(folder === undefined ? [] : [checkSpace(folder)]),
+  ]);
+}
+
+function checkFiles(): Check {
+  const name = "Check Open File Limits";
+  const limit = openFileLimit();
+  if (limit === undefined) return { name, status: "skipped", message: "not available on this system" };
+  const message = `${limit === Number.POSITIVE_INFINITY ? "any number of" : limit} files may be open`;
+  if (limit >= FEW_FILES) return { name, status: "ok", message };
+  return {
+    name,
+    status: "warn",
+    message,
+    advice: `Allow at least ${FEW_FILES}: LimitNOFILE= of systemd, or ulimit -n.`,
+  };
+}
+
+/** Linux alone has such a file. */
+function openFileLimit(): number | undefined {
+  if (!existsSync("/proc/self/limits")) return undefined;
+  const text = /^Max open files +(\S+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
+  return text === "unlimited" ? Number.POSITIVE_INFINITY : Number(text);
+}
+
+function checkSpace(folder: string): Check {
+  const name = "Check Disk Usage";
+  let existing = folder;
+  while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);
+  const { blocks, bavail, bsize } = statfsSync(existing);
+  const freeBytes = bavail * bsize;
+  const used = 1 - bavail / Math.max(1, blocks);
+  const message =
+    `${Math.round(used * 100)}% of the disk that holds ${folder} is used, ` +
+    `${(freeBytes / FEW_BYTES).toFixed(1)} GiB is free`;
+  if (freeBytes >= FEW_BYTES && used < FULL_PART) return { name, status: "ok", message };
+  return {
+    name,
+    status: "warn",
+    message,
+    advice: "Free some space: a server whose disk is full rejects writes.",
+  };
+}
 
 export const SKIPPABLE = ["listener", "storage", "autounseal"] as const;
 

@@ -6,6 +6,7 @@ import type { LargeBodyRules } from "#http-api/request-body.ts";
 import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
 import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
 import type { Logger, LogLevel } from "#lib/base/logger.ts";
+import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { App, AppOptions } from "#lib/http/app.ts";
 import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
@@ -18,11 +19,55 @@ import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { UpgradeOptions } from "#lib/http/upgrade.ts";
 import type { ServedListener as ListenerConfig } from "../listener-certificates/served-listener.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
-import { CertificateWatch } from "./certificate-watch.ts";
 import { rootRoutes } from "./config-clients/root-routes.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import type { RequestHandler } from "./request-handler.ts";
 import { PAGE_PATH, type WebPage } from "./web-page/web-page.ts";
+
+interface CertificateWatchOptions {
+  files: readonly string[];
+  everyMs: number;
+  /** @throws when the new files cannot be used yet. They are tried again after the next interval. */
+  take(): void;
+  /** Called once for each state of the files that cannot be used. */
+  failed(error: Error): void;
+}
+
+/** Watches a listener's certificate files, so that a renewal takes effect without a signal. */
+export class CertificateWatch {
+  readonly #options: CertificateWatchOptions;
+  readonly #timer: NodeJS.Timeout;
+  #taken: string;
+  #rejected = "";
+
+  constructor(options: CertificateWatchOptions) {
+    this.#options = options;
+    this.#taken = this.#check();
+    this.#timer = setInterval(() => this.#compare(), options.everyMs);
+    this.#timer.unref();
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  #compare(): void {
+    const found = this.#check();
+    if (found === this.#taken) return;
+    try {
+      this.#options.take();
+      this.#taken = found;
+    } catch (error) {
+      // Possibly an incomplete renewal: the new certificate is there, but its key is not.
+      if (found !== this.#rejected) this.#options.failed(error as Error);
+      this.#rejected = found;
+    }
+  }
+
+  #check(): string {
+    return fileFingerprint(this.#options.files);
+  }
+}
 
 export interface ListenerSetOptions {
   listeners: readonly ListenerConfig[];

@@ -1,6 +1,7 @@
 // The life of a request to Vault's API on this thread, in order. Before it, HTTP becomes a Request
 // (http-api/read-request.ts); after it, the outcome becomes HTTP again (http-api/write-response.ts).
 
+import type { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import {
   LEADER_WAIT_MS,
@@ -8,23 +9,27 @@ import {
   ServeOrForward,
 } from "#cluster/forwarding/serve-or-forward.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
-import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { isEventSubscription } from "#core/events/subscribe-path.ts";
-import type { CoreResponse } from "#core/model/core-response.ts";
+import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type Leadership, serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
 import type { Outcome } from "#http-api/write-response.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { MessageSocket } from "#lib/http/websocket.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
+import type { Consensus } from "#storage/consensus.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { rejectionFor } from "#storage/shared-log/store-health.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ConfigClients } from "./config-clients/config-clients.ts";
 import type { EventDelivery } from "./events/event-delivery.ts";
 import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
-import { isSnapshotRequest, saveLocalSnapshot } from "./forwarding/local-snapshot.ts";
-import { requireCurrentState } from "./forwarding/node-local-requests.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
@@ -166,4 +171,50 @@ export class RequestHandler {
     this.#warmUp.consider(request);
     return forwarding.forward(leader, request);
   }
+}
+
+export function isSnapshotRequest({ path, operation, wrapTtlSeconds }: Request): boolean {
+  // A wrapped answer would not tell the ticket: the leader refuses that.
+  return operation === "read" && wrapTtlSeconds === undefined && path === `sys/${SNAPSHOT}`;
+}
+
+/**
+ * Serves a snapshot from a standby's own data, after the leader has authorized it with a ticket. Vault
+ * redirects to the leader instead, which the Go client cannot follow (hashicorp/vault#15258). @returns the
+ * archive, or the leader's refusal or redirect
+ */
+export async function saveLocalSnapshot(
+  request: Request,
+  { forward, save }: { forward: (request: Request) => Promise<RelayedResponse>; save: SnapshotPort["save"] },
+): Promise<RelayedResponse | CoreResponse> {
+  const parameters = new Map(request.parameters).set("only_ticket", "true");
+  const result = await forward({ ...request, parameters });
+  if (result.status !== 200 || result.body === undefined) return result;
+  const { data } = JSON.parse(utf8Text(result.body)) as { data: { ticket: number } };
+  return systemResponse(request, archiveResponse(await save(data.ticket)));
+}
+
+interface NodeState {
+  readonly status: Pick<NodeStatus, "get" | "openLeaderTerm">;
+  readonly consensus: Pick<Consensus, "readGate" | "followerGate">;
+}
+
+/**
+ * Node-local requests, such as sys/loggers, are never forwarded. The node still checks their tokens, so it
+ * must first confirm that it has applied every acknowledged revocation. @throws VaultError no_leader if the
+ * token cannot be checked against current state
+ */
+function requireCurrentState(
+  { status, consensus }: NodeState,
+  request: Request,
+  path: AnyPath<unknown>,
+): MaybePromise<void> {
+  const isOpen = (path.access === "none" || request.isFromNode === true) && !concernsSnapshot(request);
+  if (isOpen || !(request.token || path.callerToken)) return;
+  const gate = status.openLeaderTerm === undefined ? consensus.followerGate() : consensus.readGate();
+  return andThen(gate, (isCurrent) => {
+    if (isCurrent || path.withoutLeader === "always") return;
+    if (path.withoutLeader === "after-contact" && status.get("hasKnownLeader") === 1) return;
+    throw new VaultError("no_leader", "local node not active but active cluster node not found");
+  });
 }

@@ -1,7 +1,11 @@
 // Brings requests to this thread's core, from clients and other members, and does the node's own work.
 
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
+import type { Mounts } from "#core/mounts/mounts.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
 import { AuditWatch } from "./audit.ts";
@@ -9,12 +13,32 @@ import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
 import { serveMembers } from "./forwarding/serve-for-member.ts";
 import { type LargeBodies, largeBodiesOf } from "./large-bodies.ts";
-import { loadMountedEngines } from "./mounted-engines.ts";
 import { NodeTasks } from "./node-tasks.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { internalWrites, requestsOfNode } from "./requests-of-node.ts";
 import type { ThreadCore, ThreadCoreOptions } from "./thread-core.ts";
 import { lastUseWrites, siteRootKeyWrites } from "./writes-of-nodes.ts";
+
+const CHECK_INTERVAL_MS = 250;
+
+/**
+ * Preloads the engines of all mounts after unseal, so that no request waits for code, and an upgrade can
+ * replace the files of a running server. @returns ends it early
+ */
+export function loadMountedEngines(
+  thread: Pick<CoreResources, "barrier" | "cache" | "logTimeMs" | "store">,
+  mounts: Pick<Mounts, "whoseEngine">,
+): () => void {
+  const end = alignedInterval(CHECK_INTERVAL_MS, () => {
+    if (thread.barrier.isSealed) return;
+    end();
+    thread.cache.refresh();
+    const transaction = new Transaction({ ...thread, nowMs: thread.logTimeMs() });
+    // Sealed again, or a record that cannot be read: requests load what they need, or report it.
+    mounts.whoseEngine(transaction, () => true).catch(() => {});
+  });
+  return end;
+}
 
 export class RequestServer {
   /** For the requests of all listeners. */

@@ -7,14 +7,18 @@ import { admissionPaths, joiningPaths } from "#cluster/membership/paths/join-pat
 import { autopilotPaths, raftPaths, replicationPaths } from "#cluster/membership/paths/raft-paths.ts";
 import { sitePaths } from "#cluster/membership/paths/site-paths.ts";
 import { withoutSecrets } from "#core/activity/activity-event.ts";
-import { activityPath } from "#core/activity/activity-path.ts";
+import { type ActivityPathOptions, activityPath } from "#core/activity/activity-path.ts";
+import type { ActivityPlace } from "#core/activity/activity-query.ts";
+import { type RightsPaths, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { auditPaths } from "#core/audit/audit-paths.ts";
 import { configurationPaths } from "#core/configuration/configuration-paths.ts";
 import { credentialPaths } from "#core/effects/credential-paths.ts";
 import { subscribePath } from "#core/events/subscribe-path.ts";
 import { openApiPaths } from "#core/help/open-api-path.ts";
 import { bookmarksPath } from "#core/identity/bookmarks-path.ts";
+import { type Entity, shownName } from "#core/identity/entity.ts";
 import { validatePath } from "#core/identity/mfa/validate-path.ts";
+import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { lockoutPaths } from "#core/lockout/lockout-paths.ts";
@@ -29,7 +33,7 @@ import { pinPaths } from "#core/mounts/plugins/pin-paths.ts";
 import { pluginReloadPaths } from "#core/mounts/plugins/reload-paths.ts";
 import { pluginRuntimePaths } from "#core/mounts/plugins/runtime-paths.ts";
 import { remountPaths } from "#core/mounts/remount-paths.ts";
-import { secretNamesPath } from "#core/mounts/secret-names-path.ts";
+import { searchedNamesOf, secretNamesPath } from "#core/mounts/secret-names-path.ts";
 import { shownMounts, uiMountsPaths } from "#core/mounts/ui-mounts-paths.ts";
 import { passwordPolicyPaths } from "#core/policies/passwords/password-policy-paths.ts";
 import { holderPaths } from "#core/policies/paths/holder-paths.ts";
@@ -43,6 +47,8 @@ import { rootPaths } from "#core/sealing/quorum/root-paths.ts";
 import { rotationPaths } from "#core/sealing/rotation-paths.ts";
 import { sealPaths } from "#core/sealing/seal-paths.ts";
 import { siteRootKeyPath } from "#core/sealing/site-root-key.ts";
+import { namespacesDownTo } from "#core/state/namespace-record.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import { lastUsesPath } from "#core/tokens/last-uses.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
 import { toolPaths } from "#core/tools/tool-paths.ts";
@@ -54,7 +60,6 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
-import { activitySources } from "./activity-sources.ts";
 import { RightHolders } from "./right-holders.ts";
 import { rotatedSecrets } from "./rotated-secrets.ts";
 import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
@@ -221,5 +226,54 @@ function rightsOf(tokens: Tokens): Parameters<typeof policyPaths>[1]["tokens"] {
     byId: (token, transaction) => tokens.rightsById(token, transaction),
     byAccessor: (...of) => tokens.rightsByAccessor(...of),
     ofEntity: (...of) => tokens.rightsOfEntity(...of),
+  };
+}
+
+function activitySources(
+  { thread, activity }: Pick<AssembleOptions, "thread" | "activity">,
+  { mounts, router, identity }: Pick<SystemPathServices, "mounts" | "router" | "identity">,
+): ActivityPathOptions {
+  /** Callers may belong to a namespace above. */
+  const findEntity = (
+    transaction: Transaction,
+    namespacePath: string,
+    find: (records: IdentityRecords) => Entity | undefined,
+  ): Entity | undefined => {
+    for (const { namespace } of namespacesDownTo(transaction, namespacePath).reverse()) {
+      const entity = find(identity.records(transaction, namespace));
+      if (entity) return entity;
+    }
+    return undefined;
+  };
+  return {
+    search: (query) => activity.everywhere(query),
+    placeOf(request, path): ActivityPlace {
+      const { namespace, namespacePath, path: own } = placeBelow(thread.cache, request, path);
+      const mount = router.findMount(namespace, own)?.entry;
+      const name = mount && own.slice(mount.path.length);
+      const others = mount && name ? (searchedNamesOf(mounts, mount)?.pathsOf?.(name) ?? []) : [];
+      return { namespacePath, paths: [own, ...others.map((one) => `${mount?.path}${one}`)] };
+    },
+    entityNamed: (transaction, at, name) =>
+      findEntity(transaction, at, (records) => records.entityByName(name))?.id,
+    nameOfEntity(transaction, at, id) {
+      const entity = findEntity(transaction, at, (records) => records.entities.byId(id));
+      return entity && shownName(entity);
+    },
+    rightsPaths: () => declaredRightsPaths(mounts),
+    wallMs: () => thread.clock.wallMs(),
+  };
+}
+
+/** Loads every auth method, since the log also has entries of mounts that no longer exist. */
+function declaredRightsPaths(mounts: SystemPathServices["mounts"]): RightsPaths {
+  const of = (kind: "auth" | "secret", type: string) =>
+    rightsPatterns(mounts.engineOf(kind, type)?.paths ?? []);
+  const methods = ENGINES.filter(({ kind }) => kind === "auth");
+  const types = ["token", ...methods.flatMap(({ type, formerType = type }) => [type, formerType])];
+  return {
+    sys: of("secret", "system"),
+    identity: of("secret", "identity"),
+    ...Object.fromEntries(types.map((type) => [`auth/${type}`, of("auth", type)])),
   };
 }

@@ -8,6 +8,8 @@ import { SnapshotService } from "#backup/snapshot-service.ts";
 import { Failover } from "#cluster/membership/lineage/failover.ts";
 import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
+import type { FailureCounters } from "#core/lockout/failure-counters.ts";
+import type { AskToken } from "#core/managed-keys/managed-keys.ts";
 import {
   type CoreResources,
   createCoreResources,
@@ -18,6 +20,9 @@ import type { Clock, Pause } from "#lib/base/clock.ts";
 import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { alignedDelayMs } from "#raft/grpc/aligned-interval.ts";
+import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
+import { PasswordQueue } from "#sdk/framework/password-queue.ts";
+import type { KeyWork, PasswordHasher } from "#sdk/logical/mount-context.ts";
 import type { Consensus } from "#storage/consensus.ts";
 import type { KvStore } from "#storage/kv-store.ts";
 import { importPaths } from "#vault-import/import-paths.ts";
@@ -42,7 +47,59 @@ import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
 import { RemoteNode } from "./remote-node.ts";
 import type { AssembleOptions, ServerServices } from "./server-services.ts";
-import { sharedWorkers } from "./shared-workers.ts";
+
+interface SharedWorkers {
+  passwords: PasswordHasher;
+  keyWork: KeyWork;
+  loginFailures: FailureCounters;
+  askToken: AskToken;
+}
+
+/** Shared by all request threads: slots for password hashes and private keys, and failed login counts. */
+function sharedWorkers(
+  main: Rpc<MainMethods>,
+  keyThreads: KeyThreads,
+  { memory }: RequestThreadData,
+): SharedWorkers {
+  const loginFailures: FailureCounters = {
+    isLocked: (login) => main.call("isLoginLocked", login),
+    failed: (login) => main.call("loginFailed", login),
+    succeeded: (login) => main.call("loginSucceeded", login),
+    unlock: (login) => main.call("unlockLogin", login),
+    locked: () => main.call("lockedLogins"),
+  };
+  return {
+    passwords: new PasswordQueue({
+      slots: memory.passwordSlots,
+      slowSlots: memory.slowPasswordSlots,
+      isBcryptPassword: keyThreads.isBcryptPassword,
+    }),
+    keyWork: new KeyWorkQueue(memory.keyWorkSlots, {
+      generateRsa: keyThreads.generate,
+      isBusy: busyWatch(),
+    }),
+    loginFailures,
+    askToken: (library, question) => main.call("askToken", { library, question }) as Promise<never>,
+  };
+}
+
+/** Making certificates alone takes a tenth of a thread's time, with reads beside it more than half. */
+const BUSY_SHARE = 0.3;
+const LEAST_WINDOW_MS = 50;
+
+/** Reports whether this thread was busy since the last call. */
+function busyWatch(): () => boolean {
+  let before = performance.eventLoopUtilization();
+  let isBusy = false;
+  return () => {
+    const now = performance.eventLoopUtilization();
+    const { active, idle, utilization } = performance.eventLoopUtilization(now, before);
+    if (active + idle < LEAST_WINDOW_MS) return isBusy;
+    before = now;
+    isBusy = utilization > BUSY_SHARE;
+    return isBusy;
+  };
+}
 
 export interface ThreadCoreOptions {
   readonly data: RequestThreadData;

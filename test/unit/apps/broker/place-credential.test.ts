@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
-import { readService } from "#apps/broker/cluster/read-service.ts";
+import { readService } from "#apps/broker/cluster/vault-cluster.ts";
 import { holdsPlaceholder, withCredential } from "#apps/broker/credentials/place-credential.ts";
 import { aService, PLACEHOLDER as HELD, SECRET } from "#test/broker/fake-broker-cluster.ts";
 

@@ -1,13 +1,60 @@
 // Clients that wait for changes of their settings. Clients with the same request share everything except
 // their connection, so a change is looked up once for all of them.
 
-import { dataPathFromRoot, type EventRecord } from "#core/state/event-record.ts";
+import { dataPathFromRoot, decodeEvents, type EventRecord } from "#core/state/event-record.ts";
 import { type Change, notificationsOf, type Poll } from "#engines/config/apollo/deferred-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { EventRingReader } from "#storage/shared/event-ring.ts";
-import { ChangeFeed } from "./change-feed.ts";
+import type { EventRingReader, RingPlace } from "#storage/shared/event-ring.ts";
+
+/** Changes that come shortly after each other are read together. */
+const COLLECT_MS = 20;
+const PAGE_BYTES = 256 * 1024;
+
+/**
+ * Reports changes of this node's data immediately. (core/events batches them for longer, so that many
+ * subscribers cost little.)
+ */
+class ChangeFeed {
+  readonly #ring: EventRingReader;
+  readonly #pause: Pause;
+  #place: RingPlace;
+
+  constructor(ring: EventRingReader, pause: Pause) {
+    this.#ring = ring;
+    this.#pause = pause;
+    this.#place = ring.end;
+  }
+
+  /** Whether there were changes that it cannot report individually, such as a snapshot from another node. */
+  get hasMissed(): boolean {
+    return this.#ring.positionOf(this.#place.index + 1) === undefined;
+  }
+
+  /** @returns when `signal` aborts, or changes were missed */
+  async follow(take: (changes: readonly EventRecord[]) => void, signal: AbortSignal): Promise<void> {
+    let isWhole = true;
+    while (isWhole && !signal.aborted) {
+      await this.#ring.changed(this.#place.position, signal);
+      await this.#pause(COLLECT_MS, signal);
+      if (!signal.aborted) isWhole = this.#read(take);
+    }
+  }
+
+  #read(take: (changes: readonly EventRecord[]) => void): boolean {
+    const { index, position: end } = this.#ring.end;
+    let { position } = this.#place;
+    while (position < end) {
+      const page = this.#ring.read(position, PAGE_BYTES);
+      if (!page || page.next === position) return false;
+      take(page.entries.flatMap(({ bytes }) => decodeEvents(bytes)));
+      position = page.next;
+    }
+    this.#place = { index, position };
+    return true;
+  }
+}
 
 export interface WaitingClientsOptions {
   readonly ring: EventRingReader;

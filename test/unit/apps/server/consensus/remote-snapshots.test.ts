@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { RemoteSnapshots } from "#apps/server/consensus/remote-snapshots.ts";
+import { RemoteSnapshots } from "#apps/server/consensus/raft-source.ts";
 import type { StagedSnapshot } from "#raft/node/ports.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { CertificateFile, leafOf } from "#apps/server/listener-certificates/certificate-file.ts";
-import { renewalReason } from "#apps/server/listener-certificates/renewal-reason.ts";
+import { renewalReason } from "#apps/server/listener-certificates/listener-certificates.ts";
 import { certificateNames } from "#apps/server/listener-certificates/served-listener.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { START_MS } from "#test/core-harness/test-clock.ts";

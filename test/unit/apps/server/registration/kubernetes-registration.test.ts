@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { KubernetesApi } from "#apps/server/registration/kubernetes-api.ts";
-import { KubernetesRegistration } from "#apps/server/registration/kubernetes-registration.ts";
+import { KubernetesApi, KubernetesRegistration } from "#apps/server/registration/kubernetes-registration.ts";
 import type { LabelPrefix, PodState } from "#apps/server/registration/pod-labels.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 import { FakeKubernetesApi } from "#test/fakes/fake-kubernetes-api.ts";

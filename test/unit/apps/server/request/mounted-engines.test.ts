@@ -1,7 +1,7 @@
 // What is mounted is loaded before anybody asks for it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { loadMountedEngines } from "#apps/server/request/mounted-engines.ts";
+import { loadMountedEngines } from "#apps/server/request/request-server.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { totpEngine } from "#engines/totp/totp-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";

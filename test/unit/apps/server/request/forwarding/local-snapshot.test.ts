@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isSnapshotRequest, saveLocalSnapshot } from "#apps/server/request/forwarding/local-snapshot.ts";
+import { isSnapshotRequest, saveLocalSnapshot } from "#apps/server/request/request-handler.ts";
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";

@@ -1,8 +1,7 @@
 // Which nodes the web page may ask, and which of them may get a token.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PageNodes } from "#apps/server/request/web-page/page-nodes.ts";
-import { WebPage } from "#apps/server/request/web-page/web-page.ts";
+import { PageNodes, WebPage } from "#apps/server/request/web-page/web-page.ts";
 import type { Exchange } from "#lib/http/exchange.ts";
 
 test("the page may ask other nodes, and gives tokens to members alone; a sealed node knows none", () => {
