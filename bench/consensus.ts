@@ -8,7 +8,7 @@ import { MessageChannel, Worker } from "node:worker_threads";
 import { RequestProposals } from "#apps/server/links/proposal-channel.ts";
 import type { ConsensusThreadData } from "#apps/server/main/thread-data.ts";
 import { systemClock } from "#apps/server/system-clock.ts";
-import { makeSharedMemory } from "#apps/server/threads/shared-memory.ts";
+import { createSharedMemory } from "#apps/server/threads/shared-memory.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { readOptions } from "#test/command/read-options.ts";
@@ -20,7 +20,7 @@ const options = readOptions({ quick: false, json: "", directory: tmpdir(), secon
 const seconds = options.seconds ?? (options.quick ? 0.5 : 4);
 const report = newReport("consensus", { seconds });
 const directory = mkdtempSync(join(options.directory, "coffer-bench-"));
-const memory = makeSharedMemory();
+const memory = createSharedMemory();
 const status = new NodeStatus(memory.status);
 const { port1, port2 } = new MessageChannel();
 // Threads that ask nothing here.

@@ -94,7 +94,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/telemetry/usage-count.ts": "counts secrets for metrics",
       "core/mounts/secret-names-path.ts": "search; each name passes `requests.check`",
       [`${REQUEST}rotated-secrets.ts`]: "rotation overview; each row passes `requests.check`",
-      [`${REQUEST}right-holders.ts`]: "holders; each row passes `requests.check`",
+      [`${REQUEST}access-lookup.ts`]: "holders; each row passes `requests.check`",
       [`${REQUEST}assemble.ts`]: "the cubbyhole prefix of a revoked token",
       [`${REQUEST}identity-tokens.ts`]: "signs workload identity tokens for a mount",
       [`${REQUEST}local-mount-data.ts`]: "the node's own listener settings",

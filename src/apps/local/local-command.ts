@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import { makeDataDirectory } from "#apps/server/disk/data-directory.ts";
+import { createDataDirectory } from "#apps/server/disk/data-directory.ts";
 import { shellCommand } from "#config/installation.ts";
 import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
@@ -51,7 +51,7 @@ export async function run(words: readonly string[]): Promise<number> {
       nodes: NODES,
       port: checkPort(values.port),
     });
-    makeDataDirectory(settings.directory);
+    createDataDirectory(settings.directory);
     await using _place = await claimDirectoryAndPorts(settings);
     return await runCluster(settings);
   } catch (error) {

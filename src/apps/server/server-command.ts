@@ -21,7 +21,7 @@ import { beginConsulRegistration } from "./registration/consul-registration.ts";
 import { beginRegistration } from "./registration/kubernetes-registration.ts";
 import type { PodState } from "./registration/pod-labels.ts";
 import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.ts";
-import { makeSharedMemory } from "./threads/shared-memory.ts";
+import { createSharedMemory } from "./threads/shared-memory.ts";
 
 const REMOVED = "this node was removed from its cluster: to rejoin, restart it with an empty data directory";
 
@@ -69,7 +69,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   }
   const settings = nodeSettings(config, thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
-  const memory = makeSharedMemory();
+  const memory = createSharedMemory();
   let log: RunningLog;
   let server: RunningServer;
   let removePidFile: () => void;

@@ -11,7 +11,7 @@ import { tokenProgram } from "./threads/worker-threads.ts";
 export const tokenModules = new TokenModules({ program: tokenProgram(), environment: process.env });
 
 /** @param server has the libraries of the configuration as it is now */
-export function tokenAsker(server: () => { readonly kmsLibraries: readonly KmsLibrary[] }): AskToken {
+export function hsmCaller(server: () => { readonly kmsLibraries: readonly KmsLibrary[] }): AskToken {
   const attempts = new Map<string, PinAttempts>();
   return async (name, { tenant = "", ...question }) => {
     const { library } = server().kmsLibraries.find((one) => one.name === name) ?? {};

@@ -11,7 +11,7 @@ import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/
 import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { type AliCloudLogin, isBound, type Role, readRole, rolePaths } from "./role.ts";
-import { askWhoSigned, questionOf, type Session } from "./signed-question.ts";
+import { fetchSigner, questionOf, type Session } from "./signed-request.ts";
 
 const fields = {
   role: text("Name of the role. Default: the name of the RAM role."),
@@ -49,7 +49,7 @@ export const alicloudLoginEngine = defineEngine<AliCloudLogin>({
 
 async function login({ context, asked }: AliCloudLogin, call: WriteCall<LoginFields>): Promise<Response> {
   const question = questionOf(call.fields.identity_request_url ?? "");
-  const session = await asked.run(call.request, () => askWhoSigned(context, question));
+  const session = await asked.run(call.request, () => fetchSigner(context, question));
   const roleName = (call.fields.role || session.roleName).toLowerCase();
   const role = readRole(call.storage, roleName) ?? throwInvalidRequest("the role does not exist");
   if (!isBound(role, session)) throwInvalidRequest("the caller's arn does not match the role's arn");

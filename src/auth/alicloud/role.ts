@@ -17,7 +17,7 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import type { Session } from "./signed-question.ts";
+import type { Session } from "./signed-request.ts";
 
 const roleFields = {
   role: text("Name of the role. Case-insensitive."),

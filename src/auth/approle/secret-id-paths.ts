@@ -71,7 +71,7 @@ export const secretIdPath = definePath<Approle>()(listFields, {
   summary: "Secret IDs of a role.",
   operations: {
     list: reads(listOfRole, { summary: "List their accessors." }),
-    update: writes((approle, call) => makeSecretId(approle, call, randomUuid()), {
+    update: writes((approle, call) => createSecretId(approle, call, randomUuid()), {
       summary: "Generate a secret ID.",
     }),
   },
@@ -83,7 +83,7 @@ export const customSecretIdPath = definePath<Approle>()(customFields, {
   caseless: ["role_name"],
   summary: "Register a custom secret ID.",
   operations: {
-    update: writes((approle, call) => makeSecretId(approle, call, givenId(call.fields))),
+    update: writes((approle, call) => createSecretId(approle, call, givenId(call.fields))),
   },
 });
 
@@ -144,7 +144,7 @@ async function listOfRole(_approle: Approle, call: ReadCall<typeof listFields>):
   return { data: { keys: await listAccessors(call, role, { ...fields, nowMs }) } };
 }
 
-function makeSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: string): Response {
+function createSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: string): Response {
   const { fields, nowMs } = call;
   const name = fields.role_name ?? "";
   const role = requireRole(call.cachedStorage, name);

@@ -13,7 +13,7 @@ import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/
 import type { Response } from "#sdk/logical/response.ts";
 import { type Access, AWS, accessOf, adoptKey, rootCredential } from "./access.ts";
 import { Accounts } from "./accounts.ts";
-import { callerOf, describeInstance, lookUp, roleOfProfile } from "./ask-aws.ts";
+import { callerOf, describeInstance, lookUp, roleOfProfile } from "./aws-api.ts";
 import { clientPath } from "./client-config.ts";
 import { logInInstance, renewInstance, type StoredEc2Login } from "./ec2/ec2-login.ts";
 import { instancePaths } from "./ec2/known-instances.ts";

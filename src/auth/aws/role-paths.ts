@@ -16,7 +16,7 @@ import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import { accessOf } from "./access.ts";
-import { lookUp } from "./ask-aws.ts";
+import { lookUp } from "./aws-api.ts";
 import type { InstanceBounds } from "./instance.ts";
 import { canonicalArn, principalOf } from "./principal.ts";
 import { type AwsLogin, type Ec2Rules, NEW_ROLE, ROLES, type Role, readRole, roleRecord } from "./role.ts";

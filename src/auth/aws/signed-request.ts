@@ -44,7 +44,7 @@ export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRe
   if (address.pathname !== "/" || address.search !== "")
     throwInvalidRequest("iam_request_url: expected only the STS endpoint");
   const body = decoded("iam_request_body", sent.body);
-  requireQuestion(body);
+  requireAction(body);
   const headers = headersOf(sent.headers, config.allowedHeaders ?? []);
   const signed = signedNames(headers.authorization);
   if (config.serverId !== "") requireServerId(headers[SERVER_ID], signed, config.serverId);
@@ -72,7 +72,7 @@ function decoded(name: string, base64: string): string {
   }
 }
 
-function requireQuestion(body: string): void {
+function requireAction(body: string): void {
   const parameters = [...new URLSearchParams(body)].sort().map((pair) => pair.join("="));
   if (parameters.join("&") === "Action=GetCallerIdentity&Version=2011-06-15") return;
   throwInvalidRequest("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");

@@ -16,7 +16,7 @@ const MAX_AGE_MS = 3_600_000;
 /** A login waits no longer for all tries together. */
 const TIMEOUT_MS = 20_000;
 
-export interface OcspQuestion {
+export interface OcspQuery {
   readonly certificate: Certificate;
   readonly issuer: Certificate;
   readonly settings: OcspSettings;
@@ -43,7 +43,7 @@ export class OcspStatuses {
   }
 
   /** `unknown`: no server has given an answer that counts. The log says why. */
-  async of(question: OcspQuestion): Promise<OcspVerdict> {
+  async of(question: OcspQuery): Promise<OcspVerdict> {
     const { certificate, issuer, settings, nowMs } = question;
     const key = JSON.stringify([certificate.der.toBase64(), issuer.publicKey.toBase64(), settings]);
     const kept = this.#kept.get(key);
@@ -70,7 +70,7 @@ export class OcspStatuses {
   }
 
   /** One status for each server that counts: all of them, or the first that answers. */
-  async #askAll(question: OcspQuestion): Promise<(ProvenStatus | undefined)[]> {
+  async #askAll(question: OcspQuery): Promise<(ProvenStatus | undefined)[]> {
     const { certificate, settings } = question;
     const configured = settings.ocsp_servers_override;
     const servers = configured.length > 0 ? configured.map(ocspAddress) : ocspServersOf(certificate);
@@ -85,7 +85,7 @@ export class OcspStatuses {
   }
 
   async #ask(
-    question: OcspQuestion,
+    question: OcspQuery,
     server: { url: string; isConfigured: boolean },
   ): Promise<ProvenStatus | undefined> {
     const untilMs = performance.now() + TIMEOUT_MS;
@@ -104,7 +104,7 @@ export class OcspStatuses {
 
   /** @returns the status, or why there is none. @throws EgressError */
   async #askOnce(
-    question: OcspQuestion,
+    question: OcspQuery,
     { url, isConfigured }: { url: string; isConfigured: boolean },
   ): Promise<ProvenStatus | string> {
     const { settings, nowMs } = question;

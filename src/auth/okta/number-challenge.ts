@@ -38,7 +38,7 @@ function keyOf(nonce: string): string {
 }
 
 /** The login that it belongs to has not written anything yet. */
-export function tellNumber({ commitPart }: MountContext, nonce: string, answer: number): Promise<void> {
+export function publishNumber({ commitPart }: MountContext, nonce: string, answer: number): Promise<void> {
   return commitPart(({ storage, nowMs }) => {
     storage.write(challengeRecord, keyOf(nonce), { answer, endsAtMs: nowMs + LIFE_MS });
   });

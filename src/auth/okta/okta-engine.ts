@@ -22,7 +22,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { configPath, type Okta, readConfig } from "./config.ts";
-import { removeOldNumbers, tellNumber, verifyPath } from "./number-challenge.ts";
+import { publishNumber, removeOldNumbers, verifyPath } from "./number-challenge.ts";
 import { logInAtOkta, type OktaCredentials, OktaRejection } from "./okta-api.ts";
 
 const fields = {
@@ -142,7 +142,7 @@ async function login(okta: Okta, call: WriteCall<typeof fields>): Promise<Respon
       throw new OktaRejection(
         "nonce must be provided during login request when presented with number challenge",
       );
-    return tellNumber(okta.context, nonce, result);
+    return publishNumber(okta.context, nonce, result);
   };
   const credentials = { username, password, passcode, provider, onNumber, isRenewal: false };
   return { auth: await grantFor(okta, call, credentials) };

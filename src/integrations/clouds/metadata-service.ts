@@ -32,11 +32,11 @@ export async function openMetadata(
   });
   // Machines that were not told to demand sessions may not know them.
   const headers = session?.status === 200 ? { [header]: utf8Text(session.bytes).trim() } : {};
-  return (path) => askNearby(egress, { method: "GET", url: `${base}/${path}`, headers });
+  return (path) => fetchLocal(egress, { method: "GET", url: `${base}/${path}`, headers });
 }
 
 /** `undefined`: there is nothing at this address. @throws EgressError, ServiceRejection */
-export async function askNearby(
+export async function fetchLocal(
   egress: EgressExchange,
   request: EgressExchangeRequest,
 ): Promise<string | undefined> {

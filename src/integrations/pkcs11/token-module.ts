@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
   type OperationName,
-  type QuestionMessage,
+  type RequestMessage,
   type ResponseMessage,
   type ResponseOf,
   TokenError,
@@ -69,7 +69,7 @@ export class TokenModule {
     const limitMs = (question.operation === "make" ? MAKE_MS : responseMs) + (isNew ? START_MS : 0);
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { limitMs, resolve: resolve as Waiting["resolve"], reject });
-      const message: QuestionMessage = { ...question, id, rejectedPins: [...this.#rejectedPins] };
+      const message: RequestMessage = { ...question, id, rejectedPins: [...this.#rejectedPins] };
       // A process that has just ended is reported by its exit.
       child.send(message, () => {});
       if (this.#waiting.size === 1) this.#watch();

@@ -74,7 +74,7 @@ export interface TokenQuestion<K extends OperationName = OperationName> {
 }
 
 /** To the program. */
-export interface QuestionMessage extends TokenQuestion {
+export interface RequestMessage extends TokenQuestion {
   readonly id: number;
   /** Names of PINs that tokens have refused: they are not sent to them again. */
   readonly rejectedPins: readonly string[];

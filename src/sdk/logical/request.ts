@@ -28,7 +28,7 @@ export interface Request {
   isHead?: true;
   /** Another node only checks whether the client may do this, before it reads the body. */
   admits?: "update" | "patch";
-  /** A JSON query from another node to this one (apps/server/request/forwarding/ask-member.ts). */
+  /** A JSON query from another node to this one (apps/server/request/forwarding/member-request.ts). */
   question?: string;
   /** The path and query as the client sent them, for verifying signatures. */
   target?: string;

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { hasBody, readBody } from "#lib/http/read-body.ts";
 import type { Credential, Service } from "../cluster/broker-cluster.ts";
 import { type RequestHead, withCredential } from "./place-credential.ts";
-import { signedAnew, signsWholeBody } from "./sign-aws-request.ts";
+import { resigned, signsWholeBody } from "./sign-aws-request.ts";
 
 /** What a service adds. */
 export interface Filling {
@@ -40,7 +40,7 @@ export async function fillIn(
     }
     if (body !== undefined && signsWholeBody(head))
       body = await readBody(source, { limit: { bytes: MAX_SIGNED_BYTES }, parse: (bytes) => bytes });
-    headers = await signedAnew(
+    headers = await resigned(
       filled,
       { origin, body: body instanceof Uint8Array ? body : undefined },
       credential,

@@ -7,7 +7,7 @@ import { readSpellings, spellingsOf } from "./escapes.ts";
 /** Characters that API keys do not contain. None occurs in an escape of another character, either. */
 const KEY_SEPARATOR = /[^!-~]|["'`,<>[\]{}]/;
 const LINE_SEPARATOR = /[^ -~\x80-\uffff]/;
-const [LF, CR] = [0x0a, 0x0d];
+const [LF, CR, BACKSLASH, LETTER_N, LETTER_R, ASTERISK = 0] = Buffer.from("\n\r\\nr*");
 /** Encoders wrap base64 and hex at 60, 64 or 76 columns. */
 const MIN_WRAPPED_LINE = 60;
 const BASE64 = /^[\w+/-]+$/;

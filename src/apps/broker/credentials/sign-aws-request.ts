@@ -16,7 +16,7 @@ export function signsWholeBody({ headers }: RequestHead): boolean {
  * @param body only if `signsWholeBody`. @returns the headers. @throws BrokerRejection for a signature of
  * another kind
  */
-export async function signedAnew(
+export async function resigned(
   { method, target, headers }: RequestHead,
   { origin, body }: { readonly origin: string; readonly body: Uint8Array | undefined },
   credentials: AwsCredentials,

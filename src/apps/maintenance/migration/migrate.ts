@@ -2,7 +2,7 @@
 // at first, the same keys and tokens, and no members on record: nodes join it as usual.
 import { StoppedNode } from "#apps/maintenance/recovery/stopped-node.ts";
 import { openStore, storeSettings } from "#apps/server/consensus/open-store.ts";
-import { makeDataDirectory } from "#apps/server/disk/data-directory.ts";
+import { createDataDirectory } from "#apps/server/disk/data-directory.ts";
 import { readConfigSources } from "#config/files/config-sources.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
 import { decideMigration } from "#config/migration.ts";
@@ -14,7 +14,7 @@ import { LevelStore } from "#storage/level/level-store.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { sourceOfNode, sourceOfStore } from "./read-source.ts";
-import { WorkFolder } from "./work-folder.ts";
+import { WorkDirectory } from "./work-directory.ts";
 import { intoDirectory, intoStore, requireEmptyDirectory, requireEmptyStore } from "./write-destination.ts";
 
 export interface MigrationOptions {
@@ -45,7 +45,7 @@ export async function migrateStorage({ source, destination, progress }: Migratio
   await using closing = new AsyncDisposableStack();
   // Only the server's user may read the new files.
   closing.adopt(process.umask(0o077), (previous) => void process.umask(previous));
-  const work = WorkFolder.open(source, destination);
+  const work = WorkDirectory.open(source, destination);
   let isDone = false;
   // Whatever goes wrong before, the next run continues.
   closing.defer(() => {
@@ -89,7 +89,7 @@ export async function migrateStorage({ source, destination, progress }: Migratio
   progress(`Writing storage ${destination.type}`);
   await named("storage_destination", async () => {
     if (target) return intoStore(target, { copy, work }, applied);
-    makeDataDirectory(pathOf(destination));
+    createDataDirectory(pathOf(destination));
     return intoDirectory(pathOf(destination), copy, applied);
   });
   isDone = true;

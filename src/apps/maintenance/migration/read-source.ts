@@ -14,14 +14,14 @@ import { lostText, placeholders } from "#storage/shared-log/lost-entries.ts";
 import { LEASE_KEY, leaseTimesOf, type SharedStore } from "#storage/shared-log/shared-store.ts";
 import { StoreLog } from "#storage/shared-log/store-log.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
-import type { WorkFolder } from "./work-folder.ts";
+import type { WorkDirectory } from "./work-directory.ts";
 
 /** A stopped cluster whose state can be copied. */
 export interface MigrationSource {
   /** Changes with its state. */
   readonly mark: string;
   /** @param work has what was read before. @throws Error when the source has changed meanwhile */
-  copyTo(target: LevelStore, work: WorkFolder): Promise<StateMachine>;
+  copyTo(target: LevelStore, work: WorkDirectory): Promise<StateMachine>;
 }
 
 export function sourceOfNode(node: StoppedNode): MigrationSource {
@@ -48,7 +48,7 @@ export async function sourceOfStore(
 async function copyOfStore(
   store: SharedStore,
   target: LevelStore,
-  { work, warn }: { readonly work: WorkFolder; readonly warn: (text: string) => void },
+  { work, warn }: { readonly work: WorkDirectory; readonly warn: (text: string) => void },
 ): Promise<StateMachine> {
   const found = await findState(store);
   if (found) {

@@ -14,7 +14,7 @@ import { encodeNodeMark, stateMarkWrite } from "#storage/raft/recovery/recovery-
 import { encodeLease, firstLease } from "#storage/shared-log/lease-record.ts";
 import { LEASE_KEY, type SharedStore } from "#storage/shared-log/shared-store.ts";
 import type { AppliedState } from "#storage/state/applied-state.ts";
-import type { WorkFolder } from "./work-folder.ts";
+import type { WorkDirectory } from "./work-directory.ts";
 
 const CACHE_BYTES = 1 << 20;
 /** A member that never was: a state names at least one, and the first node that leads takes its place. */
@@ -31,7 +31,7 @@ export async function requireEmptyStore(store: SharedStore): Promise<void> {
 
 export async function intoStore(
   store: SharedStore,
-  { copy, work }: { readonly copy: LevelStore; readonly work: WorkFolder },
+  { copy, work }: { readonly copy: LevelStore; readonly work: WorkDirectory },
   { index, term, logTimeMs }: AppliedState,
 ): Promise<void> {
   await using records = copy.freeze();

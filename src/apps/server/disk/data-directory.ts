@@ -38,7 +38,7 @@ export function prepareDataDirectory(
   if (storage.sharedStore !== undefined)
     return makeTemporary(`storage ${storage.type}`, join(tmpdir(), "coffer-copy-"));
   if (path === undefined) return makeTemporary("storage inmem", join(memoryFolder(), "coffer-inmem-"));
-  makeDataDirectory(path);
+  createDataDirectory(path);
   if (tighten) close(tighten);
   attempt(`the data directory ${path} is not writable`, () =>
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK),
@@ -48,7 +48,7 @@ export function prepareDataDirectory(
 }
 
 /** Creates the directory and its parents with mode 0700. @throws Error with a message for the operator */
-export function makeDataDirectory(path: string): void {
+export function createDataDirectory(path: string): void {
   attempt(`the data directory ${path} cannot be created`, () => makeDirectories(fs, path, 0o700));
 }
 

@@ -76,7 +76,7 @@ export interface QuorumDependencies {
   commit(proposal: SealedProposal): Promise<Outcome["kind"]>;
 }
 
-export function makeQuorum({ memory, store, seal, commit }: QuorumDependencies): QuorumOperations {
+export function createQuorum({ memory, store, seal, commit }: QuorumDependencies): QuorumOperations {
   const keys = new KeyMemory(memory.keys);
   const status = new NodeStatus(memory.status);
   return new QuorumOperations({

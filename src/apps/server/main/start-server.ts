@@ -18,12 +18,12 @@ import { DiskWatch } from "../disk/disk-watch.ts";
 import { MeteredSealManager } from "../observability/metrics/seal.ts";
 import { MainObservability } from "../observability/threads/main-observability.ts";
 import { systemClock } from "../system-clock.ts";
-import { tokenAsker } from "../token-modules.ts";
+import { hsmCaller } from "../token-modules.ts";
 import { FirstRecords } from "./cluster/first-records.ts";
 import { retryTargets } from "./cluster/join-targets.ts";
 import { NodeCluster, openStateStore } from "./cluster/node-cluster.ts";
 import { NodeJoining } from "./cluster/node-joining.ts";
-import { mainMethods, makeQuorum } from "./main-methods.ts";
+import { createQuorum, mainMethods } from "./main-methods.ts";
 import { NodeSeal } from "./node-seal.ts";
 import { auditSettings, type NodeSettings } from "./node-settings.ts";
 import { NodeThreads } from "./node-threads.ts";
@@ -56,13 +56,13 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
   const { declared: auditDevices } = auditSettings(config);
   await prepareCertificates(config, dataDirectory, logger);
   const loginFailures = new LoginFailures(() => systemClock.monotonicMs());
-  const observability = makeObservability(options, identity.record.nodeId, loginFailures);
+  const observability = createObservability(options, identity.record.nodeId, loginFailures);
   const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
   const threads = new NodeThreads({ ...options, identity, observability, fail });
   try {
     const store = await threads.openState(() => openStateStore(dataDirectory));
     const opened = { identity, status, seals, auditDevices, threads, store, observability, fail };
-    const parts = { dataDirectory, memory, disk, threads, observability, ...makeParts(options, opened) };
+    const parts = { dataDirectory, memory, disk, threads, observability, ...createParts(options, opened) };
     const { seal, sealManager, joining, cluster } = parts;
     const server = new RunningServer(parts, config.kmsLibraries);
     await threads.serve({
@@ -70,7 +70,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
         loginFailures,
         observability,
         rejections: rejectionLog(logger),
-        askToken: tokenAsker(() => server),
+        askToken: hsmCaller(() => server),
       }),
       beforeListening: async () => {
         if (!identity.isRemoved) await seal.begin(sealManager);
@@ -99,7 +99,7 @@ interface OpenedState {
 }
 
 /** The parts that read or change the state. */
-function makeParts(
+function createParts(
   { config, settings, memory, logger }: StartOptions,
   { identity, status, seals, auditDevices, threads, store, observability, fail }: OpenedState,
 ): Pick<ServerParts, "seal" | "quorum" | "sealManager" | "cluster" | "joining" | "firstRecords"> {
@@ -115,7 +115,7 @@ function makeParts(
     meter: observability.meter,
     logger: logger.named("core"),
   });
-  const quorum = makeQuorum({ memory, store, seal: seal.seal, commit });
+  const quorum = createQuorum({ memory, store, seal: seal.seal, commit });
   const keys = new KeyMemory(memory.keys);
   const quiesce = () => {
     quorum.forget();
@@ -172,7 +172,7 @@ function watchDisk({ config, settings, logger }: StartOptions, status: NodeStatu
   });
 }
 
-function makeObservability(
+function createObservability(
   { config, settings, memory, logger }: StartOptions,
   nodeId: string,
   loginFailures: LoginFailures,

@@ -10,11 +10,11 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
-import { askMember } from "./forwarding/ask-member.ts";
+import { askMember } from "./forwarding/member-request.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import type { KeyThreads } from "./key-threads.ts";
 
-export interface ActivityQuestion {
+export interface ActivityRequest {
   readonly kind: "activity";
   readonly query: ActivityQuery;
 }
@@ -81,7 +81,7 @@ export class ActivitySearch {
   ): Promise<NodeFindings> {
     const { forwarding, thread } = this.#options;
     if (isSealed) return { node: nodeId, ...nothing("sealed") };
-    const question: ActivityQuestion = { kind: "activity", query };
+    const question: ActivityRequest = { kind: "activity", query };
     const untilMs = thread.clock.monotonicMs() + TIMEOUT_MS;
     try {
       const to = { id: incarnation, apiAddress: apiAddr };

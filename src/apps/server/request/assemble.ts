@@ -71,7 +71,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   const { cache, store, barrier, logger, logTimeMs } = thread;
   const catalog = new EngineCatalog();
   const policies = new Policies({ cache, store, barrier, logger: logger.named("policy"), logTimeMs });
-  const mounts = makeMounts(thread, catalog);
+  const mounts = createMounts(thread, catalog);
   const passwords = new PasswordPolicies({ cache, random: secureRandom });
   const managedKeys = new ManagedKeys(thread);
   const plugins = new PluginRegistry({ cache, programs: options.plugins });
@@ -84,20 +84,15 @@ export function assemble(options: AssembleOptions): ServerServices {
   });
   const jobs = new Jobs(thread);
   const idHasher = new TokenIdHasher(cache);
-  const identity = makeIdentity(thread, mounts, idHasher);
+  const identity = createIdentity(thread, mounts, idHasher);
   const tokensOf = identityTokens(thread, oidcOptions(options, identity));
   const routing = { mounts, router, jobs };
   const measuring = (externalCalls: ExternalCallRunner) =>
     options.telemetry.instruments.externalCalls(externalCalls);
   const clusterId = () => options.members.ids?.clusterId;
   const effectServices = createEffectServices(thread, { ...routing, clusterId, measuring });
-  const tokens = makeTokens(options, {
-    policies,
-    effectServices,
-    ...routing,
-    idHasher,
-    identities: identity,
-  });
+  const tokenParts = { policies, effectServices, ...routing, idHasher, identities: identity };
+  const tokens = createTokens(options, tokenParts);
   const parts = {
     ...routing,
     ...mountJobs({ mounts, jobs, tokens, identity, effectServices }, options),
@@ -105,9 +100,9 @@ export function assemble(options: AssembleOptions): ServerServices {
     identity,
     tokens,
     effectServices,
-    wrapping: makeWrapping(tokens, options.node),
+    wrapping: createWrapping(tokens, options.node),
     leavingMembers: new LeavingMembers(identity),
-    lockout: makeLockout(thread, idHasher),
+    lockout: createLockout(thread, idHasher),
     plugins,
     managedKeys,
     identityTokens: tokensOf,
@@ -121,15 +116,11 @@ export function assemble(options: AssembleOptions): ServerServices {
     ...pluginEngines(options.plugins),
   ]);
   const nodeRoutes = new NodeRoutes(system);
-  return {
-    ...parts,
-    nodeRoutes,
-    paths: declaredPaths(thread, router, system.paths),
-    pipeline: makePipeline(options, parts, nodeRoutes),
-  };
+  const paths = declaredPaths(thread, router, system.paths);
+  return { ...parts, nodeRoutes, paths, pipeline: createPipeline(options, parts, nodeRoutes) };
 }
 
-function makeMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
+function createMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
   return new Mounts({
     ...thread,
     catalog,
@@ -138,7 +129,7 @@ function makeMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
   });
 }
 
-function makeIdentity(
+function createIdentity(
   { cache, clock, pause }: CoreResources,
   mounts: Mounts,
   idHasher: TokenIdHasher,
@@ -159,7 +150,7 @@ function oidcOptions({ thread, node }: AssembleOptions, identity: Identity): Oid
   return { identity, keyWork, barrier, apiAddress: () => node.facts.apiAddress };
 }
 
-function makeLockout(thread: CoreResources, idHasher: TokenIdHasher): Lockout {
+function createLockout(thread: CoreResources, idHasher: TokenIdHasher): Lockout {
   return new Lockout({
     ...thread,
     counters: thread.loginFailures,
@@ -273,7 +264,7 @@ interface TokenInput
   identities: Identity;
 }
 
-function makeTokens({ thread, membership }: AssembleOptions, input: TokenInput): Tokens {
+function createTokens({ thread, membership }: AssembleOptions, input: TokenInput): Tokens {
   const { mounts, router, effectServices, ...parts } = input;
   const { cache, store, barrier, transactor, logger, logTimeMs } = thread;
   return new Tokens({
@@ -304,12 +295,12 @@ function makeTokens({ thread, membership }: AssembleOptions, input: TokenInput):
   });
 }
 
-function makeWrapping({ forWrapping: tokens }: Tokens, { facts }: NodePort): WrappingPathOptions {
+function createWrapping({ forWrapping: tokens }: Tokens, { facts }: NodePort): WrappingPathOptions {
   const jwt = new WrappingJwt(() => facts.apiAddress);
   return { tokens, jwt, wrapping: new ResponseWrapping({ tokens, jwt, write: writeResponse }) };
 }
 
-function makePipeline(
+function createPipeline(
   { data, thread, audit, isAudited = true, telemetry, lastUses, loadedSnapshots }: AssembleOptions,
   { tokens, router, wrapping, effectServices, lockout }: SystemPathServices,
   nodeRoutes: NodeRoutes,

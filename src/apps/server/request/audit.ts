@@ -24,7 +24,7 @@ const scheduler: Scheduler = {
 
 const STDOUT = 1;
 
-export function makeAuditBroker(
+export function createAuditBroker(
   thread: CoreResources,
   data: RequestThreadData,
   meter: AuditMeter,

@@ -40,7 +40,7 @@ export interface LargeBodiesOptions {
 }
 
 /** Clients without a token cannot use up the memory for those with a token. */
-const STRANGERS_BYTES = 16 * 1024 * 1024;
+const ANONYMOUS_BYTES = 16 * 1024 * 1024;
 /** Size of a body in addition to the stored data: names, whitespace and options. */
 const AROUND_BYTES = 64 * 1024;
 /** They are kept as received, which takes a fifth of the memory that they need while they are served. */
@@ -60,7 +60,7 @@ export class LargeBodies implements LargeBodyRules {
     const { memory, maxEntryBytes } = options;
     this.#options = options;
     this.budget = new BodyBudget({ memory: memory.bodies });
-    const strangers = new BodyBudget({ memory: memory.strangersBodies, bytes: STRANGERS_BYTES });
+    const strangers = new BodyBudget({ memory: memory.strangersBodies, bytes: ANONYMOUS_BYTES });
     this.#strangers = { limit: { bytes: LARGE_BODY_BYTES }, budget: strangers };
     this.forwarded = new BodyBudget({ memory: memory.forwardedBodies, bytes: FORWARDED_BYTES });
     this.#ofEntry = {

@@ -22,7 +22,7 @@ import type { RequestTelemetry } from "../observability/threads/request-telemetr
 import { rootRoutes } from "./config-clients/root-routes.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import type { RequestHandler } from "./request-handler.ts";
-import { PAGE_PATH, type WebPage } from "./web-page/web-page.ts";
+import { UI_PATH, type WebUi } from "./web-ui.ts";
 
 interface CertificateWatchOptions {
   files: readonly string[];
@@ -86,7 +86,7 @@ export interface ListenerSetOptions {
   readonly refreshCrossOrigin?: AppOptions["refreshCrossOrigin"];
   telemetry: RequestTelemetry;
   /** `undefined`: there is none under /ui/. */
-  webPage: WebPage | undefined;
+  webPage: WebUi | undefined;
 }
 
 type TlsConfig = NonNullable<ListenerConfig["tls"]>;
@@ -235,7 +235,7 @@ class RunningListener {
       crossOrigin,
       refreshCrossOrigin,
       routes: this.#routes(),
-      startPage: this.#webPage && PAGE_PATH,
+      startPage: this.#webPage && UI_PATH,
       responded: this.#responded,
     });
   }
@@ -271,7 +271,7 @@ class RunningListener {
     };
   }
 
-  get #webPage(): WebPage | undefined {
+  get #webPage(): WebUi | undefined {
     return this.#access.servesOnlyMetrics ? undefined : this.#options.webPage;
   }
 

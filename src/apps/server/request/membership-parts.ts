@@ -16,7 +16,7 @@ interface MembershipSources {
   readonly peers: ClusterEndpoint;
 }
 
-export function makeMembership(
+export function createMembership(
   thread: CoreResources,
   { data, main, peers }: MembershipSources,
 ): { verifier: MemberVerifier; membership: MembershipOperations } {

@@ -20,14 +20,14 @@ import { leaderTasks } from "./leader-tasks.ts";
 import { admissionOptions } from "./membership-parts.ts";
 import { NodeVerification } from "./node-verification.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
-import type { AskAsNode } from "./requests-of-node.ts";
+import type { NodeRequester } from "./requests-of-node.ts";
 import type { ThreadCore } from "./thread-core.ts";
 
 interface NodeTasksOptions {
   readonly data: RequestThreadData;
   readonly peers: ClusterEndpoint;
   readonly core: ThreadCore;
-  readonly askAsNode: AskAsNode;
+  readonly askAsNode: NodeRequester;
   readonly writeAsNode: WriteAsNode;
 }
 
@@ -47,7 +47,7 @@ export class NodeTasks {
     const admission = admissionOptions(thread, { data, peers }, { changes, verifier });
     if (data.sharesStore) this.#application = new StoreApplication(admission);
     const isHeld = (): boolean => parts.effectServices.effectsOwner.copyReason() !== undefined;
-    const schedules = makeSchedules(data, core);
+    const schedules = createSchedules(data, core);
     this.#leaderTasks = this.#startLeaderTasks(
       data.sharesStore ? admissionTask(admission) : ownRecordTask(admission),
       schedules,
@@ -145,7 +145,7 @@ export class NodeTasks {
   }
 }
 
-function makeSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSchedules {
+function createSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSchedules {
   const { thread, snapshots, loaded, audit, members, telemetry } = core;
   return new SnapshotSchedules({
     ...data,

@@ -27,14 +27,14 @@ export interface RequestOfNode {
 }
 
 /** @returns the answer's data. @throws VaultError for every refusal */
-export type AskAsNode = (asked: RequestOfNode) => Promise<JsonObject>;
+export type NodeRequester = (asked: RequestOfNode) => Promise<JsonObject>;
 
 /** @param node where its address is for the audit log */
 export function requestsOfNode(
   life: Pick<RequestHandler, "serveOwn">,
   { monotonicMs }: Pick<CoreResources, "monotonicMs">,
   node: Pick<ClusterAddresses, "clusterAddr">,
-): AskAsNode {
+): NodeRequester {
   const own = { remoteAddress: parseMemberAddress(node.clusterAddr)?.host ?? "", remotePort: 0 };
   return async ({ operation, path, parameters, connection = own }) => {
     const untilMs = monotonicMs() + TIMEOUT_MS;
@@ -60,6 +60,6 @@ export function requestsOfNode(
   };
 }
 
-export function internalWrites(ask: AskAsNode): WriteAsNode {
+export function internalWrites(ask: NodeRequester): WriteAsNode {
   return (path, parameters) => ask({ operation: "update", path, parameters });
 }

@@ -17,8 +17,8 @@ import { subscribePath } from "#core/events/subscribe-path.ts";
 import { openApiPaths } from "#core/help/open-api-path.ts";
 import { bookmarksPath } from "#core/identity/bookmarks-path.ts";
 import { type Entity, shownName } from "#core/identity/entity.ts";
-import { validatePath } from "#core/identity/mfa/validate-path.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
+import { validatePath } from "#core/identity/mfa/validate-path.ts";
 import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { lockoutPaths } from "#core/lockout/lockout-paths.ts";
@@ -60,7 +60,7 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
-import { RightHolders } from "./right-holders.ts";
+import { AccessLookup } from "./access-lookup.ts";
 import { rotatedSecrets } from "./rotated-secrets.ts";
 import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 
@@ -162,7 +162,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     ...pagePaths(),
     secretNamesPath(mounts, thread.barrier),
     bookmarksPath,
-    ...holderPaths(policies, new RightHolders(parts)),
+    ...holderPaths(policies, new AccessLookup(parts)),
     activityPath(activitySources(options, parts)),
   ];
 }
@@ -260,13 +260,13 @@ function activitySources(
       const entity = findEntity(transaction, at, (records) => records.entities.byId(id));
       return entity && shownName(entity);
     },
-    rightsPaths: () => declaredRightsPaths(mounts),
+    rightsPaths: () => permissionPaths(mounts),
     wallMs: () => thread.clock.wallMs(),
   };
 }
 
 /** Loads every auth method, since the log also has entries of mounts that no longer exist. */
-function declaredRightsPaths(mounts: SystemPathServices["mounts"]): RightsPaths {
+function permissionPaths(mounts: SystemPathServices["mounts"]): RightsPaths {
   const of = (kind: "auth" | "secret", type: string) =>
     rightsPatterns(mounts.engineOf(kind, type)?.paths ?? []);
   const methods = ENGINES.filter(({ kind }) => kind === "auth");

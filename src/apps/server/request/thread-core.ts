@@ -35,14 +35,14 @@ import { RequestInstruments } from "../observability/threads/request-instruments
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { ActivitySearch } from "./activity-search.ts";
 import { assemble } from "./assemble.ts";
-import { makeAuditBroker } from "./audit.ts";
+import { createAuditBroker } from "./audit.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
+import { SiteSteps } from "./forwarding/failover-steps.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
-import { SiteSteps } from "./forwarding/site-steps.ts";
 import { KeyThreads } from "./key-threads.ts";
 import { requireFreePorts } from "./kmip/mount-listeners.ts";
-import { makeMembership } from "./membership-parts.ts";
+import { createMembership } from "./membership-parts.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
 import { RemoteNode } from "./remote-node.ts";
@@ -111,9 +111,9 @@ export interface ThreadCoreOptions {
   readonly peers: ClusterEndpoint;
 }
 
-export type ThreadCore = ReturnType<typeof makeThreadCore>;
+export type ThreadCore = ReturnType<typeof createThreadCore>;
 
-export function makeThreadCore(options: ThreadCoreOptions) {
+export function createThreadCore(options: ThreadCoreOptions) {
   const { data, main, peers } = options;
   const { members } = peers;
 
@@ -123,7 +123,7 @@ export function makeThreadCore(options: ThreadCoreOptions) {
   const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads)));
 
   // This node and the others.
-  const { verifier, membership } = makeMembership(thread, options);
+  const { verifier, membership } = createMembership(thread, options);
   const forwarding = new RequestForwarding({ data, thread, peers, verifier, meter: instruments.forwards });
   const siteSteps = new SiteSteps({ thread, main, peers, forwarding });
   const failover = new Failover({ data, thread, cluster: peers, verifier, steps: siteSteps });
@@ -131,7 +131,7 @@ export function makeThreadCore(options: ThreadCoreOptions) {
   const node = new RemoteNode({ data, thread, main, members, verifier, forwarding, confirmed });
 
   // What records requests.
-  const audit = makeAuditBroker(thread, data, instruments.audit);
+  const audit = createAuditBroker(thread, data, instruments.audit);
   /** Changed by SIGHUP. */
   const auditRules = { ...data.audit };
   const activity = new ActivitySearch({ data, thread, peers, forwarding, audit, keyThreads });

@@ -21,8 +21,8 @@ import { ClusterEndpoint } from "../request/cluster-endpoint.ts";
 import { catchUpWithLeader } from "../request/forwarding/catch-up.ts";
 import { ListenerSet } from "../request/listener-set.ts";
 import { RequestServer } from "../request/request-server.ts";
-import { makeThreadCore } from "../request/thread-core.ts";
-import { WebPage } from "../request/web-page/web-page.ts";
+import { createThreadCore } from "../request/thread-core.ts";
+import { WebUi } from "../request/web-ui.ts";
 import { systemClock } from "../system-clock.ts";
 import { reportLiveness } from "./thread-liveness.ts";
 
@@ -79,13 +79,13 @@ const peers = new ClusterEndpoint({
   credentials: await openCredentials(data.dataDirectory, data.record.nodeId),
   rejected: (rejection) => void main.call("nodeRejected", rejection).catch(() => {}),
 });
-const core = makeThreadCore({ data, store, consensus, logger, clock: systemClock, main, peers });
+const core = createThreadCore({ data, store, consensus, logger, clock: systemClock, main, peers });
 const server = new RequestServer(core, { data, peers });
 const cors = new CurrentSetting(core.thread, corsRecord, CORS_KEY);
 const pageHeaders = new CurrentSetting(core.thread, pageHeadersRecord, PAGE_HEADERS_KEY);
 const webPage =
   data.webPage &&
-  new WebPage({
+  new WebUi({
     ...data.webPage,
     apiAddress: data.facts.apiAddress,
     members: () => core.verifier.addresses,

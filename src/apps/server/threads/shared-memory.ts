@@ -15,9 +15,9 @@ import { NODE_STATUS_BYTES } from "#storage/shared/node-status.ts";
 import { LOG_LEVELS_BYTES } from "../logging/log-levels.ts";
 import { THREAD_LIVENESS_BYTES } from "./thread-liveness.ts";
 
-export type SharedMemory = Readonly<ReturnType<typeof makeSharedMemory>>;
+export type SharedMemory = Readonly<ReturnType<typeof createSharedMemory>>;
 
-export function makeSharedMemory() {
+export function createSharedMemory() {
   const cores = availableParallelism();
   return {
     status: new SharedArrayBuffer(NODE_STATUS_BYTES),

@@ -8,7 +8,7 @@ import type { RenewalCall } from "#sdk/logical/engine.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import { accessOf } from "../access.ts";
-import { describeInstance, roleOfProfile } from "../ask-aws.ts";
+import { describeInstance, roleOfProfile } from "../aws-api.ts";
 import { readIdentityConfig } from "../identity-config.ts";
 import { type Instance, instanceIn, requireBounds } from "../instance.ts";
 import { type AwsLogin, type Ec2Rules, type Role, readRole } from "../role.ts";

@@ -8,7 +8,7 @@ import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/exter
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { dueWish, newWish, nextChangeMs, overlapOf, requireIdle, rotationTime } from "./key-changes.ts";
+import { dueIntent, newIntent, nextChangeMs, overlapOf, requireIdle, rotationTime } from "./key-changes.ts";
 import { ringOf, secretOf, wishOf } from "./key-ring.ts";
 import { changeKeys, type UserKeys } from "./key-rotation.ts";
 import { STATIC, staticRoles } from "./static-user-record.ts";
@@ -33,7 +33,7 @@ async function apply(
   const { next, current } = credential;
   if (!next) return undefined;
   const ring = ringOf(current);
-  const wish = dueWish(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
+  const wish = dueIntent(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
   return secretOf(
     await changeKeys(keys, { ring, wish, sparesOthers }, rotationTime(context, externalCall, overlapMs)),
   );
@@ -58,7 +58,7 @@ export function staticUserCredential<M extends KeyedMount>(
         externalCall,
       );
     },
-    makeNext: ({ context }) => newWish(context, "tend"),
+    makeNext: ({ context }) => newIntent(context, "tend"),
     nextChange(_mount, name, { cachedStorage, current, wallMs }) {
       const { rotation } = staticRoles.find(cachedStorage, name) ?? {};
       const ring = ringOf(current);
@@ -102,7 +102,7 @@ export function rootKeyCredential<M extends KeyedMount>(
       };
       return await apply(mount, await keysOf(mount, externalCall), change, externalCall);
     },
-    makeNext: ({ context }) => newWish(context, "tend"),
+    makeNext: ({ context }) => newIntent(context, "tend"),
     nextChange: (_mount, _name, { cachedStorage, current, wallMs }) =>
       nextChangeMs(ringOf(current), {
         rotation: rotationOf(cachedStorage),
@@ -145,7 +145,7 @@ export function rotateRootPath<M extends KeyedMount>(
               throwInvalidRequest(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
             }
             requireIdle(root);
-            return { name: ROOT, connection, next: newWish(mount.context, "rotate") };
+            return { name: ROOT, connection, next: newIntent(mount.context, "rotate") };
           },
           commitOutcome(_mount, { credentials, warn }) {
             const { current, candidate } = ringOf(credentials.find(ROOT, ROOT)?.current);

@@ -6,12 +6,12 @@ import { nextRotationMs, type RotationSchedule } from "#sdk/framework/rotation-s
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { type KeyRing, type KeyWish, nextStep, secretOf } from "./key-ring.ts";
+import { type KeyIntent, type KeyRing, nextStep, secretOf } from "./key-ring.ts";
 import { EARLY_MS, type RotationTime } from "./key-rotation.ts";
 
 const MAX_OVERLAP_MS = 24 * 3_600_000;
 
-export function newWish({ wallMs }: Pick<MountContext, "wallMs">, wish: KeyWish["wish"]): Secret {
+export function newIntent({ wallMs }: Pick<MountContext, "wallMs">, wish: KeyIntent["wish"]): Secret {
   return secretOf({ wish, sinceMs: wallMs(), id: randomUuid() });
 }
 
@@ -72,11 +72,11 @@ export function nextChangeMs(
 }
 
 /** Whoever tends keys replaces them when their time has come. */
-export function dueWish(
-  wish: KeyWish | undefined,
+export function dueIntent(
+  wish: KeyIntent | undefined,
   ring: KeyRing,
   { rotation, nowMs }: { rotation: RotationSchedule | undefined; nowMs: number },
-): KeyWish | undefined {
+): KeyIntent | undefined {
   if (wish?.wish !== "tend") return wish;
   const isDue = (nextReplacementMs(ring, rotation, nowMs) ?? Infinity) <= nowMs + EARLY_MS;
   return isDue ? { ...wish, wish: "rotate" } : wish;

@@ -21,7 +21,7 @@ export interface KeyRing {
 }
 
 /** What a change is to reach. Stored before anything is sent, so that it can be ended after a crash. */
-export interface KeyWish {
+export interface KeyIntent {
   /** `tend`: whatever is due. */
   readonly wish: "rotate" | "tend" | "end";
   readonly sinceMs: number;
@@ -29,7 +29,7 @@ export interface KeyWish {
   readonly id: string;
 }
 
-export function secretOf(value: KeyRing | KeyWish): Secret {
+export function secretOf(value: KeyRing | KeyIntent): Secret {
   return Secret.ofText(JSON.stringify(value));
 }
 
@@ -39,7 +39,7 @@ export function ringOf(secret: Secret | undefined): KeyRing {
 }
 
 /** `undefined`: a restored snapshot asks that its own ring holds again. */
-export function wishOf(secret: Secret): KeyWish | undefined {
+export function wishOf(secret: Secret): KeyIntent | undefined {
   const value = JSON.parse(utf8Text(secret.reveal()));
   return "wish" in value ? value : undefined;
 }

@@ -4,8 +4,8 @@ import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import {
   type AccessKey,
   afterStep,
+  type KeyIntent,
   type KeyRing,
-  type KeyWish,
   keysInTheWay,
   type ListedKey,
   nextStep,
@@ -34,7 +34,7 @@ export interface RotationTime {
 export interface KeyChange {
   readonly ring: KeyRing;
   /** `undefined`: the current key has to work; another is made if it does not. */
-  readonly wish: KeyWish | undefined;
+  readonly wish: KeyIntent | undefined;
   /** Keys that others have made are in use: none of them is deleted to make room. */
   readonly sparesOthers?: boolean;
 }

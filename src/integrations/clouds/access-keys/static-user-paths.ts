@@ -13,7 +13,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { KeyedMount } from "./credentials.ts";
-import { newWish, nextReplacementMs, requireIdle } from "./key-changes.ts";
+import { newIntent, nextReplacementMs, requireIdle } from "./key-changes.ts";
 import { ringOf } from "./key-ring.ts";
 import { owners, STATIC, staticRoles } from "./static-user-record.ts";
 
@@ -114,7 +114,7 @@ function saveRole(
   requireOnlyRole(call, username);
   owners.write(cachedStorage, username, { role: name });
   staticRoles.write(cachedStorage, name, { username, rotation });
-  if (!before) return { name, connection, next: newWish(context, "rotate") };
+  if (!before) return { name, connection, next: newIntent(context, "rotate") };
   credentials.reschedule(STATIC, name);
   return undefined;
 }
@@ -135,7 +135,7 @@ function endKeys(
   const credential = call.credentials.find(STATIC, name);
   if (!staticRoles.find(call.cachedStorage, name)) return undefined;
   requireIdle(credential);
-  return { name, connection, next: newWish(context, "end") };
+  return { name, connection, next: newIntent(context, "end") };
 }
 
 function forgetRole(

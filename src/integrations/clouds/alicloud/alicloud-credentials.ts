@@ -30,7 +30,7 @@ async function findCredentials(
 ): Promise<Granted<AliCloudCredentials>> {
   if (keys) return { value: readKeys(keys), endsAtMs: undefined };
   if (oidc) return await assumeRole(oidc, stsEndpoint, context);
-  if (metadataAddress !== undefined) return await askInstance(metadataAddress, context.egress);
+  if (metadataAddress !== undefined) return await fromInstance(metadataAddress, context.egress);
   throw new CredentialError(
     "there are no credentials for Alibaba Cloud: no access key and no role is configured",
   );
@@ -73,7 +73,7 @@ async function assumeRole(
   return granted("STS", JSON.stringify(Credentials));
 }
 
-async function askInstance(address: string, egress: EgressExchange): Promise<Granted<AliCloudCredentials>> {
+async function fromInstance(address: string, egress: EgressExchange): Promise<Granted<AliCloudCredentials>> {
   const base = `${withoutLastSlashes(address)}/latest`;
   const read = await openMetadata(egress, { header: "X-aliyun-ecs-metadata-token", base });
   const roles = "meta-data/ram/security-credentials/";

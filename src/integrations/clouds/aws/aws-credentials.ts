@@ -9,7 +9,7 @@ import {
 } from "#sdk/framework/secret-location.ts";
 import type { EgressExchange } from "#sdk/logical/egress.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
-import { askNearby, jsonObjectOf, openMetadata } from "../metadata-service.ts";
+import { fetchLocal, jsonObjectOf, openMetadata } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall, type ServiceRejection } from "../service-call.ts";
 import { type AwsCredentials, awsRejection, endpointOf } from "./aws-request.ts";
 import type {
@@ -67,8 +67,8 @@ async function findCredentials(
   const shared = readSharedCredentials(settings.sharedFile);
   if (shared) return lasting(shared);
   let found: Found;
-  if (container) found = await askContainer(container, context.egress);
-  else if (metadataAddress !== undefined) found = await askInstance(metadataAddress, context.egress);
+  if (container) found = await fromContainer(container, context.egress);
+  else if (metadataAddress !== undefined) found = await fromInstance(metadataAddress, context.egress);
   if (found) return found;
   throw new CredentialError(
     "there are no credentials for AWS: no access key, role, shared file or instance provides any",
@@ -130,14 +130,14 @@ export async function assumeByToken(
   return stsCredentials(xml);
 }
 
-async function askContainer({ url, token }: ContainerCredentials, egress: EgressExchange): Promise<Found> {
+async function fromContainer({ url, token }: ContainerCredentials, egress: EgressExchange): Promise<Found> {
   const headers = token && { Authorization: readCredentialText(token, "container authorization token") };
-  const response = await askNearby(egress, { method: "GET", url, ...(headers && { headers }) });
+  const response = await fetchLocal(egress, { method: "GET", url, ...(headers && { headers }) });
   return granted("the container's credential service", jsonObjectOf(response));
 }
 
 /** `undefined`: the instance has no role. */
-async function askInstance(address: string, egress: EgressExchange): Promise<Found> {
+async function fromInstance(address: string, egress: EgressExchange): Promise<Found> {
   const base = `${withoutLastSlashes(address)}/latest`;
   const read = await openMetadata(egress, { header: "X-aws-ec2-metadata-token", base });
   const roles = "meta-data/iam/security-credentials/";

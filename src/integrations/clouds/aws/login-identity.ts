@@ -6,7 +6,7 @@ import { assumeByToken, awsCredentialSource } from "./aws-credentials.ts";
 import { queryAws, stsApi } from "./aws-query.ts";
 import type { AwsCredentials } from "./aws-request.ts";
 import type { AwsCredentialSettings } from "./aws-settings.ts";
-import { type IdentityQuestion, signedIdentity } from "./signed-identity.ts";
+import { type IdentityRequest, signedIdentity } from "./signed-identity.ts";
 import { type StaticKeys, staticAwsAccount } from "./static-account.ts";
 import { stsCredentials } from "./sts-credentials.ts";
 
@@ -16,7 +16,7 @@ export type AwsIdentity =
   | { readonly kind: "role"; readonly roleArn: string; readonly token: string }
   | { readonly kind: "own"; readonly settings: AwsCredentialSettings };
 
-export interface AwsLogin extends IdentityQuestion {
+export interface AwsLogin extends IdentityRequest {
   readonly identity: AwsIdentity;
   readonly sessionName: string;
   /** URL of the token service; "": that of the region. */

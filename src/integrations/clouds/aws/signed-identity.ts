@@ -3,7 +3,7 @@
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { type AwsCredentials, endpointOf, signedRequest } from "./aws-request.ts";
 
-export interface IdentityQuestion {
+export interface IdentityRequest {
   /** "": the service for all regions. */
   readonly region: string;
   /** Signed along, so that only that server can use it; "": every server can. */
@@ -15,7 +15,7 @@ const QUESTION = "Action=GetCallerIdentity&Version=2011-06-15";
 /** @returns the parameters of a login, as Vault's method "aws" has them */
 export async function signedIdentity(
   credentials: AwsCredentials,
-  { region, serverId }: IdentityQuestion,
+  { region, serverId }: IdentityRequest,
   nowMs: number,
 ): Promise<Record<string, string>> {
   const scope = { service: "sts", region: region || "us-east-1" };

@@ -33,7 +33,7 @@ async function askMetadata(address: string, wanted: Wanted, context: CloudContex
 }
 
 /** https://learn.microsoft.com/azure/app-service/overview-managed-identity#rest-endpoint-reference */
-async function askIdentityService(
+async function fromIdentityService(
   { url, header, keyFolder }: IdentityService,
   wanted: Wanted,
   context: CloudContext,
@@ -90,14 +90,14 @@ export function azureTokenSource(
     obtain: async () => {
       if (clientSecret) {
         const secret = readCredentialText(clientSecret, "client secret");
-        return await askAuthority(settings, context, { client_secret: secret });
+        return await fromAuthority(settings, context, { client_secret: secret });
       }
       const assertion = podToken ? readCredentialText(podToken, "federated token") : await federatedToken?.();
       if (assertion !== undefined) {
         const proof = { client_assertion_type: ASSERTION, client_assertion: assertion };
-        return await askAuthority(settings, context, proof);
+        return await fromAuthority(settings, context, proof);
       }
-      if (identity) return await askIdentityService(identity, settings, context);
+      if (identity) return await fromIdentityService(identity, settings, context);
       if (metadataAddress !== undefined) return await askMetadata(metadataAddress, settings, context);
       throw new CredentialError(
         "there are no credentials for Azure: no secret, token or managed identity was found",
@@ -106,7 +106,7 @@ export function azureTokenSource(
   };
 }
 
-async function askAuthority(
+async function fromAuthority(
   { authority, tenantId = "", clientId = "", resource }: AzureCredentialSettings,
   context: CloudContext,
   proof: Record<string, string>,

@@ -19,7 +19,7 @@ const WHOLE_PLATFORM = "https://www.googleapis.com/auth/cloud-platform";
 type Fields = Readonly<Record<string, unknown>>;
 
 /** @param file text of a credential file of type `external_account`. @throws CredentialError with a field */
-export async function askByFederation(
+export async function fromFederation(
   file: Fields,
   scope: string,
   context: CloudContext,

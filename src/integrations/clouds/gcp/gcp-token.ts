@@ -12,7 +12,7 @@ import { grantedToken, isAboutToken, jsonRejection } from "../bearer-token.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { jsonObjectOf } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
-import { askByFederation, textAt } from "./gcp-federation.ts";
+import { fromFederation, textAt } from "./gcp-federation.ts";
 
 export interface GcpCredentialSettings {
   /** A credential file; `undefined`: the identity of the machine. */
@@ -34,8 +34,8 @@ export function gcpTokenSource(
     files: pathsOf([accountKey]),
     isAboutCredentials: isAboutToken,
     obtain: async () => {
-      if (accountKey) return await askByFile(accountKey, scope, context);
-      if (metadataAddress !== undefined) return await askInstance(metadataAddress, context);
+      if (accountKey) return await fromFile(accountKey, scope, context);
+      if (metadataAddress !== undefined) return await fromInstance(metadataAddress, context);
       throw new CredentialError(
         "there are no credentials for Google Cloud: no key file or machine identity was found",
       );
@@ -44,21 +44,17 @@ export function gcpTokenSource(
 }
 
 /** @throws CredentialError that names the file, never its content */
-async function askByFile(
-  key: SecretLocation,
-  scope: string,
-  context: CloudContext,
-): Promise<Granted<string>> {
+async function fromFile(key: SecretLocation, scope: string, context: CloudContext): Promise<Granted<string>> {
   const file = jsonObjectOf(readCredentialText(key, "credentials"));
-  if (file.type === "external_account") return await askByFederation(file, scope, context);
-  if (file.type === "authorized_user") return await askForUser(file, context);
+  if (file.type === "external_account") return await fromFederation(file, scope, context);
+  if (file.type === "authorized_user") return await fromUser(file, context);
   const { type, client_email: email, private_key: privateKey, ...more } = file;
   if (type !== "service_account" || typeof email !== "string" || typeof privateKey !== "string") {
     const place = key.kind === "file" ? key.path : "the credentials";
     throw new CredentialError(`${place}: this type of credential file is not supported`);
   }
   const account = { email, privateKey, keyId: String(more.private_key_id ?? ""), tokenUrl: tokenUrlOf(file) };
-  return await askByKey(account, scope, context);
+  return await fromKey(account, scope, context);
 }
 
 function tokenUrlOf({ token_uri: url }: Readonly<Record<string, unknown>>): string {
@@ -66,7 +62,7 @@ function tokenUrlOf({ token_uri: url }: Readonly<Record<string, unknown>>): stri
 }
 
 /** Of a person who has logged in with `gcloud auth application-default login`. */
-async function askForUser(
+async function fromUser(
   file: Readonly<Record<string, unknown>>,
   context: CloudContext,
 ): Promise<Granted<string>> {
@@ -84,7 +80,7 @@ interface ServiceAccount {
 }
 
 /** By a statement signed with the account's key (RFC 7523). */
-function askByKey(account: ServiceAccount, scope: string, context: CloudContext): Promise<Granted<string>> {
+function fromKey(account: ServiceAccount, scope: string, context: CloudContext): Promise<Granted<string>> {
   const formAt = async (nowMs: number) => ({
     grant_type: GRANT,
     assertion: await signed(account, scope, nowMs),
@@ -131,7 +127,7 @@ async function signed(
     .sign(key);
 }
 
-async function askInstance(address: string, { egress, wallMs }: CloudContext): Promise<Granted<string>> {
+async function fromInstance(address: string, { egress, wallMs }: CloudContext): Promise<Granted<string>> {
   const url = `${withoutLastSlashes(address)}/computeMetadata/v1/instance/service-accounts/default/token`;
   const response = await egress.exchange({
     method: "GET",

@@ -1,5 +1,5 @@
 // The program beside the server that holds a PKCS#11 module: a library that hangs or crashes costs one call.
-import { type QuestionMessage, type ResponseMessage, TokenError } from "../token-work.ts";
+import { type RequestMessage, type ResponseMessage, TokenError } from "../token-work.ts";
 import { type Cryptoki, loadCryptoki } from "./cryptoki.ts";
 import { operationsOf } from "./token-operations.ts";
 import { isLost, RejectedPinError, TokenSessions } from "./token-sessions.ts";
@@ -10,7 +10,7 @@ import { isLost, RejectedPinError, TokenSessions } from "./token-sessions.ts";
 export function serveModule(load: () => Promise<Cryptoki>): void {
   const loading = load().then((cryptoki) => new TokenSessions(cryptoki));
   loading.catch(() => {});
-  process.on("message", async (question: QuestionMessage) => {
+  process.on("message", async (question: RequestMessage) => {
     const response = await respondTo(loading, question);
     question.access.pin.fill(0);
     process.send?.(response);
@@ -23,7 +23,7 @@ export function serveModule(load: () => Promise<Cryptoki>): void {
 
 async function respondTo(
   loading: Promise<TokenSessions>,
-  question: QuestionMessage,
+  question: RequestMessage,
 ): Promise<ResponseMessage> {
   const { id, access, rejectedPins, operation, argument } = question;
   let sessions: TokenSessions | undefined;

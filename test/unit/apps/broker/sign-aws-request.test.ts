@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { signedAnew } from "#apps/broker/credentials/sign-aws-request.ts";
+import { resigned } from "#apps/broker/credentials/sign-aws-request.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { signatureFault } from "#test/aws/verify-signature.ts";
 
@@ -25,7 +25,7 @@ test("a request that a placeholder has signed is signed by the real key, for the
     "user-agent": "not signed",
   };
   const head = { method: "GET", target: "/a%20b%2Bc/%C3%A9?prefix=x%2By&uploads=", headers };
-  const signed = await signedAnew(head, { origin, body: undefined }, KEYS);
+  const signed = await resigned(head, { origin, body: undefined }, KEYS);
   assert.equal(signed["user-agent"], "not signed");
   const request = {
     method: head.method,
@@ -40,7 +40,7 @@ test("a body whose hash is not among the headers is signed too", async () => {
   const headers = { authorization: signedBy("host;x-amz-date", "sts") };
   const body = "Action=GetCallerIdentity&Version=2011-06-15";
   const head = { method: "POST", target: "/", headers };
-  const signed = await signedAnew(head, { origin, body: Buffer.from(body) }, KEYS);
+  const signed = await resigned(head, { origin, body: Buffer.from(body) }, KEYS);
   const request = { method: "POST", url: "/", headers: { ...signed, host: new URL(origin).host }, body };
   assert.equal(signatureFault(request, accounts, Date.now()), undefined);
 });
@@ -50,7 +50,7 @@ test("signatures that cannot be made anew are refused", async () => {
     { authorization: "Bearer AKIAPLACEHOLDER" },
     { authorization: signedBy("host"), "x-amz-content-sha256": "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" },
   ]) {
-    const signing = signedAnew({ method: "PUT", target: "/", headers }, { origin, body: undefined }, KEYS);
+    const signing = resigned({ method: "PUT", target: "/", headers }, { origin, body: undefined }, KEYS);
     await assert.rejects(signing, { name: "BrokerRejection", status: 400 });
   }
 });

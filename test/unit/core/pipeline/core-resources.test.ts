@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeSharedMemory } from "#apps/server/threads/shared-memory.ts";
+import { createSharedMemory } from "#apps/server/threads/shared-memory.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { createCoreResources, type ThreadDependencies } from "#core/pipeline/core-resources.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 
 test("a node may be sealed at the very moment in which it hears of another keyring", () => {
-  const memory = makeSharedMemory();
+  const memory = createSharedMemory();
   const { barrier, cache } = createCoreResources({ memory } as unknown as ThreadDependencies);
   // Another thread seals it between two looks.
   const looks = [false, true];

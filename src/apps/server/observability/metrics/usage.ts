@@ -62,14 +62,14 @@ export function usageGauges(usage: UsageFigures, options: UsageGaugesOptions): G
     ...largest("token.count.by_auth", usage.tokensByAuth, "auth_method"),
     ...largest("token.count.by_ttl", usage.tokensByTtl, "creation_ttl"),
     ...largest("secret.kv.count", usage.secretsByMount, "mount_point"),
-    ...endingGauges(usage.endingByTime, labelsLeaseNamespaces),
+    ...expiryGauges(usage.endingByTime, labelsLeaseNamespaces),
     gauge("identity.num_entities", total(countsOf(usage.entities))),
     ...largest("identity.entity.count", usage.entities),
     gauge("coffer.usage_count_age_seconds", (nowMs - usage.endedAtMs) / 1000),
   ];
 }
 
-function endingGauges(endingByTime: Counts, labelsNamespaces: boolean): GaugeReading[] {
+function expiryGauges(endingByTime: Counts, labelsNamespaces: boolean): GaugeReading[] {
   const counts = countsOf(endingByTime);
   const byTime = Map.groupBy(counts, ({ name }) => name);
   return labelsNamespaces

@@ -28,7 +28,7 @@ const MAX_MESSAGE_BYTES = 1024 * 1024;
 const AROUND_BYTES = 1024 * 1024;
 const MAX_CALLS = 4096;
 /** Longer than the second after which `haveProvedSince` is called again. */
-const ASK_ALL_MS = 3000;
+const PROBE_ALL_MS = 3000;
 
 export class RequestForwarding {
   /** For all requests on one connection. */
@@ -112,7 +112,7 @@ export class RequestForwarding {
   /** Whether all other unsealed members have proved since then that they hold the barrier's keys. */
   haveProvedSince(sinceMs: number): boolean {
     const { peers, thread } = this.#options;
-    this.#includesAllUntilMs = thread.clock.monotonicMs() + ASK_ALL_MS;
+    this.#includesAllUntilMs = thread.clock.monotonicMs() + PROBE_ALL_MS;
     return peers.members.members.every(
       ({ incarnation, isSealed }) =>
         incarnation === this.self || isSealed || this.#links.hasProvedSince(incarnation, sinceMs),

@@ -12,11 +12,11 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { ActivityQuestion, ActivitySearch } from "../activity-search.ts";
+import type { ActivityRequest, ActivitySearch } from "../activity-search.ts";
 import type { LargeBodies } from "../large-bodies.ts";
 import type { RequestHandler } from "../request-handler.ts";
+import type { SiteSteps } from "./failover-steps.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
-import type { SiteSteps } from "./site-steps.ts";
 
 interface MemberServiceParts {
   readonly thread: CoreResources;
@@ -61,7 +61,7 @@ function serveForMember(
   request: Request,
 ): MaybePromise<ForwardedResponse> {
   if (request.question) {
-    const question: SiteStep | ActivityQuestion = JSON.parse(request.question);
+    const question: SiteStep | ActivityRequest = JSON.parse(request.question);
     const response: Promise<object> =
       question.kind === "activity" ? activity.here(question.query) : siteSteps.take(question);
     return response.then((found) => written({ ...ADMITTED, body: utf8(JSON.stringify(found)) }));

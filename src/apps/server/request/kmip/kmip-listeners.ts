@@ -21,13 +21,13 @@ import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import type { AskAsNode } from "../requests-of-node.ts";
+import type { NodeRequester } from "../requests-of-node.ts";
 import { assignPorts, listenersOf, type MountListener, mayListen } from "./mount-listeners.ts";
 
 export interface KmipListenersOptions {
   readonly thread: CoreResources;
   readonly mounts: Pick<Mounts, "ofType">;
-  readonly ask: AskAsNode;
+  readonly ask: NodeRequester;
   /** A restored copy opens no listeners until an operator releases it. */
   isHeld(): boolean;
   /**
@@ -218,7 +218,7 @@ export function tlsOf({ identity, clientAuthorities, minVersion, maxVersion, cip
 }
 
 interface ResponseOptions {
-  readonly ask: AskAsNode;
+  readonly ask: NodeRequester;
   /** Of the mount, as the root namespace sees it, with a trailing slash. */
   readonly mountPath: string;
   readonly wallMs: () => number;

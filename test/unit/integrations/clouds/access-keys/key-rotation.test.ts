@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  type KeyIntent,
   type KeyRing,
-  type KeyWish,
   type ListedKey,
   nextStep,
 } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -78,7 +78,7 @@ function timeOf(cloud: Cloud) {
   };
 }
 
-const wishFor = (wish: KeyWish["wish"], { nowMs }: Cloud): KeyWish => ({
+const wishFor = (wish: KeyIntent["wish"], { nowMs }: Cloud): KeyIntent => ({
   wish,
   sinceMs: nowMs,
   id: String(nowMs),

@@ -17,16 +17,16 @@ const USERS = /(^|\/)users$/;
 /** The name of the holder that stands for all who log in at a mount. */
 const EVERYBODY = "*";
 
-interface RightHoldersOptions {
+interface AccessLookupOptions {
   readonly mounts: Mounts;
   readonly identity: Identity;
   readonly tokens: Tokens;
 }
 
-export class RightHolders implements HolderSource {
-  readonly #options: RightHoldersOptions;
+export class AccessLookup implements HolderSource {
+  readonly #options: AccessLookupOptions;
 
-  constructor(options: RightHoldersOptions) {
+  constructor(options: AccessLookupOptions) {
     this.#options = options;
   }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { sourceOfStore } from "#apps/maintenance/migration/read-source.ts";
-import { WorkFolder } from "#apps/maintenance/migration/work-folder.ts";
+import { WorkDirectory } from "#apps/maintenance/migration/work-directory.ts";
 import { intoStore } from "#apps/maintenance/migration/write-destination.ts";
 import { findState } from "#cluster/state-transfer/stored-state.ts";
 import { sameBytes, utf8 } from "#lib/base/bytes.ts";
@@ -48,9 +48,9 @@ const emptyStore = (): Counted =>
   new Counted({ records: new Map(), random: new SeededRandom(1), later: (_ms, run) => setImmediate(run) });
 const openLevel = (name: string): Promise<LevelStore> =>
   LevelStore.open({ directory: join(folder, name), cacheBytes: 1 << 20, mustExist: false });
-const workOf = (path: string): WorkFolder => {
-  const storage = { type: "file", path } as Parameters<typeof WorkFolder.open>[0];
-  return WorkFolder.open(storage, storage, folder);
+const workOf = (path: string): WorkDirectory => {
+  const storage = { type: "file", path } as Parameters<typeof WorkDirectory.open>[0];
+  return WorkDirectory.open(storage, storage, folder);
 };
 
 async function filled(name: string): Promise<{ copy: LevelStore; applied: StateMachine["applied"] }> {

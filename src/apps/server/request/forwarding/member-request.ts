@@ -9,7 +9,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 
-interface MemberQuestion {
+interface MemberRequest {
   readonly to: Leader;
   readonly question: { readonly kind: string };
   /** On the monotonic clock. */
@@ -20,7 +20,7 @@ interface MemberQuestion {
 export async function askMember(
   forwarding: Pick<RequestForwarding, "forward">,
   clock: Pick<Clock, "monotonicMs">,
-  { to, question, untilMs }: MemberQuestion,
+  { to, question, untilMs }: MemberRequest,
 ): Promise<unknown> {
   const { status, body } = await forwarding.forward(to, {
     id: randomUuid(),

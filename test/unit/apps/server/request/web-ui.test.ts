@@ -1,12 +1,12 @@
 // Which nodes the web page may ask, and which of them may get a token.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PageNodes, WebPage } from "#apps/server/request/web-page/web-page.ts";
+import { UiNodes, WebUi } from "#apps/server/request/web-ui.ts";
 import type { Exchange } from "#lib/http/exchange.ts";
 
 test("the page may ask other nodes, and gives tokens to members alone; a sealed node knows none", () => {
   let members: readonly string[] | undefined = ["https://b:8200", "https://a:8200/", "", "javascript:0"];
-  const nodes = new PageNodes({
+  const nodes = new UiNodes({
     otherNodes: ["https://b:8200/x", "http://10.0.0.9:8200", "https://a:8200"],
     members: () => members,
     apiAddress: "https://a:8200",
@@ -19,7 +19,7 @@ test("the page may ask other nodes, and gives tokens to members alone; a sealed 
 });
 
 test("a listener that tells strangers no addresses names no nodes to the page", async () => {
-  const page = new WebPage({
+  const page = new WebUi({
     otherNodes: ["http://10.0.0.9:8200"],
     members: () => [],
     apiAddress: "http://127.0.0.1:8200",

@@ -10,7 +10,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
-import { askMember } from "./ask-member.ts";
+import { askMember } from "./member-request.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 
 export interface SiteStepsOptions {

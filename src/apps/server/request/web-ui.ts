@@ -12,7 +12,7 @@ import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
 import type { Exchange, ExchangeHandler, HttpResponse } from "#lib/http/exchange.ts";
 import { rawPathOf } from "#lib/http/request-target.ts";
 
-interface PageNodesOptions {
+interface UiNodesOptions {
   /** Origins at which this node itself looks for others, as its configuration names them. */
   readonly otherNodes: readonly string[];
   /**
@@ -25,10 +25,10 @@ interface PageNodesOptions {
 }
 
 /** The other nodes that the web UI may contact, to unseal them or when its own node stops. */
-export class PageNodes {
-  readonly #options: PageNodesOptions;
+export class UiNodes {
+  readonly #options: UiNodesOptions;
 
-  constructor(options: PageNodesOptions) {
+  constructor(options: UiNodesOptions) {
     this.#options = options;
   }
 
@@ -58,12 +58,12 @@ function originOf(address: string): string | undefined {
   return protocol === "https:" || protocol === "http:" ? origin : undefined;
 }
 
-export const PAGE_PATH = "/ui/";
+export const UI_PATH = "/ui/";
 const START = "index.html";
 /** Made anew for each request. */
 const NODES = "nodes.json";
 /** Beside the threads and their parts in the built program (scripts/build/bundle.ts). */
-const BUILT = new URL("../../ui/built/", import.meta.url);
+const BUILT = new URL("../ui/built/", import.meta.url);
 const POLICY_HEADER = "Content-Security-Policy";
 const POLICY = [
   "default-src 'none'",
@@ -86,32 +86,32 @@ const HEADERS = {
 };
 
 /** Headers of the page's requests. Without the one for a token another origin could do nothing. */
-const HEADERS_OF_PAGE = ["Content-Type", "X-Vault-Token", "X-Vault-Wrap-TTL"];
+const UI_HEADERS = ["Content-Type", "X-Vault-Token", "X-Vault-Wrap-TTL"];
 
-interface WebPageOptions extends PageNodesOptions {
+interface WebUiOptions extends UiNodesOptions {
   /** Set by operators (`sys/config/ui/headers`), by their names. */
   addedHeaders(): Readonly<Record<string, readonly string[]>>;
 }
 
-export class WebPage {
-  readonly #nodes: PageNodes;
-  readonly #addedHeaders: WebPageOptions["addedHeaders"];
-  #files: Promise<ReadonlyMap<string, PageFile>> | undefined;
+export class WebUi {
+  readonly #nodes: UiNodes;
+  readonly #addedHeaders: WebUiOptions["addedHeaders"];
+  #files: Promise<ReadonlyMap<string, UiFile>> | undefined;
 
-  constructor(options: WebPageOptions) {
-    this.#nodes = new PageNodes(options);
+  constructor(options: WebUiOptions) {
+    this.#nodes = new UiNodes(options);
     this.#addedHeaders = options.addedHeaders;
   }
 
   /** For the pages of the other nodes; `undefined`: it is none of them. */
   crossOriginFor(origin: string): CrossOriginRules | undefined {
     const origins = this.#nodes.all;
-    return origins.includes(origin) ? { origins, headers: HEADERS_OF_PAGE } : undefined;
+    return origins.includes(origin) ? { origins, headers: UI_HEADERS } : undefined;
   }
 
   /** @param hidesNodes from strangers, as the listener wants: the page then only contacts its own node */
   routes(hidesNodes: boolean): [path: string, handler: ExchangeHandler][] {
-    return [[`${PAGE_PATH}*`, (exchange) => this.#respond(exchange, hidesNodes)]];
+    return [[`${UI_PATH}*`, (exchange) => this.#respond(exchange, hidesNodes)]];
   }
 
   /** Paths without a file are handled by the page itself. */
@@ -120,10 +120,10 @@ export class WebPage {
       throw new VaultError("unsupported_operation", "unsupported operation");
     }
     const headers = this.#headers(hidesNodes);
-    const path = rawPathOf(incoming.url ?? PAGE_PATH);
+    const path = rawPathOf(incoming.url ?? UI_PATH);
     // The page's own addresses are relative to its folder.
-    if (`${path}/` === PAGE_PATH) return redirectTo(PAGE_PATH);
-    const name = path.slice(PAGE_PATH.length);
+    if (`${path}/` === UI_PATH) return redirectTo(UI_PATH);
+    const name = path.slice(UI_PATH.length);
     if (name === NODES) {
       const body = hidesNodes ? utf8("{}") : this.#nodes.response;
       return { status: 200, contentType: "application/json", body, headers };
@@ -148,8 +148,8 @@ export class WebPage {
     return all;
   }
 
-  async #load(): Promise<ReadonlyMap<string, PageFile>> {
-    this.#files ??= readPageFiles(BUILT);
+  async #load(): Promise<ReadonlyMap<string, UiFile>> {
+    this.#files ??= readUiFiles(BUILT);
     try {
       return await this.#files;
     } catch {
@@ -161,7 +161,7 @@ export class WebPage {
 }
 
 function respondWith(
-  file: PageFile,
+  file: UiFile,
   asked: IncomingHttpHeaders,
   always: Readonly<Record<string, string>>,
 ): HttpResponse {
@@ -179,7 +179,7 @@ function respondWith(
   };
 }
 
-type PageFile = Readonly<Awaited<ReturnType<typeof pageFile>>>;
+type UiFile = Readonly<Awaited<ReturnType<typeof uiFile>>>;
 
 const CONTENT_TYPES: Readonly<Record<string, string>> = {
   html: "text/html; charset=utf-8",
@@ -193,16 +193,16 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
 const TAG_LETTERS = 22;
 
 /** @throws the system's error when the folder is not there */
-async function readPageFiles(folder: URL): Promise<ReadonlyMap<string, PageFile>> {
+async function readUiFiles(folder: URL): Promise<ReadonlyMap<string, UiFile>> {
   const names = (await readdir(folder)).filter((name) => contentTypeOf(name) !== undefined);
-  const read = async (name: string): Promise<[string, PageFile]> => [
+  const read = async (name: string): Promise<[string, UiFile]> => [
     name,
-    await pageFile(name, await readFile(new URL(name, folder))),
+    await uiFile(name, await readFile(new URL(name, folder))),
   ];
   return new Map(await Promise.all(names.map(read)));
 }
 
-async function pageFile(name: string, bytes: Uint8Array) {
+async function uiFile(name: string, bytes: Uint8Array) {
   return {
     contentType: contentTypeOf(name) ?? "",
     bytes,

@@ -52,7 +52,7 @@ export function questionOf(sent: string): string {
   return `https://${url.hostname}/${url.search}`;
 }
 
-export async function askWhoSigned(context: MountContext, question: string): Promise<Session> {
+export async function fetchSigner(context: MountContext, question: string): Promise<Session> {
   const place = `STS at ${new URL(question).host}`;
   const call = {
     request: async () => ({ method: "POST" as const, url: question }),

@@ -24,7 +24,7 @@ import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 const OWNER_KEY = "cluster/migration";
 const STATE_PARTS = "state/";
 
-export class WorkFolder {
+export class WorkDirectory {
   readonly #path: string;
 
   private constructor(path: string) {
@@ -32,7 +32,7 @@ export class WorkFolder {
   }
 
   /** @throws Error when its place is somebody else's */
-  static open(source: StorageOptions, destination: StorageOptions, parent = tmpdir()): WorkFolder {
+  static open(source: StorageOptions, destination: StorageOptions, parent = tmpdir()): WorkDirectory {
     const name = encodeHex(digestOf("sha2-256", utf8(`${nameOf(source)} ${nameOf(destination)}`))).slice(
       0,
       16,
@@ -42,7 +42,7 @@ export class WorkFolder {
     const found = lstatSync(path);
     if (!found.isDirectory() || found.uid !== process.getuid?.())
       throw new Error(`${path} belongs to another user: remove it, or set TMPDIR`);
-    return new WorkFolder(path);
+    return new WorkDirectory(path);
   }
 
   /** Of the copied state. */
