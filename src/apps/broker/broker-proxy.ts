@@ -1,5 +1,4 @@
-// The proxy that programs name in HTTPS_PROXY. It knows each by its token, answers in place of the hosts that
-// a service names, and passes all else on unread.
+// The HTTPS_PROXY: identifies clients by token, intercepts the hosts of services, and tunnels all others.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer, type Server as SecureServer } from "node:https";
 import type { Socket } from "node:net";
@@ -38,23 +37,20 @@ function tokenIn(header: string | undefined): string | undefined {
 
 export interface BrokerProxyOptions {
   readonly host: string;
-  /** 0: a free one. */
+  /** 0: any free port. */
   readonly port: number;
   readonly tls?: TlsOptions | undefined;
   readonly cluster: BrokerCluster;
   readonly origins: Origins;
   readonly otherHosts: OtherHosts;
   readonly logger: Logger;
-  /** Of programs that send none. */
+  /** For clients that send none. */
   readonly token?: string | undefined;
-  /** Whether a connection is taken at all. Absent: all are. */
+  /** Filters connections. Absent: all are accepted. */
   readonly admits?: ((socket: Socket) => Promise<boolean>) | undefined;
 }
 
-/**
- * To this place a relay opens one tunnel for all that follows, so that it need not read the requests of its
- * program.
- */
+/** A relay opens one tunnel to this address, so that it need not parse its client's requests. */
 export const RELAY = { host: "relay.coffer.invalid", port: 443 };
 
 const MAX_CONNECTIONS = 16_384;
@@ -103,7 +99,6 @@ export class BrokerProxy {
       (this.#server as SecureServer).setSecureContext(secureContextOf(tls));
   }
 
-  /** Ends all connections. */
   async close(): Promise<void> {
     const closed = new Promise((resolve) => this.#server.close(resolve));
     this.#tunnels.close();
@@ -128,7 +123,7 @@ export class BrokerProxy {
         socket.write(OPENED);
         socket.unshift(head);
         socket.off("error", fail);
-        // Its handshake is over.
+        // The handshake is already complete.
         this.#server.emit(this.#options.tls ? "secureConnection" : "connection", socket);
         return;
       }
@@ -152,7 +147,7 @@ export class BrokerProxy {
     }
   }
 
-  /** A request that names a whole URL, as programs send them to proxies for `http://`. */
+  /** An absolute-form request, which clients send to proxies for `http://` URLs. */
   async #plainRequest(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     try {
       const program = await this.#identify(incoming);
@@ -190,7 +185,7 @@ export class BrokerProxy {
     const [host] = (incoming.url ?? "").replace(/^http:\/\//i, "").split("/");
     this.#options.logger.info("rejected", { host, reason: rejection?.message ?? String(error) });
     const response = rejectionResponse(rejection, incoming.headers);
-    // Git and others show their token only when they are asked.
+    // Git and others send their token only when challenged.
     const asks = response.status === 407 && { "proxy-authenticate": 'Basic realm="Coffer broker"' };
     return { ...response, headers: { ...response.headers, ...asks } };
   }
@@ -202,6 +197,6 @@ function destinationOf(url = ""): Destination {
   if (parsed === null || parsed.hostname === "") throw new BrokerRejection(400, "the request has no host");
   const scheme = parsed.protocol === "https:" ? "https" : "http";
   const port = Number(parsed.port) || (scheme === "https" ? 443 : 80);
-  // With a dot at its end a name is the same, and would escape the services that name it.
+  // A trailing dot names the same host, and would bypass its services.
   return { scheme, host: parsed.hostname.replace(/\.$/, ""), port };
 }

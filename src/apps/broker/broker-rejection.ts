@@ -1,5 +1,4 @@
-// A request that never reached the API. Programs and their people must be able to tell it from the API's own
-// refusals, and to read what to do about it.
+// A request that never reached the API. Clients must be able to tell it from the API's own errors.
 import type { IncomingHttpHeaders } from "node:http";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -9,7 +8,7 @@ import type { HttpResponse } from "#lib/http/exchange.ts";
 export class BrokerRejection extends Error {
   readonly status: number;
 
-  /** @param message says what to do. It holds no credential */
+  /** @param message states the remedy, and contains no credential */
   constructor(status: number, message: string) {
     super(message);
     this.name = "BrokerRejection";
@@ -17,19 +16,19 @@ export class BrokerRejection extends Error {
   }
 }
 
-/** @returns `undefined` for a fault of the proxy itself */
+/** @returns `undefined` for an internal error */
 export function rejectionOf(error: unknown): BrokerRejection | undefined {
   if (error instanceof BrokerRejection) return error;
   if (error instanceof VaultError)
     return new BrokerRejection(error.code === "too_large" ? 413 : 400, error.message);
   if (!(error instanceof TransportError)) return undefined;
-  // The lookup of a name may have refused it.
+  // The DNS lookup may have rejected the address.
   return error.cause instanceof BrokerRejection
     ? error.cause
     : new BrokerRejection(502, `the host did not respond: ${error.reason}`);
 }
 
-/** Only this proxy sends it; of an API's answer it is removed. */
+/** Only this proxy sends it; it is stripped from upstream responses. */
 export const REJECTION_HEADER = "coffer-broker";
 
 const INTERNAL = { status: 500, message: "internal error" };
@@ -38,7 +37,7 @@ const GRPC_DENIED = "7";
 /** UNAVAILABLE, the only status that gRPC clients treat as transient. */
 const GRPC_UNAVAILABLE = "14";
 
-/** @param headers of the request: the answer has the form that its sender reads */
+/** @param headers of the request, which determine the response format */
 export function rejectionResponse(
   { status, message: reason }: Pick<BrokerRejection, "status" | "message"> = INTERNAL,
   headers: IncomingHttpHeaders = {},

@@ -1,5 +1,5 @@
-// The life of a request whose host a service names: read, judged, filled with the credential, sent, and its
-// answer cleaned.
+// Forwards a request to a service's host: parses it, authorizes it, adds the credential, and redacts the
+// response.
 import type { IncomingMessage } from "node:http";
 import { constants, type Http2ServerRequest } from "node:http2";
 import { withoutBrackets } from "#lib/base/host-port.ts";
@@ -85,7 +85,7 @@ interface Sending {
   readonly source: IncomingMessage;
   readonly destination: Destination;
   readonly signal: AbortSignal;
-  /** Called when the body may come. */
+  /** Called when the client may send the body. */
   readonly onAdmitted: () => void;
 }
 
@@ -149,7 +149,7 @@ export class Forwarder {
     incoming.socket.once("close", () => leaving.abort());
     try {
       const judged = await this.#judge(incoming, { program, destination });
-      // Compressed messages could not be cleaned.
+      // Compressed messages could not be redacted.
       const { "sec-websocket-extensions": _, ...headers } = withoutRange(judged.head).headers;
       const head = { ...judged.head, headers: { ...headers, ...Object.fromEntries(UPGRADE_HEADERS) } };
       const sending = { source: incoming, destination, signal: leaving.signal, onAdmitted: () => undefined };

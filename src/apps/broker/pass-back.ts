@@ -1,4 +1,4 @@
-// Gives an API's answer to the program as it comes, without the credentials that it may hold.
+// Streams an API's response to the client, with credentials redacted.
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import { pipeline, type Transform } from "node:stream";
 import type { WireResponse } from "#lib/client/transport.ts";
@@ -53,7 +53,7 @@ export async function passBack(
   // A gRPC error before the first message has its status in the headers (Trailers-Only). Node ends the stream
   // with a separate frame, after which clients read the status and metadata only in trailers.
   if (headers["grpc-status"] !== undefined) outgoing.addTrailers(headers as OutgoingHttpHeaders);
-  // An answer without a body yet may be a stream of events, whose program waits for the headers.
+  // An event stream may have no body yet, and its client waits for the headers.
   const flushing = setImmediate(() => outgoing.flushHeaders());
   const between = [
     ...(cleaner.isIdle ? [] : [cleanerOf(response, cleaner)]),

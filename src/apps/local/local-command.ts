@@ -1,5 +1,5 @@
-// `coffer local`: runs a durable cluster of three nodes on this machine, for testing. It needs no
-// configuration, keeps everything in one directory, and stops its nodes when it ends.
+// `coffer local`: runs a durable three-node test cluster from one directory, without configuration, and stops
+// its nodes on exit.
 
 import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
@@ -96,7 +96,7 @@ async function runCluster(settings: LocalSettings): Promise<number> {
   return 0;
 }
 
-/** Restarts a node that has ended, so that users can kill one and watch. */
+/** Restarts a node that has exited, so that users can kill one and watch. */
 async function keepRunning(server: LocalServer, isStopping: () => boolean): Promise<void> {
   for (;;) {
     await server.ended;
@@ -144,8 +144,8 @@ function say(text: string): void {
 const PARENT_CHECK_MS = 1000;
 
 /**
- * Calls `end` when npm, which started this process, has ended: npm does not stop its children, and they would
- * keep the ports in use. Without npm the cluster may outlive its parent, as with `nohup`.
+ * Calls `end` when the parent npm exits: npm does not stop its children, which would keep the ports in use.
+ * Without npm the cluster may outlive its parent, as with `nohup`.
  */
 function stopWithNpm(end: () => void): void {
   if (process.env.npm_lifecycle_event === undefined) return;

@@ -32,7 +32,6 @@ export class LocalServer {
     return new LocalServer(node, spawnNode(node));
   }
 
-  /** Starts the node again after it has ended. */
   restart(): void {
     this.#child = spawnNode(this.node);
   }
@@ -45,7 +44,7 @@ export class LocalServer {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** Resolves when the process has ended. */
+  /** Resolves when the process has exited. */
   get ended(): Promise<void> {
     return new Promise((resolve) => {
       if (this.#isRunning) this.#child.once("exit", () => resolve());
@@ -53,10 +52,7 @@ export class LocalServer {
     });
   }
 
-  /**
-   * Waits until `isReady` accepts the node's health. @throws Error with the last line of the log when the
-   * node ends before
-   */
+  /** Waits until `isReady` accepts the health. @throws Error with the last log line if the node exits */
   async waitFor(isReady: (health: NodeHealth) => boolean): Promise<NodeHealth> {
     const deadline = Date.now() + START_MS;
     for (;;) {
@@ -104,8 +100,7 @@ export class LocalServer {
 /** Also writes the node's process id to a file beside its configuration, for users who want to kill it. */
 function spawnNode(node: LocalNode): ChildProcess {
   const log = openSync(node.logPath, "a", 0o600);
-  // The node ends when this channel closes, however this process ends (apps/server/server-command.ts).
-  // Nothing is sent.
+  // The node exits when this channel closes (apps/server/server-command.ts). Nothing is sent on it.
   const stdio: ("ignore" | "ipc" | number)[] = ["ignore", log, log, "ipc"];
   const child = spawn(LAUNCHER, ["server", `-config=${node.configPath}`], { stdio });
   closeSync(log);

@@ -107,7 +107,7 @@ enable_unauthenticated_access = ["generate-root"]
 
 const OWNER_ONLY = 0o600;
 
-/** @returns whether the seal's key was made now */
+/** @returns whether it has generated the seal key */
 export function prepareFiles(settings: LocalSettings): boolean {
   for (const node of settings.nodes) writeFileSync(node.configPath, node.config, { mode: OWNER_ONLY });
   if (existsSync(settings.sealKeyPath)) return false;

@@ -1,11 +1,11 @@
-// Stores the root token of a local cluster in a file, and makes a new one by the recovery key if revoked.
+// Stores the root token of a local cluster in a file, and regenerates it with the recovery key if revoked.
 import { Secret } from "#lib/base/secret.ts";
 import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { type LocalSettings, readLine, writeLine } from "./local-settings.ts";
 
-/** Initialises the cluster and stores its root token and recovery key. */
+/** Initializes the cluster and stores its root token and recovery key. */
 export async function initialize(settings: LocalSettings, client: VaultClient): Promise<void> {
   const response = await ask(client, "sys/init", { recovery_shares: 1, recovery_threshold: 1 });
   const keys = response.recovery_keys;

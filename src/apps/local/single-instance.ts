@@ -12,7 +12,7 @@ import { LOCAL_HOST, type LocalSettings, readLine, writeLine } from "./local-set
 const ENDING_MS = 15_000;
 const CHECK_INTERVAL_MS = 100;
 
-/** Writes the process ID, and a lock that ends with the process. @throws Error that says what to do */
+/** Writes the process ID, and holds a lock until exit. @throws Error with the remedy */
 export async function claimDirectoryAndPorts(settings: LocalSettings): Promise<AsyncDisposable> {
   const lock = { directory: join(settings.directory, "lock"), cacheBytes: 0, mustExist: false };
   const claimed = await LevelStore.open(lock).catch((error: Error) => {

@@ -1,4 +1,4 @@
-// What seals and stores at clouds need of this process to obtain credentials.
+// The context in which cloud seals and storage backends obtain credentials.
 
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";

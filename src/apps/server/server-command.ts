@@ -1,4 +1,4 @@
-// The command `server`: reads the configuration, starts the node, and runs until a signal ends it.
+// The `server` command: reads the configuration, starts the node, and runs until a signal stops it.
 
 import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
 import { sanitizedConfig } from "#config/sanitized.ts";
@@ -26,10 +26,10 @@ import { createSharedMemory } from "./threads/shared-memory.ts";
 const REMOVED = "this node was removed from its cluster: to rejoin, restart it with an empty data directory";
 
 const DRAIN_MS = 10_000;
-/** A node that has failed ends after this time even if one of its threads does not. */
+/** A failed node exits after this time even if a thread hangs. */
 const ABANDON_MS = 2000;
 
-/** @returns the exit code, once a signal has ended the server */
+/** @returns the exit code */
 export async function run(words: readonly string[]): Promise<number> {
   const program = process.env.COFFER_PROGRAM ?? "coffer";
   // LevelDB creates its own files, which only the server's user may read (CVE-2021-38553).
@@ -100,7 +100,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
       ...registrations.map((one) => one?.close()),
     ]);
   };
-  // Registered before anything is printed: a program that reads the banner may end the server at once.
+  // Registered before any output: a process that reads the banner may stop the server immediately.
   watchSignals({ logger, stop, ended: ended.resolve });
   startReloading(reloadOf({ flags, dev, loaded, config, server, log, systemd }));
   process.stdout.write(banner(config, settings));
@@ -202,16 +202,16 @@ function watchSignals({ logger, stop, ended }: SignalInput): void {
   };
   process.on("SIGTERM", () => end("SIGTERM"));
   process.on("SIGINT", () => end("SIGINT"));
-  // A node of a local cluster has a channel to the process that started it, and ends with that process.
+  // A node of a local cluster exits with its parent, to which it has an IPC channel.
   process.on("disconnect", () => end("disconnect"));
   process.channel?.unref();
-  // Without a handler the signal would end the process. Vault writes its stacks to the log.
+  // Without a handler the signal would kill the process. Vault writes its stacks to the log.
   process.on("SIGUSR2", () =>
     logger.warn("stack dumps are not supported: use sys/metrics and sys/in-flight-req"),
   );
 }
 
-/** Without a handler SIGHUP would end a starting server. @returns a function that takes what it does later */
+/** Without a handler SIGHUP would kill a starting server. @returns a function that sets the real handler */
 function awaitHangups(): (reload: () => void) => void {
   const { promise, resolve } = Promise.withResolvers<() => void>();
   process.on("SIGHUP", () => void promise.then((reload) => reload()));
@@ -233,7 +233,7 @@ function reloadOf({ server, log, systemd, ...started }: ReloadInput): () => void
   const reload = async (): Promise<void> => {
     void systemd.reloading();
     const found = load(flags, dev, true);
-    // With the former settings too, rotated logs are opened anew and renewed certificates read.
+    // Even with the former settings, rotated logs are reopened and renewed certificates are read.
     if (found.config) [loaded, config] = [found, found.config];
     log.reload(config.log);
     for (const problem of found.errors) logger.error(`not reloaded: ${formatProblem(problem)}`);

@@ -59,7 +59,6 @@ export function parseServerFlags(words: readonly string[]): ServerFlags {
   };
 }
 
-/** The text that `server -help` prints. */
 export function serverHelp(program: string): string {
   return `Usage: ${program} server [options]
 

@@ -1,4 +1,4 @@
-// The hardware modules of this thread: seals and managed keys of one library share its process.
+// The HSM libraries of this thread. Seals and managed keys that use one library share its process.
 
 import type { KmsLibrary } from "#config/kms-library.ts";
 import type { AskToken } from "#core/managed-keys/managed-keys.ts";
@@ -10,7 +10,7 @@ import { tokenProgram } from "./threads/worker-threads.ts";
 
 export const tokenModules = new TokenModules({ program: tokenProgram(), environment: process.env });
 
-/** @param server has the libraries of the configuration as it is now */
+/** @param server has the currently configured libraries */
 export function hsmCaller(server: () => { readonly kmsLibraries: readonly KmsLibrary[] }): AskToken {
   const attempts = new Map<string, PinAttempts>();
   return async (name, { tenant = "", ...question }) => {

@@ -1,12 +1,11 @@
-// What the proxy asks of the cluster, which holds services, credentials and rights. The proxy itself keeps
-// nothing.
+// The proxy's interface to the cluster, which stores all services, credentials and permissions.
 
 import type { SecureContext } from "node:tls";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import type { RequestRules } from "#lib/base/request-pattern.ts";
 import type { BrokerRejection } from "../broker-rejection.ts";
 
-/** Who sends a request: known by a token, which may be bound to addresses. */
+/** The client of a request, identified by a token that may be bound to addresses. */
 export interface Program {
   readonly token: string;
   readonly address: string;
@@ -18,14 +17,14 @@ export type Place = "header" | "basic" | "query" | "path" | "aws";
 export interface Service extends RequestRules {
   readonly name: string;
   readonly hosts: readonly string[];
-  /** Requests that a person has to allow: `POST /repos/*`. */
+  /** Requests that need approval: `POST /repos/*`. */
   readonly approve: readonly string[];
   readonly place: Place;
   /** Names of headers or of a query parameter, separated by commas. */
   readonly placeName: string;
   /** For programs that send the placeholder alone: `Bearer {credential}`. */
   readonly placeFormat: string;
-  /** Instead of the one that the program sends; "" keeps it. */
+  /** Replaces the client's username; "" keeps it. */
   readonly username: string;
   readonly placeholder: string;
   /** Private networks that the hosts may lead to. */
@@ -65,6 +64,6 @@ export interface BrokerCluster {
    * it
    */
   credential(use: Use, signal: AbortSignal, onWait?: OnWait): Promise<Credential>;
-  /** With a certificate for the host that programs trust. */
+  /** Has a certificate for the host that clients trust. */
   secureContext(host: string): Promise<SecureContext>;
 }

@@ -1,4 +1,4 @@
-// Answers that are good for some seconds. Equal questions at the same time are one.
+// A short-lived cache. Concurrent lookups of one key share a request.
 
 export interface TimedValue<T> {
   readonly value: T;
@@ -7,7 +7,7 @@ export interface TimedValue<T> {
 
 interface Kept<T> {
   readonly response: Promise<TimedValue<T>>;
-  /** Infinite until the answer is there. */
+  /** Infinite while pending. */
   endsAtMs: number;
 }
 
@@ -21,7 +21,7 @@ export class ShortMemory<T> {
     this.#nowMs = nowMs;
   }
 
-  /** @returns whether the answer was remembered too. A failure is not kept */
+  /** @returns also whether it was a cache hit. Failures are not cached */
   async get(key: string, ask: () => Promise<TimedValue<T>>): Promise<{ value: T; isRemembered: boolean }> {
     const known = this.#kept.get(key);
     if (known !== undefined && known.endsAtMs > this.#nowMs())

@@ -23,13 +23,12 @@ import { ShortMemory, type TimedValue } from "./short-memory.ts";
 export interface VaultClusterOptions {
   /** With the proxy's own token. */
   readonly client: () => VaultClient;
-  /** Of the engine, such as `broker`. */
+  /** The engine's mount path, such as `broker`. */
   readonly mount: string;
-  /** How often the proxy asks whether a person has decided. Default: each second. */
+  /** Default: 1 second. */
   readonly approvalPollMs?: number;
 }
 
-/** How long a request waits for a person. */
 const APPROVAL_MS = 120_000;
 const APPROVAL_POLL_MS = 1000;
 const OUTCOME_UNKNOWN = 409;
@@ -85,7 +84,7 @@ export class VaultCluster implements BrokerCluster {
       const data = await this.#ask("certificate", { host });
       const [cert, key] = [textOf(data.certificate), textOf(data.private_key)];
       const { value, ttlMs } = kept(data, createSecureContext({ cert, key, ca: [] }));
-      // A program that has just begun its handshake must not get one that ends.
+      // The certificate must not expire during a handshake.
       return { value, ttlMs: ttlMs / 2 };
     });
     return value;
@@ -103,8 +102,7 @@ export class VaultCluster implements BrokerCluster {
   }
 
   /**
-   * Nothing of this does harm when it is asked twice: also not when a leader was lost before it could say
-   * whether it had noted a use. @throws BrokerRejection
+   * All calls are safe to retry, even if a lost leader has already recorded the use. @throws BrokerRejection
    */
   async #ask(path: string, json: JsonObject, isRepeated = false): Promise<JsonObject> {
     const { client, mount } = this.#options;
@@ -123,7 +121,7 @@ export class VaultCluster implements BrokerCluster {
   }
 }
 
-/** What speaks of a program says so: other refusals are about the proxy's own token. */
+/** Errors about the client say so; all others concern the proxy's own token. */
 function rejectionText(error: ApiError, mount: string): string {
   const reason = reasonInOneLine(error.errors.join("; ")) || `status ${error.status}`;
   const isOwn = /^(permission denied|invalid token|missing client token)$/.test(reason);

@@ -1,4 +1,4 @@
-// Decides whether a request may have a credential, and of which services.
+// Decides which services' credentials a request may get.
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
@@ -31,8 +31,8 @@ export function overrideIn({ target, headers }: RequestHead): string | undefined
 }
 
 /**
- * @param services of the request's host. @returns those whose placeholders it holds; most APIs have one key,
- * some take two. @throws BrokerRejection
+ * @param services those of the request's host
+ * @returns those whose placeholders it contains; some APIs take two keys. @throws BrokerRejection
  */
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
@@ -76,7 +76,7 @@ function missingPlaceholder(services: readonly Service[], { headers }: RequestHe
     aws: "as the access key",
   };
   const sent = `for ${name} send ${placeholder} ${places[place]}: the proxy replaces it with the real credential`;
-  // A program that has sent nothing may have something to send, as git.
+  // A client such as git sends its credentials only after a 401.
   return headers.authorization === undefined
     ? new BrokerRejection(401, sent)
     : new BrokerRejection(403, `other credentials are not allowed for this host: ${sent}`);

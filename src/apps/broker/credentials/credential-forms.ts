@@ -38,10 +38,7 @@ export function formsOf(credential: string, placeholder: string): readonly Crede
   return [...found.values()];
 }
 
-/**
- * Base64 of a text that stands behind `before` other bytes, without the letters at its ends that depend on
- * its neighbours.
- */
+/** Base64 of a string at offset `before`, without the outer characters that depend on its neighbors. */
 function base64After(before: number, encoding: "base64" | "base64url"): (text: string) => string {
   return (text) => {
     const bytes = Buffer.concat([Buffer.alloc(before), Buffer.from(text)]);

@@ -1,4 +1,4 @@
-// The request as it goes to the host, with the real credentials.
+// Builds the upstream request with the real credentials.
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { hasBody, readBody } from "#lib/http/read-body.ts";
@@ -18,12 +18,12 @@ export interface FilledRequest {
   readonly body: Readable | Uint8Array | undefined;
 }
 
-/** Of a body that must be read before the request can be signed. Uploads to S3 need not. */
+/** Limit of a body that must be buffered for signing. S3 uploads are not buffered. */
 const MAX_SIGNED_BYTES = 32 * 1024 * 1024;
 
 /**
- * @param source its body. @param origin `https://host:port`
- * @throws BrokerRejection for a signature that cannot be made, VaultError for a body that is too large for one
+ * @param source the body. @param origin `https://host:port`
+ * @throws BrokerRejection if it cannot be signed, VaultError if the body is too large to sign
  */
 export async function fillIn(
   head: RequestHead,
@@ -49,7 +49,7 @@ export async function fillIn(
   return { target, headers: [...Object.entries(headers), ...framing(source, body)], body };
 }
 
-/** What is compressed cannot be searched for credentials, and a URL with one must not become a `Referer`. */
+/** Compressed responses cannot be searched, and a URL with a credential must not become a `Referer`. */
 function readable(head: RequestHead, fillings: readonly Filling[]): RequestHead {
   if (fillings.length === 0) return head;
   const {

@@ -1,8 +1,8 @@
-// Puts credentials where a request holds their placeholders: in the one place that the service names, and
-// nowhere else. What a program writes elsewhere, it could read again.
+// Replaces placeholders with credentials, only in the location that the service names: a client could read
+// back what it writes elsewhere.
 import type { Service } from "../cluster/broker-cluster.ts";
 
-/** A request as it goes on. Names of headers are in lower case. */
+/** The outgoing request. Header names are lowercase. */
 export interface RequestHead {
   readonly method: string;
   /** Path and query. */
@@ -15,7 +15,6 @@ type Filled = Pick<RequestHead, "target" | "headers">;
 const CREDENTIAL = "{credential}";
 const LIST = /\s*,\s*/;
 
-/** Whether the request holds the placeholder of the service in its place. */
 export function holdsPlaceholder(head: RequestHead, service: Service): boolean {
   const { target, headers } = withCredential(head, service, `${service.placeholder}.`);
   return target !== head.target || headers !== head.headers;
@@ -92,7 +91,7 @@ function basicOf(header: string): { readonly scheme: string; readonly pair: stri
   return scheme === undefined ? undefined : { scheme, pair: Buffer.from(encoded, "base64").toString() };
 }
 
-/** Tokens of Telegram have a colon, which its clients send as it is. */
+/** Telegram tokens contain a colon, which its clients do not escape. */
 function inUrlOf(credential: string): string {
   return encodeURIComponent(credential).replaceAll("%3A", ":");
 }

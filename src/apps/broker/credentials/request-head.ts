@@ -1,12 +1,11 @@
-// Reads a request that came through a tunnel. It is written anew for the host: nothing of its form is passed
-// on.
+// Parses a tunneled request. It is serialized again for the host, so none of its framing passes through.
 import type { IncomingMessage } from "node:http";
 import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
 import { checkFraming, FramingError } from "#lib/http/framing.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { RequestHead } from "./place-credential.ts";
 
-/** Where requests of a connection go: what their headers say cannot change it. */
+/** The target of a connection's requests. Their headers cannot change it. */
 export interface Destination {
   readonly scheme: "http" | "https";
   /** In lower case; IPv6 in brackets. */
@@ -21,7 +20,7 @@ export function authorityOf({ scheme, host, port }: Destination): string {
   return port === DEFAULT_PORTS[scheme] ? host : `${host}:${port}`;
 }
 
-/** @throws BrokerRejection for what servers could understand in different ways */
+/** @throws BrokerRejection for requests that servers could parse differently */
 export function readHead(incoming: IncomingMessage, destination: Destination): RequestHead {
   const { method = "GET", url = "/" } = incoming;
   const { ":authority": authority, ...given } = incoming.headers;
@@ -34,7 +33,7 @@ export function readHead(incoming: IncomingMessage, destination: Destination): R
   } catch (error) {
     throw error instanceof FramingError ? new BrokerRejection(400, error.message) : error;
   }
-  // Some programs name the whole URL also inside a tunnel.
+  // Some clients send an absolute URL even inside a tunnel.
   const target = url.replace(/^https?:\/\/[^/?]*/i, "").replace(/^(?!\/)/, "/");
   // HTTP does not allow a fragment here, and servers cut the target off at it.
   if (url.includes("#")) throw new BrokerRejection(400, 'the request target must not contain "#"');

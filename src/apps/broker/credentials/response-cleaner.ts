@@ -35,7 +35,7 @@ function startOfLastWord(bytes: Buffer, separators: Separators): number {
   for (let start = wordStart(bytes.length); ; ) {
     let lineEnd = bytes[start - 1] === LF ? start - 1 : start;
     if (bytes[lineEnd - 1] === CR) lineEnd--;
-    // A complete line is sent at once, unless it looks like wrapped base64.
+    // A complete line is sent immediately, unless it looks like wrapped base64.
     const least = start === bytes.length ? MIN_WRAPPED_LINE : 1;
     const ending = bytes.toString("latin1", Math.max(0, lineEnd - least), lineEnd);
     if (lineEnd === start || ending.length < least || !BASE64.test(ending)) return start;

@@ -1,5 +1,4 @@
-// Signs a request to AWS anew. There the key never travels: it signs the whole request, so a placeholder
-// cannot simply be replaced.
+// Re-signs an AWS request. The key is never sent, so there is no placeholder to replace.
 import { type AwsCredentials, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { RequestHead } from "./place-credential.ts";

@@ -1,5 +1,4 @@
-// Tunnels to hosts that a service names. The proxy answers there as the host itself, over HTTP/1.1 or HTTP/2,
-// and reads each request.
+// Terminates tunnels to the hosts of services, and reads each request over HTTP/1.1 or HTTP/2.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createHttp2Server, type Http2Server, type ServerHttp2Session } from "node:http2";
 import type { Duplex } from "node:stream";
@@ -47,7 +46,7 @@ export class InterceptedTunnels {
     });
   }
 
-  /** @param socket of a program that was told that its tunnel is open */
+  /** @param socket of a client that has received the CONNECT response */
   take(socket: Duplex, connection: Connection, context: SecureContext): void {
     const { host } = connection.destination;
     const secured = new TunnelSocket(socket, connection, context);
@@ -85,7 +84,7 @@ export class InterceptedTunnels {
 }
 
 function connectionOf({ socket }: IncomingMessage): Connection {
-  // Also through the stand-in that HTTP/2 gives for its socket.
+  // Also works through HTTP/2's socket proxy.
   return (socket as TunnelSocket).connection;
 }
 
@@ -110,7 +109,7 @@ function makeHttp2Server(): Http2Server {
   server.on("session", (session: ServerHttp2Session) => {
     session.setLocalWindowSize(WINDOW_BYTES);
     session.setTimeout(IDLE_MS, () => session.close());
-    // It ends the connection; the streams report it.
+    // The streams report the error.
     session.on("error", () => session.destroy());
   });
   return server;

@@ -1,5 +1,4 @@
-// Hosts that no service names. They are reached without a credential, and nobody reads what a program says to
-// them.
+// Hosts that no service names. Their traffic is tunneled unread, without a credential.
 import { BrokerRejection } from "../broker-rejection.ts";
 
 /** `public`: not those of private networks. */

@@ -36,11 +36,11 @@ export function dial(target: Target, lookup: LookupFunction): Promise<Duplex> {
 export interface ProxyPlace {
   /** `http://user:password@host:port`, or https. */
   readonly url: string;
-  /** PEM: the authorities of a proxy with TLS. Absent: the system's. */
+  /** PEM CAs of a TLS proxy. Absent: the system's. */
   readonly ca?: string | undefined;
 }
 
-/** Asks a proxy for a tunnel. @throws BrokerRejection with what the proxy says */
+/** Opens a tunnel through a proxy. @throws BrokerRejection with the proxy's message */
 export function dialThrough({ url, ca }: ProxyPlace, target: Target): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = new URL(url);
   const place = {

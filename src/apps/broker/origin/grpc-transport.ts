@@ -1,5 +1,4 @@
-// Sends calls of gRPC, which needs HTTP/2 and its trailers. All others go over HTTP/1.1
-// (lib/client/node-transport.ts), which every server has.
+// Sends gRPC calls, which need HTTP/2 trailers. All others use HTTP/1.1 (lib/client/node-transport.ts).
 import { once } from "node:events";
 import {
   type ClientHttp2Session,
@@ -71,7 +70,7 @@ export class GrpcTransport implements Transport {
     this.closeIdle();
   }
 
-  /** Calls under way still end. */
+  /** Calls in flight still complete. */
   closeIdle(): void {
     // The call that opened it has reported a failure.
     for (const session of this.#sessions.values())

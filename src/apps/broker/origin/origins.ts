@@ -1,5 +1,4 @@
-// Connections to the real hosts. Each program has its own, so that whatever one does to a connection reaches
-// no other.
+// Upstream connections. Each client has its own, so that it cannot affect those of others.
 import { isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
 import { checkedLookup, isPrivateAddress } from "#integrations/egress/named-by-responses.ts";
@@ -16,9 +15,9 @@ import { dial, dialThrough, type Target } from "./dial.ts";
 import { GrpcTransport } from "./grpc-transport.ts";
 
 export interface OriginOptions {
-  /** PEM: trusted besides the system's authorities. */
+  /** PEM; trusted in addition to the system's CAs. */
   readonly furtherCa: string;
-  /** Through which other hosts are reached, as in the networks of many companies. */
+  /** An upstream proxy, as in many corporate networks. */
   readonly proxy: ProxySettings;
 }
 
@@ -35,7 +34,7 @@ interface Pool {
 }
 
 const MAX_POOLS = 256;
-/** Of one program to one host. Further requests wait. */
+/** Per client and host. Further requests wait. */
 const CONNECTIONS = { limit: 256, idleMs: 30_000 };
 const READS = new Set(["GET", "HEAD"]);
 
@@ -55,10 +54,10 @@ export class Origins {
     accessTo(owner.networks).require(address.host);
     const { direct, proxied, grpc } = this.#poolOf(owner);
     if (isGrpc) return await grpc.send(request);
-    // The proxy resolves the name then, and only its own is resolved here.
+    // An upstream proxy resolves the host's name; only its own is resolved here.
     const transport = proxyFor(address, this.#proxy) === undefined ? direct : proxied;
     return await transport.send(request).catch((error: unknown) => {
-      // The host may have closed a kept connection at this moment, which a program's own client would see.
+      // The host may have just closed an idle connection, which a direct client would have noticed.
       const isClosed = error instanceof TransportError && error.code === "ECONNRESET";
       if (isClosed && request.body === undefined && READS.has(request.method)) return transport.send(request);
       throw error;
@@ -84,7 +83,7 @@ export class Origins {
   #poolOf(owner: Owner): Pool {
     const key = [owner.name, ...owner.networks].join(" ");
     const pool = this.#pools.get(key) ?? this.#newPool(owner.networks);
-    // The one that was not used for longest is given up first. Its requests still end.
+    // The least recently used pool is evicted first. Its requests still complete.
     this.#pools.delete(key);
     this.#pools.set(key, pool);
     const [oldest] = this.#pools;
@@ -107,8 +106,8 @@ export class Origins {
 }
 
 /**
- * Which addresses the proxy dials. A program could otherwise reach through it what only the proxy's machine
- * reaches: its own services, the metadata service of its cloud, the network behind.
+ * The addresses that the proxy may dial. Without this check, a client could reach the proxy's local services,
+ * cloud metadata service and private network.
  */
 interface NetworkAccess {
   readonly lookup: LookupFunction;

@@ -1,5 +1,4 @@
-// A trust store that Java reads, in its own format (JKS): Java takes no PEM.
-// https://docs.oracle.com/en/java/javase/17/security/
+// Writes a JKS trust store, since Java does not read PEM. https://docs.oracle.com/en/java/javase/17/security/
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
 

@@ -1,5 +1,4 @@
-// The environment in which programs of all kinds send their requests through the proxy, trust its
-// certificates, and hold placeholders.
+// The environment that makes a child process use the proxy, trust its certificates, and send placeholders.
 
 export interface UsableService {
   readonly hosts: readonly string[];
@@ -11,7 +10,7 @@ export interface UsableService {
 export interface ProxyAccess {
   /** On loopback, without a token: Java could not send one. */
   readonly port: number;
-  /** PEM: the public authorities and the broker's. Most programs replace their own list by it. */
+  /** PEM of the public CAs and the broker's. It replaces the trust store of most clients. */
   readonly caFile: string;
   readonly javaTrustStore: string;
 }
@@ -26,7 +25,7 @@ const CA_VARIABLES = [
 ];
 /** Only names work in all programs. */
 const NOT_PROXIED = "localhost,127.0.0.1,::1";
-/** Tokens of whoever starts the program, ways past the proxy, and what bin/coffer sets for itself. */
+/** The user's tokens, proxy bypasses, and the variables of bin/coffer. */
 const REMOVED = [
   ...["VAULT_TOKEN", "BAO_TOKEN", "ALL_PROXY", "all_proxy"],
   ...["COFFER_PROGRAM", "NODE_COMPILE_CACHE", "MALLOC_ARENA_MAX", "GLIBC_TUNABLES"],
@@ -34,7 +33,7 @@ const REMOVED = [
 /** They do not fit the placeholders. */
 const REMOVED_FOR_AWS = ["AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN", "AWS_PROFILE"];
 
-/** @param environment of the person who starts the program */
+/** @param environment the user's */
 export function programEnvironment(
   environment: Environment,
   services: readonly UsableService[],
@@ -78,10 +77,7 @@ function variablesOf({
   return [...variables, ...settings].map((name) => [name, placeholder]);
 }
 
-/**
- * Settings by which git sends the placeholder at once, instead of asking a person or a helper that has the
- * real one, and takes HTTPS where a repository names SSH.
- */
+/** Makes git send the placeholder without a prompt or credential helper, and use HTTPS instead of SSH. */
 function gitVariables(environment: Environment, services: readonly UsableService[]): Environment {
   const before = Number(environment.GIT_CONFIG_COUNT) || 0;
   const settings = services.filter(isForGit).flatMap(({ hosts, placeholder }) => {
@@ -103,7 +99,7 @@ function isForGit({ place }: UsableService): boolean {
   return place === "header" || place === "basic";
 }
 
-/** It may be one: names that only APIs have would fill the environment. */
+/** Skips API-only hosts, which would bloat the environment. */
 function isHostOfGit(host: string): boolean {
   return !/^(?:api|uploads?|registry|\*)\./.test(host);
 }
@@ -120,7 +116,7 @@ export function secretsLeftIn(
   return named.filter(([, value]) => !placeholders.has(value ?? "")).map(([name]) => name);
 }
 
-/** Hosts of services that programs ask directly, with the placeholder, since `NO_PROXY` names them. */
+/** Hosts of services that `NO_PROXY` names, which clients would send the placeholder to directly. */
 export function hostsPastProxy(
   { NO_PROXY = "" }: Environment,
   services: readonly UsableService[],

@@ -1,5 +1,4 @@
-// A door to a proxy on another machine, on loopback and without a password, for one program. The token stays
-// with whoever started it.
+// Relays one child process's loopback connections to a remote proxy, so that the child never sees the token.
 import type { AddressInfo } from "node:net";
 import { createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";

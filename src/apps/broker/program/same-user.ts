@@ -1,11 +1,10 @@
-// Who is at the other end of a connection on loopback. A relay has no password, so it serves only programs of
-// the user who started it.
+// Identifies the peer of a loopback connection. A relay has no password, so it serves only its own user.
 import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 
 const ROOT = 0;
 
-/** On systems without /proc everybody on the machine counts as the same: the manual says so. */
+/** Without /proc, all local users are accepted, as the manual states. */
 export async function isOfSameUser({
   remotePort = 0,
   localPort = 0,

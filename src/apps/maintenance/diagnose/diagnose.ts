@@ -1,5 +1,4 @@
-// Looks for what would keep a server from starting, or from working well, with the same configuration,
-// environment and user as the server itself. It changes nothing.
+// Read-only checks for problems that a server would have with this configuration, environment and user.
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { inspectStore, storeSettings } from "#apps/server/consensus/open-store.ts";
@@ -17,12 +16,12 @@ import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { describeLog, LOG_REJECTED } from "#storage/log/describe-log.ts";
 import { LEASE_KEY } from "#storage/shared-log/shared-store.ts";
 
-/** Each client has a connection, and the state some hundred files. */
+/** Each client needs a descriptor, and the state a few hundred. */
 const FEW_FILES = 4096;
 const FEW_BYTES = 1024 ** 3;
 const FULL_PART = 0.9;
 
-/** @param folder of the server's data; absent: none is configured */
+/** @param folder the data directory, if one is configured */
 function checkMachine(folder: string | undefined): Check {
   return groupOf("Check Operating System", [
     checkFiles(),
@@ -44,7 +43,7 @@ function checkFiles(): Check {
   };
 }
 
-/** Linux alone has such a file. */
+/** Linux only. */
 function openFileLimit(): number | undefined {
   if (!existsSync("/proc/self/limits")) return undefined;
   const text = /^Max open files +(\S+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
@@ -73,7 +72,7 @@ function checkSpace(folder: string): Check {
 export const SKIPPABLE = ["listener", "storage", "autounseal"] as const;
 
 export interface DiagnoseOptions {
-  /** As of -config. */
+  /** The values of -config. */
   readonly paths: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly skip: ReadonlySet<string>;
@@ -141,7 +140,7 @@ async function portCheck(name: string, places: readonly { host: string; port: nu
   }
 }
 
-/** Asks each seal whether it could wrap and unwrap a key now. */
+/** Checks that each seal can wrap and unwrap a key. */
 async function checkSeals(config: ServerConfig): Promise<Check> {
   const name = "Check Seals";
   try {
@@ -170,7 +169,7 @@ function withoutKeyGeneration(seal: ServerConfig["seals"][number]): ServerConfig
   return seal.options.type === "pkcs11" ? { ...seal, options: { ...seal.options, makesKeys: false } } : seal;
 }
 
-/** @param folder of the server's data; absent: everything is lost when the server ends */
+/** @param folder the data directory; absent: in-memory storage */
 function checkStorage(folder: string | undefined): Check {
   const name = "Check Storage";
   if (folder === undefined)

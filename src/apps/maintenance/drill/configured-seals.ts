@@ -1,4 +1,4 @@
-// What opens the root key of a snapshot: the seals of a server's configuration, or people's unseal keys.
+// Opens a snapshot's root key with the configured seals or with unseal keys.
 import { openSeals } from "#apps/server/main/open-seals.ts";
 import { pause } from "#apps/server/system-clock.ts";
 import { loadConfigHere } from "#config/load-config.ts";
@@ -11,7 +11,7 @@ import { SealSet } from "#seals/seal-set.ts";
 import { openShamirSeal } from "#seals/shamir-seal.ts";
 
 export interface ConfiguredSeals {
-  /** @throws Error when the configuration has none that opens by itself */
+  /** @throws Error if no auto-unseal is configured */
   readonly seal: () => Promise<Seal>;
   readonly snapshotFolder: string | undefined;
 }

@@ -1,5 +1,5 @@
-// Proves that a snapshot can be restored: writes its records into a store of its own, opens the root key with
-// the seals, and decrypts every record. The cluster is not asked, and nothing of it is touched.
+// Proves that a snapshot can be restored, without contacting the cluster: loads it into a temporary store,
+// unwraps the root key, and decrypts every record.
 import { createReadStream } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,9 +20,9 @@ import { writeRecords } from "#storage/snapshot/write-records.ts";
 export interface DrillOptions {
   /** The snapshot. */
   readonly file: string;
-  /** Gets a folder for the restored data, and is left as it was. */
+  /** Parent of the temporary directory. */
   readonly parent: string;
-  /** Opens the seal that guarded the root key when the snapshot was taken. */
+  /** Opens the seal that protected the root key when the snapshot was taken. */
   readonly sealOf: (config: SealConfig) => Promise<Seal>;
   readonly monotonicMs: () => number;
 }
@@ -31,13 +31,13 @@ export interface DrillResult {
   readonly records: number;
   readonly bytes: number;
   readonly writingMs: number;
-  /** Keys of records that do not decrypt, the first of them. */
+  /** The first keys whose records do not decrypt. */
   readonly damaged: readonly string[];
 }
 
 const CACHE_BYTES = 8 * 1024 * 1024;
 
-/** @throws Error that says why the snapshot is of no use */
+/** @throws Error if the snapshot is unusable */
 export async function drill({ file, parent, sealOf, monotonicMs }: DrillOptions): Promise<DrillResult> {
   const directory = await mkdtemp(join(parent, "coffer-drill-"));
   try {

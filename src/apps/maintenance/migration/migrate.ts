@@ -1,5 +1,5 @@
-// `operator migrate`: brings the data of a stopped cluster into another storage. The new cluster has one node
-// at first, the same keys and tokens, and no members on record: nodes join it as usual.
+// `operator migrate`: copies a stopped cluster to another storage backend. The new cluster has the same keys
+// and tokens, and starts with one node and no member records; other nodes join as usual.
 import { StoppedNode } from "#apps/maintenance/recovery/stopped-node.ts";
 import { openStore, storeSettings } from "#apps/server/consensus/open-store.ts";
 import { createDataDirectory } from "#apps/server/disk/data-directory.ts";
@@ -20,7 +20,7 @@ import { intoDirectory, intoStore, requireEmptyDirectory, requireEmptyStore } fr
 export interface MigrationOptions {
   readonly source: StorageOptions;
   readonly destination: StorageOptions;
-  /** Called with what is done next. */
+  /** Called before each step. */
   readonly progress: (step: string) => void;
 }
 
@@ -47,7 +47,7 @@ export async function migrateStorage({ source, destination, progress }: Migratio
   closing.adopt(process.umask(0o077), (previous) => void process.umask(previous));
   const work = WorkDirectory.open(source, destination);
   let isDone = false;
-  // Whatever goes wrong before, the next run continues.
+  // After a failure, the next run resumes.
   closing.defer(() => {
     if (isDone || !work.isUseful) work.remove();
   });

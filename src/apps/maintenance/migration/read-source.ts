@@ -16,11 +16,10 @@ import { StoreLog } from "#storage/shared-log/store-log.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import type { WorkDirectory } from "./work-directory.ts";
 
-/** A stopped cluster whose state can be copied. */
 export interface MigrationSource {
   /** Changes with its state. */
   readonly mark: string;
-  /** @param work has what was read before. @throws Error when the source has changed meanwhile */
+  /** @param work caches earlier reads. @throws Error if the source has changed */
   copyTo(target: LevelStore, work: WorkDirectory): Promise<StateMachine>;
 }
 
@@ -53,7 +52,7 @@ async function copyOfStore(
   const found = await findState(store);
   if (found) {
     await fetchState(work.reading(store), found.state, target).catch((error) => {
-      // Perhaps one that was kept here is damaged: the next run reads all parts anew.
+      // A cached part may be damaged, so the next run reads all parts again.
       if (error instanceof StatePartError) work.dropParts();
       throw error;
     });
@@ -80,7 +79,7 @@ async function copyOfStore(
   return machine;
 }
 
-/** A leader renews its lease several times before it ends. @returns the lease as it lies there */
+/** A leader renews its lease several times before it expires. @returns the stored lease */
 async function requireStopped(store: SharedStore): Promise<Uint8Array> {
   const lease = await store.get(LEASE_KEY);
   if (lease === undefined) throw new Error("it contains no cluster");

@@ -1,5 +1,5 @@
-// What a migration has done so far. Its folder is found again when the same command runs again, so that a
-// large state is neither read nor written twice. All in it is as encrypted as in the storages.
+// The progress of a migration, so that a rerun does not read or write a large state twice. The data stays
+// encrypted.
 import {
   appendFileSync,
   existsSync,
@@ -20,7 +20,7 @@ import { digestOf } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 
-/** In the destination: whose parts of a state lie there. */
+/** In the destination: identifies the migration that wrote the parts stored there. */
 const OWNER_KEY = "cluster/migration";
 const STATE_PARTS = "state/";
 
@@ -31,7 +31,7 @@ export class WorkDirectory {
     this.#path = path;
   }
 
-  /** @throws Error when its place is somebody else's */
+  /** @throws Error if the directory belongs to another user */
   static open(source: StorageOptions, destination: StorageOptions, parent = tmpdir()): WorkDirectory {
     const name = encodeHex(digestOf("sha2-256", utf8(`${nameOf(source)} ${nameOf(destination)}`))).slice(
       0,
@@ -45,12 +45,11 @@ export class WorkDirectory {
     return new WorkDirectory(path);
   }
 
-  /** Of the copied state. */
   get stateDirectory(): string {
     return join(this.#path, "state");
   }
 
-  /** The state of the source when the whole copy was made; `undefined`: it is not whole. */
+  /** The source's mark when the copy was completed; `undefined`: it is incomplete. */
   get copied(): string | undefined {
     return this.#read("copied");
   }
@@ -60,7 +59,6 @@ export class WorkDirectory {
     return this.copied !== undefined || readdirSync(join(this.#path, "parts")).length > 0;
   }
 
-  /** Begins the copy anew. */
   dropCopy(): void {
     for (const name of ["copied", "written", "state"])
       rmSync(join(this.#path, name), { recursive: true, force: true });
@@ -70,7 +68,7 @@ export class WorkDirectory {
     this.#write("copied", utf8(source));
   }
 
-  /** Parts of a state that were read before come from here. */
+  /** Serves parts that were already read from the cache. */
   reading(store: SharedStore): Pick<SharedStore, "get"> {
     return {
       get: async (key) => {
@@ -130,7 +128,7 @@ export class WorkDirectory {
   }
 }
 
-/** Without its secrets, since the name of the folder is made of it. */
+/** Omits secrets, since the directory name is derived from it. */
 function nameOf({ type, path = "", sharedStore }: StorageOptions): string {
   const plain = Object.entries(sharedStore ?? {}).filter(([, value]) => !(value instanceof Secret));
   return JSON.stringify([type, path, plain]);

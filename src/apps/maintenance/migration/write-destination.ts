@@ -1,5 +1,5 @@
-// Makes a cluster of a copied state in another storage. What names it whole is written last: before that, the
-// storage holds no cluster, and the migration can go on.
+// Writes a copied state to the destination. The completion record is written last: until then, the
+// destination holds no cluster and the migration can resume.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { NodeFile } from "#cluster/membership/node-file.ts";
@@ -17,7 +17,7 @@ import type { AppliedState } from "#storage/state/applied-state.ts";
 import type { WorkDirectory } from "./work-directory.ts";
 
 const CACHE_BYTES = 1 << 20;
-/** A member that never was: a state names at least one, and the first node that leads takes its place. */
+/** A placeholder member: a state needs at least one, and the first leader replaces it. */
 const NOBODY = 1;
 
 function newCluster() {
@@ -71,7 +71,7 @@ export async function intoDirectory(
   try {
     await using records = copy.freeze();
     for await (const page of records.pages()) await state.write(page.map(([key, value]) => ({ key, value })));
-    // The node that starts makes its log from this, as after the state of another node.
+    // The starting node creates its log from this, as after a snapshot transfer.
     await state.write([stateMarkWrite({ index, term, data: encodeNodeMark({ membership, isClean: true }) })]);
     await state.flush();
   } finally {

@@ -1,5 +1,4 @@
-// Reads the data of a stopped node: how far its log goes. When the cluster has lost its quorum for good, it
-// can make the node a cluster of its own.
+// Reads a stopped node's data, and can turn it into a single-node cluster after permanent quorum loss.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { NodeFile, type NodeRecord } from "#cluster/membership/node-file.ts";
@@ -21,7 +20,7 @@ import { applyEntries } from "./apply-entries.ts";
 
 const CACHE_BYTES = 1 << 20;
 const PAGE_BYTES = 1 << 20;
-/** In the folders of its storages `raft` and `file`. */
+/** Files of Vault's `raft` and `file` storage backends. */
 const OF_VAULT = ["vault.db", "core/_keyring"];
 
 interface OpenedParts {
@@ -81,8 +80,8 @@ export class StoppedNode implements AsyncDisposable {
   }
 
   /**
-   * Writes the state that follows from all of its log into an empty store, and changes nothing here. @throws
-   * Error when the log ends with the restore of a snapshot, which only a running node can carry out
+   * Replays the whole log into an empty store, without changing this node.
+   * @throws Error if the log ends with a snapshot restore, which needs a running node
    */
   async copyTo(target: LevelStore): Promise<StateMachine> {
     const { store, log } = this.#parts;
@@ -109,8 +108,8 @@ export class StoppedNode implements AsyncDisposable {
     // Written first: if this process stops before the log is written, the node has no quorum and no peers,
     // and the command can run again.
     const { introduction: _, isRemoved: __, halt: ___, leadsFrom: ____, ...kept } = file.record;
-    // Without the root key nobody can prove which lineage this one replaces: its former members are refused,
-    // and stay as they are.
+    // Without the root key, the succession of cluster epochs cannot be signed: former members are rejected
+    // and stay unchanged.
     const recoveredFrom = [...(cluster.recoveredFrom ?? []), cluster.lineageId];
     file.replace({
       ...kept,

@@ -19,7 +19,7 @@ export interface ClusterPorts {
   readonly requests: readonly MessagePort[];
 }
 
-/** Learns of whole states that are fetched from other members. */
+/** Observes snapshot transfers from other members. */
 interface PullWatch {
   readonly status: Pick<NodeStatus, "set">;
   readonly meters: Pick<ConsensusMeters, "statePulled">;
@@ -49,7 +49,7 @@ export class ClusterRpc {
     for (const rpc of this.#requests) this.#notify(rpc.call("clusterChanged", view));
   }
 
-  /** Settles when it is durable that the node belongs to this lineage, or takes no part for now. */
+  /** Resolves once the node's cluster epoch, or its halt, is durable. */
   async recordLineage(record: LineageRecord): Promise<void> {
     await this.#main?.call("recordLineage", record);
   }
@@ -98,7 +98,7 @@ export class ClusterRpc {
     for (const rpc of this.#requests) rpc.close();
   }
 
-  /** Failures are ignored, since a failed thread ends the process anyway. */
+  /** Failures are ignored, since a failed thread stops the process anyway. */
   #notify(sent: Promise<unknown> | undefined): void {
     sent?.catch(() => {});
   }
@@ -110,7 +110,7 @@ export class ClusterRpc {
   }
 }
 
-/** This node's way to another lineage. */
+/** This node's steps toward another cluster epoch. */
 export interface LineageSteps extends Pick<ConsensusMethods, "pledge" | "withdraw"> {
   readonly isHalted: boolean;
   readonly end: LogEnd;
@@ -143,7 +143,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     },
     membershipAt: ({ index }) => {
       const { log, isWhole } = node();
-      // The state of a halted node may be one of another lineage.
+      // A halted node's state may belong to another cluster epoch.
       const isCurrent = isWhole && lineages?.isHalted !== true;
       return isCurrent && log.applied >= index ? members.membershipAt(index) : undefined;
     },

@@ -41,7 +41,7 @@ export interface ConsensusServerOptions {
   readonly data: ConsensusThreadData;
   readonly logger: Logger;
   readonly telemetry: ConsensusTelemetry;
-  /** An invariant was violated or a disk failed, so the process must end. */
+  /** An invariant was violated or a disk failed, so the process must exit. */
   readonly fail: (error: unknown) => void;
 }
 
@@ -169,7 +169,7 @@ export class ConsensusServer {
     return new LineageChanges({ ...parts, ...steps, ...own, barrier, status }, data.record.halt);
   }
 
-  /** Finishes what is under way and makes it durable. Other threads are told that nobody leads. */
+  /** Makes pending work durable, and tells other threads that there is no leader. */
   async #halt(): Promise<void> {
     if (!this.#isHalted) {
       await new Promise<void>((resolve) => {
@@ -333,7 +333,7 @@ export class ConsensusServer {
   }
 
   #notify(news: () => void): void {
-    // The data of a halted node must not change, and may be those of another lineage than the peer's.
+    // A halted node's data must not change, and may belong to another cluster epoch than the peer's.
     if (this.#isHalted || this.#lineages?.isHalted) return;
     news();
     this.#wake();

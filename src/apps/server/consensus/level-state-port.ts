@@ -13,9 +13,9 @@ import type { StateMachine } from "#storage/state/state-machine.ts";
 const AGAIN_MS = 50;
 /** Room for LevelDB's newest writes, and for those that arrive while they are written. */
 const TABLE_BYTES = 12 * 1024 * 1024;
-/** With less the disk is full for LevelDB too. */
+/** Below this, LevelDB cannot write either. */
 const WRITE_BYTES = 1024 * 1024;
-/** After a table that it could not write, LevelDB may refuse writes even with free space, until reopened. */
+/** After a failed table write, LevelDB may reject writes even with free space, until reopened. */
 const MAX_TRIES_WITH_ROOM = 40;
 const REOPEN = "the disk was full during a compaction of the state store; restart this node: no data is lost";
 
@@ -93,11 +93,9 @@ const MAX_CALM_MS = 100;
 const NEVER = new Promise<never>(() => {});
 
 export interface LevelStatePortOptions {
-  /** The store in use. */
   readonly store: () => LevelStore;
-  /** Of the store's tables; `undefined`: they cannot prove that the state is intact. */
+  /** Checks the store's tables; `undefined`: they cannot prove that the state is intact. */
   readonly tables?: TableCheck | undefined;
-  /** The disk of the store. */
   readonly disk: DiskView;
   /** Replaces the store's content by a staged snapshot. */
   readonly install: (staged: StagedState) => Promise<StateMachine>;
@@ -107,7 +105,7 @@ export interface LevelStatePortOptions {
   readonly work: () => void;
   /** For the metrics. */
   readonly written: (tookMs: number) => void;
-  /** The store or a callback failed: the thread must end. */
+  /** The store or a callback failed: the thread must stop. */
   readonly fail: (error: unknown) => void;
 }
 
@@ -227,7 +225,7 @@ async function compareAll(tables: TableCheck | undefined): Promise<boolean> {
 export interface DiskView {
   readonly dataDirectory: string;
   room(): DiskSpaceLevel;
-  /** Whether a write finds some, also where nobody watches the disk. */
+  /** Whether a write would succeed, even if the disk watch is off. */
   hasRoom(): Promise<boolean>;
   /** Whether there is room to rewrite tables. */
   isSafe(): boolean;

@@ -1,6 +1,6 @@
-// How a running node goes from one lineage of its cluster to another: its site takes over, or another site
-// has. Each step is durable before the next one begins (cluster/membership/node-file.ts, `Halt`), so that a start can
-// go on with it.
+// Moves a running node to another lineage (cluster epoch) in a DR failover of its own site or another one.
+// Each step is durable before the next, so that a restart can resume it (`Halt` in
+// cluster/membership/node-file.ts).
 import { rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -40,15 +40,15 @@ export interface LineageChangesOptions {
   readonly threads: ClusterRpc;
   readonly barrier: Barrier;
   readonly status: NodeStatus;
-  /** This node acknowledges nothing from now on. Settles when log and state are durable. */
+  /** Stops acknowledging entries. Resolves when log and state are durable. */
   readonly halt: () => Promise<void>;
-  /** Takes part in Raft again, with what log and state hold now. */
+  /** Rejoins Raft with the current log and state. */
   readonly run: () => Promise<void>;
   readonly fail: (error: unknown) => void;
   readonly logger: Logger;
 }
 
-/** Before another member is asked for the state. */
+/** Delay before requesting the state from another member. */
 const AGAIN_MS = 500;
 const SAVE_AGAIN_MS = 10_000;
 const REMINDER_MS = 60_000;
@@ -61,7 +61,7 @@ export class LineageChanges {
   readonly #options: LineageChangesOptions;
   #halt: Halt | undefined;
   #isFollowing = false;
-  /** The data are becoming those of the lineage that it follows: it hears of a later one after that. */
+  /** The node is catching up with an epoch, and handles later ones afterward. */
   #isChanging = false;
   #unverified: { readonly loggedAtMs: number } | undefined;
 
@@ -89,7 +89,7 @@ export class LineageChanges {
     return this.#options.source.end;
   }
 
-  /** Goes on with what the last process had begun. */
+  /** Resumes the change that the previous process started. */
   begin(): void {
     if (this.#halt === undefined) return;
     this.#options.status.set("halted", numberOf(this.#halt));
@@ -99,7 +99,7 @@ export class LineageChanges {
     if (this.#halt.kind === "leads") this.#carryOut(this.lead(this.#halt.changes));
   }
 
-  /** A current or former member has named its lineage. Unless that is authentic, it stops nobody. */
+  /** Handles the epoch that a current or former member reports. Only an authentic one halts this node. */
   greeted({ clusterId, lineageId, replaced, proof, signature }: Lineage): void {
     const { cluster, threads } = this.#options;
     const theirs = { clusterId, lineageId, replaced, proof, ...(signature && { signature }) };
@@ -107,8 +107,7 @@ export class LineageChanges {
     if (own === undefined || this.#halt?.kind === "leads" || this.#isChanging) return;
     const relation = relationOf(own, theirs);
     const isNews = relation === "same" && (theirs.replaced?.length ?? 0) > (own.replaced?.length ?? 0);
-    // A rival greets again and again, and must not undo the pledge of the failover that resolves the
-    // conflict.
+    // A rival greets repeatedly, and must not undo the pledge of the failover that resolves the conflict.
     const isRival = relation === "rival" && this.#halt?.kind !== "rival" && this.#halt?.kind !== "pledged";
     if (!(isNews || isRival || relation === "replaced") || !this.#isAuthentic(theirs, !isNews)) return;
     if (isNews) this.#carryOut(threads.recordLineage({ cluster: theirs }));
@@ -117,7 +116,7 @@ export class LineageChanges {
     if (relation === "replaced") this.#carryOut(this.#replacedBy(theirs, own));
   }
 
-  /** This node's site is about to take over. Settles when its log does not change any more. */
+  /** Prepares this site's promotion. Resolves when the log is frozen. */
   async pledge(halt: Halt): Promise<void> {
     if (this.#isFollowing)
       throw new VaultError(
@@ -128,15 +127,15 @@ export class LineageChanges {
     await this.#stop();
   }
 
-  /** The site does not take over. */
+  /** Cancels the promotion. */
   async withdraw(): Promise<void> {
     this.#set(haltAfterWithdrawal(this.#halt));
     if (!this.isHalted) await this.#options.run();
   }
 
   /**
-   * This node is the first of its lineage, which is on record already.
-   * @param changes written with those of the members, in base64
+   * Makes this node the first member of the new, already recorded epoch.
+   * @param changes base64; written with the membership changes
    */
   async lead(changes: string): Promise<void> {
     const { source, threads, cluster, run } = this.#options;
@@ -159,7 +158,7 @@ export class LineageChanges {
       first_leader: by,
     });
     await threads.recordLineage({ cluster: theirs, halt: { kind: "follows", former } });
-    // The other members of the old lineage hear of it from this node too.
+    // This notifies the other members of the old epoch.
     cluster.network.restart();
     this.#follow(former);
   }
@@ -173,7 +172,7 @@ export class LineageChanges {
     if (this.#halt === stop) await threads.recordLineage({ halt: stop });
   }
 
-  /** Settles when the log has its end. A node whose state is being checked halts without waiting for that. */
+  /** Resolves when the log is frozen. It does not wait for a running state check. */
   async #stop(): Promise<void> {
     await this.#options.halt();
     while (this.#options.source.waitingBytes > 0) await delay(POLL_MS);
@@ -190,7 +189,7 @@ export class LineageChanges {
     );
   }
 
-  /** Keeps the data when the new lineage has all of them, and else gets its state from a member. */
+  /** Keeps the local data if the new epoch contains all of it; otherwise pulls a member's state. */
   async #catchUp(former: Lineage): Promise<void> {
     const { source, state, cluster, threads, run, logger } = this.#options;
     const isReplaced = (): boolean =>
@@ -237,7 +236,7 @@ export class LineageChanges {
     }
   }
 
-  /** @returns false when no member gives its state now */
+  /** @returns false if no member can send its state now */
   async #pullState(former: Lineage): Promise<boolean> {
     const { source, state, cluster, threads, logger } = this.#options;
     for (const peer of cluster.network.table.peers) {
@@ -274,7 +273,7 @@ export class LineageChanges {
       if (withClusterKeys(barrier, (keys) => isAuthentic(theirs, keys, record))) return true;
     } catch (error) {
       if (!(error instanceof VaultError)) throw error;
-      // A sealed node serves nobody, and the greeting comes again.
+      // A sealed node serves no requests, and the greeting is repeated.
       return isAuthentic(theirs, undefined, record);
     }
     if (!isFailover) return false;
@@ -294,7 +293,7 @@ export class LineageChanges {
     this.#options.status.set("halted", halt ? numberOf(halt) : 0);
   }
 
-  /** A step that fails leaves the node halted: the next start goes on. */
+  /** A failed step leaves the node halted; the next start resumes it. */
   #carryOut(step: Promise<unknown>): void {
     step.catch(this.#options.fail);
   }
@@ -306,8 +305,8 @@ function numberOf({ kind }: Halt): number {
 }
 
 /**
- * Before log and state are opened.
- * @returns whether the state in use is one of another lineage, and its log begins anew
+ * Called before log and state are opened.
+ * @returns whether the state belongs to a new epoch, so that the log must be reset
  */
 export async function finishReplacement(dataDirectory: string, halt: Halt | undefined): Promise<boolean> {
   const isReplaced = halt?.kind === "follows" && halt.state === basename(stateDirectory(dataDirectory));

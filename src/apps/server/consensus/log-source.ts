@@ -22,7 +22,6 @@ export interface LogStatus
   readonly members: readonly { readonly id: number; readonly match: number }[];
 }
 
-/** What each source needs of the consensus thread. */
 export interface SourceContext {
   readonly dataDirectory: string;
   readonly state: StateHolder;
@@ -37,13 +36,13 @@ export interface LogSource {
   /** @param beginWith voters of a new cluster @throws LogDamageError, StateDamageError, UnknownFormatError */
   recover(beginWith: readonly number[] | undefined): Promise<NodeStart>;
   makeNode(parts: NodeParts): RunningNode;
-  /** Creates a cluster for a node that already runs without one. Absent: a new node is made instead. */
+  /** Creates a cluster for a node that already runs without one. Absent: the node is recreated. */
   begin?(ids: ClusterIds): void;
   /** Settles when the node has all entries from before its start, if it can get them without other nodes. */
   ready?(): Promise<void>;
 
   receive(from: number, batch: PeerBatch): void;
-  /** The peer's process has ended. */
+  /** The peer's process has exited. */
   peerLost(peer: number): void;
   peerUnreachable(peer: number): void;
   /** A member is being sent a snapshot. */
@@ -54,6 +53,5 @@ export interface LogSource {
   readonly waitingBytes: number;
   /** Nodes that request to join through a shared store. */
   readonly applicants?: JoinRequests;
-  /** Called when the node is closed. */
   close(): Promise<void>;
 }

@@ -33,13 +33,13 @@ function revealed(value: unknown): unknown {
 /** Databases and nodes are often started together. */
 const START_MS = 30_000;
 const AGAIN_MS = 500;
-/** Codes of systems, drivers and PostgreSQL for servers out of reach and for lost connections. */
+/** System, driver and PostgreSQL error codes for unreachable servers and lost connections. */
 const NO_RESPONSE_CODE =
   /^(ECONN\w+|EPIPE|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|TIMEOUT|ENOTFOUND|EAI_AGAIN|UND_\w+|PROTOCOL_\w+|08\w{3}|57P0\d)$/;
-/** The driver of PostgreSQL has no codes for them. */
+/** The PostgreSQL driver has no codes for these. */
 const NO_RESPONSE = /timeout|connection terminated|connection (was )?(closed|lost)|socket hang up/i;
 
-/** Once, also where nothing may be changed. */
+/** Makes one attempt, and needs no write access. */
 export function inspectStore(settings: SharedStoreSettings): Promise<SharedStore> {
   return open(settings, true);
 }
@@ -50,7 +50,7 @@ function open(settings: SharedStoreSettings, isReadOnly = false): Promise<Shared
   return openSharedStore(settings, { isReadOnly, context });
 }
 
-/** @param notStarted called once if there is no answer at first. @throws Error with the store's reason */
+/** @param notStarted called once if the store does not respond at first. @throws Error with its reason */
 export function openStore(
   settings: SharedStoreSettings,
   notStarted: (reason: string) => void,
@@ -58,7 +58,7 @@ export function openStore(
   return whileStarting(settings.kind, () => open(settings), notStarted);
 }
 
-/** Repeats a step while the store does not answer or loses connections. @throws Error with its reason */
+/** Retries a step while the store is unreachable or drops connections. @throws Error with its reason */
 export async function whileStarting<T>(
   type: string,
   step: () => Promise<T>,

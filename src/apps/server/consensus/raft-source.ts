@@ -114,7 +114,7 @@ export class RaftSource implements LogSource {
   #log: ReaderLogPort;
   #node: RaftReplicatedNode | undefined;
   #start: NodeStart | undefined;
-  /** For nodes made from now on: as in the node's record. */
+  /** As in the node's record; applies to Raft nodes created from now on. */
   leadsFrom: number;
 
   private constructor(options: RaftSourceOptions, worker: LogWorker) {
@@ -147,17 +147,17 @@ export class RaftSource implements LogSource {
     return this.#log.firstIndex;
   }
 
-  /** The entries that a replaced lineage has and its successor lacks, page by page. */
+  /** Pages of the entries that a replaced epoch has and its successor lacks. */
   entriesBehind(end: ReplacedLineage): Iterable<readonly Entry[]> {
     return entriesBehind(this.#log, (place) => includes(end, place));
   }
 
-  /** Entries of another lineage may take the place of these. */
+  /** Entries of another epoch may replace them. */
   async dropUncommitted(): Promise<void> {
     await this.#write(withoutUncommitted(this.#log, this.committed));
   }
 
-  /** The state in use is one of another lineage, and the log begins anew behind it. */
+  /** Resets the log to follow the state of a new epoch. */
   async renewLog(): Promise<void> {
     await this.#worker.close();
     await rm(join(this.#options.dataDirectory, "log"), { recursive: true, force: true });
@@ -260,13 +260,13 @@ export class RaftSource implements LogSource {
 
 interface LogWorker {
   readonly link: LogThreadLink;
-  /** Settles once all entries are durable and the thread has ended. */
+  /** Resolves once all entries are durable and the thread has exited. */
   close(): Promise<void>;
 }
 
 /**
- * Settles when the log is open. An error while opening it goes to `fail`.
- * @param onGroup called once all waiters of a group of entries have been answered
+ * Resolves when the log is open. Errors go to `fail`.
+ * @param onGroup called after all waiters of a group of entries are notified
  */
 async function openLog(
   { dataDirectory, isWhole, fail }: RaftSourceOptions,

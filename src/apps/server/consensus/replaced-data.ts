@@ -1,5 +1,5 @@
-// What a node of the old primary keeps before it takes the new primary's data: the list of lost writes, and
-// its state as a snapshot. That may hold the only copy of a rotated transit key or database password.
+// Saves the lost writes and a snapshot of a former DR primary before it takes the new primary's data. They
+// may hold the only copy of a rotated transit key or database password.
 import { createWriteStream, existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
-// Until a restored snapshot is in use it lies beside the data before it. A node whose disk has no room for
-// both waits for some: it votes and takes entries, applies none, and leaves it to others to lead.
+// A restore needs disk space for both the old and the new state. A node without it waits: it votes and
+// appends entries, but neither applies them nor leads.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "#lib/base/logger.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
@@ -16,7 +16,7 @@ export interface RoomForRestoreOptions {
 
 const MIB = 1024 * 1024;
 const LOOK_MS = 1000;
-/** Each try writes until the disk is full. So the next one comes when more is free, or after this time. */
+/** Each attempt fills the disk, so the next one waits for more free space, or for this long. */
 const LATEST_MS = 300_000;
 
 export class RoomForRestore {
@@ -28,7 +28,7 @@ export class RoomForRestore {
     this.#reserve = new ReserveFile(options.dataDirectory);
   }
 
-  /** @param restore leaves nothing behind when it fails. @throws its errors, but for those of a full disk */
+  /** @param restore cleans up when it fails. @throws its errors, except for a full disk */
   async wait<T>(restore: () => Promise<T>): Promise<T> {
     const { dataDirectory: directory, status, logger } = this.#options;
     for (let hasWaited = false; ; hasWaited = true) {
@@ -56,7 +56,7 @@ export class RoomForRestore {
     while (performance.now() < latestMs && (await this.#bytes()) < bytes + MIB);
   }
 
-  /** The node gives up its reserve file, and makes it again. */
+  /** Counts the reserve file, which the node releases and recreates. */
   async #bytes(): Promise<number> {
     const [free, held] = await Promise.all([freeBytesAt(this.#options.dataDirectory), this.#reserve.size()]);
     return free + held;

@@ -1,4 +1,4 @@
-// A shared store as the source of this node's log. The state on the disk is a copy, made anew at each start.
+// A shared store as the source of this node's log. The local state is a copy, rebuilt at each start.
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
@@ -149,7 +149,7 @@ export class SharedSource implements LogSource {
     return { machine, membership: EMPTY_MEMBERSHIP, isVerified: true };
   }
 
-  /** The newest state in a directory of its own, if the store has one. */
+  /** Downloads the store's newest state, if any, into a new directory. */
   async #pulled(): Promise<SnapshotDirectory | undefined> {
     const { store, dataDirectory } = this.#options;
     const found = await findState(store);

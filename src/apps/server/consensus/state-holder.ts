@@ -17,7 +17,7 @@ import { READ_AGAIN, StateDamageError } from "#storage/storage-errors.ts";
 const CACHE_BYTES = 64 * 1024 * 1024;
 const DISK = new NodeDisk();
 
-/** A snapshot in a directory of its own, complete and durable. */
+/** A complete and durable snapshot in a dedicated directory. */
 export interface SnapshotDirectory extends StagedState {
   readonly directory: string;
 }
@@ -33,7 +33,7 @@ export interface StateHolderOptions {
 export class StateHolder {
   readonly #options: StateHolderOptions;
   #store: LevelStore;
-  /** Of the tables before the store was opened; `undefined`: they cannot prove that the state is intact. */
+  /** Checks the tables as they were before opening; `undefined`: they cannot prove the state intact. */
   readonly tables: TableCheck | undefined;
 
   private constructor(options: StateHolderOptions, store: LevelStore, tables: TableCheck | undefined) {

@@ -55,7 +55,7 @@ export class StoredStates {
     this.#isWanted = true;
   }
 
-  /** Writes the state now, and lets no node read earlier entries any more. @returns whether that is so */
+  /** Writes the state now, so that no node reads earlier entries. @returns whether it succeeded */
   async renew(): Promise<boolean> {
     await this.#writing;
     const { store, log } = this.#options;
@@ -94,7 +94,7 @@ export class StoredStates {
     const { store, log } = this.#options;
     const before = await findState(store);
     if (before !== undefined && before.state.index !== this.#index) {
-      // Another node has written one when it led.
+      // A former leader has written one.
       this.#known(before.state, log.entries.bytes);
       return;
     }

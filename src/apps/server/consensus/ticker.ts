@@ -1,4 +1,4 @@
-// Ticks the Raft node at the interval that it requests, and at once when it is sealed or unsealed.
+// Ticks the Raft node at the interval that it requests, and immediately on seal or unseal.
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 
 export interface TickerOptions {

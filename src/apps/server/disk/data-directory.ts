@@ -71,7 +71,7 @@ function close({ path, mode }: NonNullable<LoadedConfig["tighten"]>): void {
   } catch {}
 }
 
-/** Deleted when the process ends. */
+/** Deleted when the process exits. */
 function makeTemporary(storage: string, prefix: string): DataDirectory {
   const folder = dirname(prefix);
   const path = attempt(
@@ -80,7 +80,7 @@ function makeTemporary(storage: string, prefix: string): DataDirectory {
   );
   return {
     path,
-    // Without permission to read the folder around it, they stay.
+    // They stay if the parent directory is unreadable.
     tidy: () => void removeAbandonedCopies(path).catch(() => {}),
     // Another process may be looking at the same time whether it is in use.
     remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 5 }),
@@ -138,7 +138,7 @@ async function removeAbandonedCopies(own: string): Promise<void> {
     const copy = join(folder, name);
     try {
       const directory = stateDirectory(copy);
-      // LevelDB would lock a folder that another process is just about to use.
+      // LevelDB would lock a directory that another process is about to use.
       if (!existsSync(join(directory, "CURRENT"))) continue;
       await (await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true })).close();
       // A process that has just replaced its state has left the lock of the former one.

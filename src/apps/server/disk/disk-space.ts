@@ -25,7 +25,7 @@ export class ReserveFile {
     );
   }
 
-  /** Shrinks the file at once, or grows it by one step. @throws the system's error when the disk is full */
+  /** Shrinks the file in one step, or grows it by one increment. @throws the system's error on a full disk */
   async resize(from: number, to: number): Promise<void> {
     if (to === 0) await rm(this.#path, { force: true });
     else if (to < from) await truncate(this.#path, to);

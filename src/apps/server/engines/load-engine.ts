@@ -1,4 +1,4 @@
-// Loads an engine at the moment when a mount needs it, without a promise: requests find their mounts at once.
+// Loads an engine on demand and synchronously, so that routing a request needs no promise.
 import { createRequire } from "node:module";
 import { extname } from "node:path";
 import type { ListedEngine } from "#core/model/engine-catalog.ts";
@@ -6,14 +6,13 @@ import type { AnyEngine } from "#sdk/logical/engine.ts";
 
 const load = createRequire(import.meta.url);
 
-/** @param file below `src`, without its ending */
+/** @param file relative to `src`, without extension */
 export function listed(file: string, known: Omit<ListedEngine, "load">): ListedEngine {
   return { ...known, load: () => loadEngine(file, known) };
 }
 
 /**
- * In the bundle (scripts/build/bundle.ts) this module lies as deep as its source, and engines lie where theirs do,
- * under names of their own.
+ * The bundle (scripts/build/bundle.ts) keeps the source directories, but names the engine files differently.
  */
 function loadEngine(file: string, { kind, type }: Omit<ListedEngine, "load">): AnyEngine {
   const module: Record<string, Partial<AnyEngine>> = load(`../../../${file}${extname(import.meta.url)}`);

@@ -1,4 +1,4 @@
-// Calls by the consensus thread to others. Those in return are in cluster/membership/consensus-methods.ts.
+// Calls from the consensus thread. Calls to it are in cluster/membership/consensus-methods.ts.
 
 import type { ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
@@ -20,7 +20,7 @@ export type PeerMethods = StateReaderMethods & {
   restoreState(entry: RestoreEntry): Promise<string>;
 };
 
-/** What changes in the node's own record when it goes over to another lineage. */
+/** The fields of the node's record that change with the cluster epoch. */
 export type LineageRecord = Pick<NodeRecord, "cluster" | "halt" | "leadsFrom">;
 
 /** Handled by the main thread. */
@@ -31,6 +31,6 @@ export type NodeMethods = StateReaderMethods & {
   recordLineage(record: LineageRecord): void;
   /** This node was removed from its cluster. */
   removed(): void;
-  /** Another process runs with a copy of this node's data directory, and this one must end. */
+  /** Another process runs with a copy of this node's data directory, so this one must exit. */
   duplicate(argument: { reason: string }): void;
 };

@@ -37,7 +37,7 @@ export type MainMethods = QuorumMethods & {
   /** Creates a cluster and its first records. */
   prepareInit(argument: { request: InitRequest }): Promise<Initialization>;
   join(target: JoinTarget): Promise<boolean>;
-  /** This node's steps when its site takes over (cluster/membership/own-membership.ts). */
+  /** This node's DR failover steps (cluster/membership/own-membership.ts). */
   pledge(argument: { pledge: string }): Promise<Lineage | undefined>;
   withdrawPledge(): Promise<void>;
   lead(lineage: NewLineage): Promise<void>;
@@ -46,7 +46,7 @@ export type MainMethods = QuorumMethods & {
   /** The first records of the cluster are committed. */
   initialized(): Promise<void>;
   isLoginLocked(login: LoginName): boolean;
-  /** A request thread refused a connection to its port for members. */
+  /** A request thread rejected a connection to the cluster port. */
   nodeRejected(rejection: Rejection): void;
   loginFailed(login: LoginName & { rule: LockoutRule }): FailureVerdict;
   /** @returns false if the name was locked meanwhile */
@@ -57,9 +57,9 @@ export type MainMethods = QuorumMethods & {
   collectReadings(): Promise<CollectedReadings>;
   /** The requests that all threads are serving, by id. */
   collectInFlight(): Promise<JsonObject>;
-  /** Threads do not know it. */
+  /** Worker threads cannot read it. */
   commandLine(): string;
-  /** A call of a hardware module. @param library name in the configuration */
+  /** Calls an HSM. @param library its name in the configuration */
   askToken(asked: { library: string; question: TokenQuestion }): Promise<ResponseOf<OperationName>>;
   /** Profiles of threads, taken at the same time. */
   collectProfiles(request: ProfileRequest): Promise<NamedProfile[]>;
@@ -75,7 +75,7 @@ export type RequestMethods = {
   /** Stores records that the main thread has wrapped or encrypted. */
   commitSealed(argument: SealedProposal): Promise<Outcome["kind"]>;
   storeSiteRootKey(argument: SiteRootKey): Promise<void>;
-  /** SIGHUP: applies the settings that may change without a restart. @returns what could not be taken over */
+  /** SIGHUP: applies the reloadable settings. @returns what could not be applied */
   reload(argument: {
     listeners: readonly ServedListener[];
     requestsLevel: LogLevel | undefined;

@@ -33,7 +33,7 @@ const MAX_WAITING = 8192;
  * (replicated-node.ts): if that thread hangs, the leader can still serve the read.
  */
 const FOLLOWER_WAIT_MS = 1000;
-/** Such a batch is sent at once, so that the consensus thread works while this one finishes its turn. */
+/** A batch of this size is sent immediately, so that both threads work in parallel. */
 const PROPOSALS_AT_ONCE = 8;
 /**
  * The largest entry that `extraBytes` permits. It is encrypted without yielding, and must fit the Raft log.

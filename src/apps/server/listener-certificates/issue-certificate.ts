@@ -14,7 +14,7 @@ import type { Parameter } from "#sdk/logical/request.ts";
 import type { NewCertificate } from "./certificate-file.ts";
 import type { IssuingAuthority } from "./issuing-authority.ts";
 
-/** Writes to a path of the cluster as the node itself. @returns the `data`. @throws Error with the refusal */
+/** Writes to an API path as the node itself. @returns the `data`. @throws Error if rejected */
 export type WriteAsNode = (
   path: string,
   parameters: Readonly<Record<string, Parameter>>,
@@ -26,7 +26,7 @@ export interface CertificateOrder {
   readonly authority: Pick<IssuingAuthority, "key" | "ttlSeconds">;
 }
 
-/** @throws Error with the refusal */
+/** @throws Error if the request is rejected */
 export async function issueCertificate(
   write: WriteAsNode,
   { issuer, names, authority }: CertificateOrder,

@@ -14,7 +14,7 @@ import { type LocalMountDependencies, localMountData } from "../request/local-mo
 export interface IssuingAuthority {
   /** DER of its certificate. */
   readonly certificate: Uint8Array;
-  /** Set if the default TTL would outlive the CA, which mounts refuse; `undefined`: the default TTL. */
+  /** Set if the default TTL would outlive the CA, which mounts reject; `undefined`: the default TTL. */
   readonly ttlSeconds: number | undefined;
   /** The key that the listener creates. */
   readonly key: KeyShape;

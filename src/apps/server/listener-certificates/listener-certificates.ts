@@ -126,7 +126,6 @@ interface KeptOptions {
   readonly reachedAt: ReachedAt;
 }
 
-/** The certificate of one listener. */
 class ManagedCertificate {
   readonly #options: ListenerCertificatesOptions;
   readonly #kept: KeptOptions;

@@ -3,7 +3,7 @@
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { LOG_LEVELS, type LogLevel } from "#lib/base/logger.ts";
 
-/** Loggers that can have a level of their own. Further ones, for instance of mounts, use the common level. */
+/** Limit of loggers with an individual level. Further ones, such as those of mounts, use the common level. */
 const MAX_LOGGERS = 512;
 const NAME_BYTES = 64;
 

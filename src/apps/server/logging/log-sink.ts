@@ -43,7 +43,7 @@ class LogTap {
   }
 }
 
-/** Receives the lines of all threads. @returns a function that ends this, to be called once */
+/** Receives the lines of all threads. @returns a function that unsubscribes, to be called once */
 export function listenToLog(hear: (line: LogLine) => void): () => void {
   const channel = new BroadcastChannel(CHANNEL);
   channel.onmessage = (message) => hear((message as { data: LogLine }).data);

@@ -1,5 +1,4 @@
-// `server -dev`: starts with a ready configuration, initialises and unseals the cluster, and stores the root
-// token for the command line.
+// `server -dev`: initializes and unseals a preconfigured cluster, and stores the root token for the CLI.
 
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
@@ -41,7 +40,7 @@ export class DevMode {
     return this.#settings.errors;
   }
 
-  /** Initialises and unseals the cluster, stores the token for the client, and prints how to continue. */
+  /** Also prints the next steps. */
   async begin(server: RunningServer, config: ServerConfig): Promise<void> {
     const rootTokenId = this.#settings.rootToken && utf8Text(this.#settings.rootToken.reveal());
     const { rootToken, unsealKey } = await server.initializeForDev({ rootTokenId, kv: this.#flags.devKv });

@@ -22,7 +22,7 @@ import type { ServerParts } from "./running-server.ts";
 export interface MainMethodOptions {
   loginFailures: LoginFailures;
   observability: MainObservability;
-  /** Refused connections, as reported by all request threads. */
+  /** Rejected connections of all request threads. */
   rejections: RejectionLog;
   askToken: AskToken;
 }

@@ -1,5 +1,4 @@
-// The seals of this node that unseal automatically, with the tasks that keep them working: unsealing,
-// migration, health checks, and changes of the configuration.
+// This node's auto-unseal seals and their tasks: unsealing, migration, health checks and reloads.
 
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
@@ -25,14 +24,14 @@ export interface NodeSealOptions extends OpenedSeals {
   readonly store: KvReader;
   readonly memory: SharedMemory;
   readonly commit: (proposal: SealedProposal) => Promise<Outcome["kind"]>;
-  /** Of this node. */
+  /** This node's DR site. */
   readonly site: string | undefined;
   readonly writeSiteRootKey: (made: SiteRootKey) => Promise<void>;
   readonly meter: Meter;
   readonly logger: Logger;
 }
 
-/** A node listens after its first attempt to unseal itself, or after this time without an answer. */
+/** A node listens after its first auto-unseal attempt, or after this timeout. */
 const START_WAIT_MS = 3000;
 const SHARES: SealBackend = { name: "shamir", failingForMs: undefined, isDisabled: false };
 

@@ -1,5 +1,5 @@
-// Starts, connects and ends the threads of a node, and calls all request threads at once. A thread that ends
-// unexpectedly ends the process.
+// Starts, connects and stops the threads of a node, and broadcasts calls to the request threads. If a thread
+// exits unexpectedly, so does the process.
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { Initialization } from "#core/sealing/initialize.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
@@ -14,14 +14,14 @@ import { SpawnedThread, tuneV8 } from "../threads/worker-threads.ts";
 import type { RequestThreadInput } from "./thread-data.ts";
 import { type ConsensusThreadData, requestThreadData } from "./thread-data.ts";
 
-/** A thread that still holds keys after this time ends the process. */
+/** The process exits if a thread still holds keys after this time. */
 const QUIESCE_MS = 5000;
-/** For the consensus thread to make its state durable. Ended earlier, the next start replays the log. */
+/** For the consensus thread to make its state durable. After a timeout, the next start replays the log. */
 const CLOSE_MS = 10_000;
 
 export interface NodeThreadsOptions extends RequestThreadInput {
   readonly observability: MainObservability;
-  /** A thread failed: reports the reason and ends the process. */
+  /** A thread failed: reports the reason and exits the process. */
   readonly fail: (reason: string) => void;
 }
 
@@ -32,7 +32,7 @@ export interface ServeOptions {
   readonly beforeListening: () => Promise<void>;
 }
 
-/** It loads its code, and waits for the state. */
+/** A thread that is loading its code or waiting for the state. */
 interface LoadingThread {
   readonly thread: SpawnedThread;
   readonly port: MessagePort;
@@ -60,13 +60,13 @@ export class NodeThreads {
   readonly #requestThreads: RequestThread[] = [];
   readonly #closeBeforeState: (() => Promise<void>)[] = [];
   readonly #failedStart = Promise.withResolvers<never>();
-  /** Until then a thread that ends makes the start fail, later it ends the process. */
+  /** Until then, a thread's exit fails the start; afterward it exits the process. */
   #isRunning = false;
 
-  /** Starts the consensus thread, and loads the first request thread beside it. */
+  /** Starts the consensus thread, and loads the first request thread in parallel. */
   constructor(options: NodeThreadsOptions) {
     this.#options = options;
-    // The promise may be rejected when nothing waits for it, since stopping ends the threads too.
+    // Stopping terminates the threads too, which rejects this promise without a waiter.
     this.#failedStart.promise.catch(() => {});
     this.#channels = Array.from({ length: options.settings.requestThreads }, () => ({
       proposals: new MessageChannel(),
@@ -89,7 +89,7 @@ export class NodeThreads {
     return open();
   }
 
-  /** LevelDB's block cache goes with the consensus thread, so all that reads the state is closed first. */
+  /** The consensus thread owns LevelDB's block cache, so all readers must close first. */
   closeBeforeState(close: () => Promise<void>): void {
     this.#closeBeforeState.push(close);
   }
@@ -112,9 +112,9 @@ export class NodeThreads {
 
   async #forgetKeysOn({ thread, rpc }: RequestThread): Promise<void> {
     const forgotten = rpc.call("sealed");
-    // One that still loads its code, which takes long on a busy machine, has used no key yet.
+    // A thread that is still loading, which is slow on a busy machine, has used no key yet.
     await Promise.race([forgotten, thread.ready]);
-    // A thread that does not answer might still use a key, so the process must end.
+    // An unresponsive thread might still use a key, so the process must exit.
     const late = setTimeout(
       () => this.#options.fail("a request thread did not release the keys"),
       QUIESCE_MS,
@@ -140,7 +140,7 @@ export class NodeThreads {
     await this.#requestThreads[0]?.rpc.call("storeSiteRootKey", made);
   }
 
-  /** @throws Error with what could not be taken over */
+  /** @throws Error with what could not be applied */
   async reload(changes: Parameters<RequestMethods["reload"]>[0]): Promise<void> {
     const failures = await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("reload", changes)));
     const different = [...new Set(failures.flat())];
@@ -163,7 +163,7 @@ export class NodeThreads {
     await this.#stopConsensus();
   }
 
-  /** Ends all threads without completing any work, so that the process may exit. */
+  /** Terminates all threads without completing any work, so that the process can exit. */
   async abandon(): Promise<void> {
     await this.#terminateRequests();
     for (const close of this.#closeBeforeState) await close();
@@ -180,12 +180,11 @@ export class NodeThreads {
     await first.thread.ready;
     await beforeListening();
     await first.rpc.call("listen");
-    // Loading takes processor time, so the first thread serves before the others start.
+    // Loading takes CPU time, so the first thread serves before the others start.
     const others = this.#channels.slice(1).map((_, at) => this.#join(at + 1, methods));
     void Promise.all(others).then(tuneV8);
   }
 
-  /** Makes a further thread serve. */
   async #join(index: number, methods: MainMethods): Promise<void> {
     this.#load(index);
     const { thread, rpc } = this.#connect(index, methods);

@@ -12,7 +12,7 @@ import { tokenModules } from "../token-modules.ts";
 export interface OpenedSeal extends SealMember {
   /** SIGHUP: applies the settings that may change while the seal is open. */
   reload(options: SealOptions): void;
-  /** The remaining life of the seal's token; `undefined` if it does not end or is not known. */
+  /** The remaining TTL of the seal's token; `undefined` if it is unlimited or unknown. */
   tokenTtlSeconds(): number | undefined;
 }
 
@@ -35,7 +35,7 @@ export async function openSeals(
   };
 }
 
-/** One that unseals automatically. @throws SealSettingError */
+/** Opens an auto-unseal seal. @throws SealSettingError */
 export async function openSeal({ name, options }: NamedSeal, logger: Logger): Promise<OpenedSeal> {
   if (options.type === "shamir") throw new TypeError("this seal is unsealed manually with key shares");
   const seal = await openSealOf(options, {

@@ -54,15 +54,15 @@ export function writePidFile(path: string | undefined): () => void {
 }
 
 /**
- * Called when a node stops, so that its remaining work does not slow down other nodes on the same machine.
- * The priority is not the lowest, since the process must end in time on a busy machine too.
+ * Called when a node stops, so that it does not slow down other nodes on the machine. It is not the lowest
+ * priority, since the process must exit in time on a busy machine too.
  */
 export function lowerPriority(): void {
   for (const thread of threads()) {
     try {
       setPriority(thread, constants.priority.PRIORITY_BELOW_NORMAL);
     } catch {
-      // The thread has ended, or the system does not allow it. Stopping works without.
+      // The thread has exited, or the system denies it. Stopping still works.
     }
   }
 }

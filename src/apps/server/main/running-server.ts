@@ -57,7 +57,7 @@ export class RunningServer {
     this.#parts = parts;
   }
 
-  /** Initialises a cluster with a single unseal key and unseals it, for -dev. */
+  /** Initializes a cluster with a single unseal key and unseals it, for -dev. */
   async initializeForDev(options: DevInitOptions): Promise<{ rootToken: string; unsealKey: string }> {
     const { firstRecords, threads, sealManager } = this.#parts;
     const seeds = options.kv ? [seedDevKv(options.kv)] : [];
@@ -68,7 +68,7 @@ export class RunningServer {
     return { rootToken: made.rootToken, unsealKey };
   }
 
-  /** SIGHUP: applies the settings that may change. @throws what one part lacked; the others have theirs */
+  /** SIGHUP: applies the reloadable settings. @throws if a part fails; the others are still reloaded */
   async reload(config: ServerConfig, configuration: JsonObject, logger: Logger): Promise<void> {
     const { dataDirectory, seal, threads } = this.#parts;
     this.kmsLibraries = config.kmsLibraries;
@@ -85,7 +85,7 @@ export class RunningServer {
     }
   }
 
-  /** SIGTERM: completes pending work, seals the node, and ends the threads. */
+  /** SIGTERM: completes pending work, seals the node, and stops the threads. */
   async stop(deadlineMs: number): Promise<void> {
     const { joining, cluster, threads, memory, seal, observability, disk } = this.#parts;
     joining.close();

@@ -17,7 +17,7 @@ export interface StartReportOptions {
   readonly status: Pick<NodeStatus, "get" | "announcements" | "changed">;
   /** The configuration names members to join. */
   readonly hasJoinTargets: boolean;
-  /** The program itself initialises and unseals the node. */
+  /** The server initializes and unseals itself. */
   readonly isDev: boolean;
   readonly logger: Logger;
   readonly sinceStartMs: () => number;
@@ -38,7 +38,7 @@ function reportWait({ sealManager, hasJoinTargets, logger }: StartReportOptions)
   try {
     config = sealManager.config();
   } catch {
-    // The node goes on: its vote counts, and the cluster's own record can replace this one.
+    // The node keeps running: its vote counts, and the cluster's record can replace this one.
     logger.error("this node's seal record is corrupt: it can vote but cannot be unsealed");
     return;
   }

@@ -35,7 +35,7 @@ import type { RequestThreadInput } from "./thread-data.ts";
 export interface StartOptions extends Omit<RequestThreadInput, "identity"> {
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
-  /** A thread failed: reports the reason, calls `abandon`, which ends the others, and ends the process. */
+  /** A thread failed: reports the reason, stops the others with `abandon`, and exits the process. */
   readonly fail: (reason: string, abandon: () => Promise<void>) => void;
   readonly logger: Logger;
 }
@@ -52,7 +52,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
   const identity = await OwnIdentity.open(settings);
   if (identity.isRemoved) status.set("removed", 1);
   const seals = await options.openSeals(logger);
-  // Refuses invalid blocks before any thread starts.
+  // Rejects invalid blocks before any thread starts.
   const { declared: auditDevices } = auditSettings(config);
   await prepareCertificates(config, dataDirectory, logger);
   const loginFailures = new LoginFailures(() => systemClock.monotonicMs());

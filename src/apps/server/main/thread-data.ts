@@ -72,7 +72,7 @@ export function requestThreadData(
     record: identity.record,
     addresses: settings.addresses,
     autopilotIntervalMs: settings.autopilotIntervalMs,
-    /** The log lies in a store that all nodes share. */
+    /** The log is in a store that all nodes share. */
     sharesStore: config.storage.sharedStore !== undefined,
     cacheBytes: settings.cacheBytes,
     listeners: servedListeners(config.listeners, settings.dataDirectory),
@@ -85,7 +85,7 @@ export function requestThreadData(
     requestsLevel: config.log.requestsLevel,
     /** Standbys serve reads themselves. */
     readsOnStandbys: config.node.readsOnStandbys,
-    /** How old an answer may be at a site whose link is cut; 0: there are none. */
+    /** Maximum age of reads at a disconnected DR secondary; 0: no stale reads. */
     staleReadsMs: config.node.staleReadsMs,
     kmipNamespacePorts: config.node.kmipNamespacePorts,
     storageType: config.storage.type,
@@ -106,14 +106,14 @@ export function requestThreadData(
     audit: auditSettings(config),
     /** Directories in which the API may not create audit files. */
     forbiddenAuditFolders: ownFolders(settings, config.plugins),
-    /** Where they may not look like configuration. */
+    /** Directories in which audit files must not look like configuration. */
     configFolders: config.folders ?? [],
     /** 53 random bits that identify the proposals of this thread. */
     origin: randomOrigin(),
   };
 }
 
-/** Folders whose files the server reads or runs. */
+/** Directories whose files the server reads or runs. */
 export function ownFolders(
   { dataDirectory, programDirectory }: Pick<NodeSettings, "dataDirectory" | "programDirectory">,
   plugins: Pick<PluginOptions, "directory"> | undefined,

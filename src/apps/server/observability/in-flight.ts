@@ -1,12 +1,11 @@
-// The requests that this thread is serving. Requests that are answered within one turn of the event loop can
-// never be seen from outside, so they are not recorded.
+// The requests that this thread is serving. Those that complete within one event loop turn cannot be
+// observed, so they are not recorded.
 import { ChurnMap } from "#lib/base/churn-map.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { Request } from "#sdk/logical/request.ts";
 
-/** Maximum number shown. */
 const MAX_SHOWN = 10_000;
 
 const METHODS: Readonly<Record<Request["operation"], string>> = {

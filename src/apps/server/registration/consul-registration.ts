@@ -21,7 +21,7 @@ export interface ConsulRegistrationOptions extends HttpAccessOptions {
   readonly logger: Logger;
 }
 
-/** Clients should find a new leader at once. */
+/** Clients should find a new leader promptly. */
 const LOOK_MS = 250;
 const RETRY_MS = 2000;
 /** A stopping node does not wait longer for Consul. */
@@ -143,7 +143,7 @@ function healthOf({ isSealed }: PodState) {
     : { Status: "passing", Output: "Vault Unsealed" };
 }
 
-/** Consul's block also says how others find the nodes there. @returns `undefined`: it is not wanted */
+/** The `consul` storage block also configures registration. @returns `undefined` if it is disabled */
 export function beginConsulRegistration(
   { storage, addresses }: Pick<ServerConfig, "storage" | "addresses">,
   state: () => PodState,

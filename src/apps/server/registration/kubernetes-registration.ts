@@ -97,7 +97,7 @@ export interface FormerLeadersOptions {
   readonly logger: Logger;
 }
 
-/** Checks of an active node between two corrections. The first correction follows at once. */
+/** Checks of an active node between two corrections. The first correction is immediate. */
 const CHECKS_BETWEEN = 100;
 
 /**
@@ -163,7 +163,7 @@ export interface KubernetesRegistrationOptions {
   readonly logger: Logger;
 }
 
-/** Clients should find a new leader at once. */
+/** Clients should find a new leader promptly. */
 const CHECK_INTERVAL_MS = 100;
 /** Other programs may change the labels, so the pod is read again after this many checks. */
 const CHECKS_TRUSTED = 600;
@@ -267,7 +267,7 @@ export function beginRegistration(options: RegistrationOptions): KubernetesRegis
     return undefined;
   }
   const pod = new KubernetesApi({ ...settings, ...endpoint });
-  // OpenBao's chart sets this variable, and its Services select by labels of its own.
+  // OpenBao's chart sets this variable, and its Services select by different labels.
   const isOpenBaoChart = Boolean(environment.BAO_K8S_POD_NAME);
   const labelPrefixes: LabelPrefix[] = isOpenBaoChart ? ["vault", "openbao"] : ["vault"];
   const registration = new KubernetesRegistration({ ...options, pod, labelPrefixes, pause });

@@ -12,9 +12,9 @@ import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 
 const PAGE = 500;
 const DEFAULT_POLICY = "default";
-/** The folder of a method whose names are those of aliases: `users`, and `map/users` of GitHub. */
+/** The prefix of an auth method whose names are alias names: `users`, and GitHub's `map/users`. */
 const USERS = /(^|\/)users$/;
-/** The name of the holder that stands for all who log in at a mount. */
+/** Stands for all users who log in at a mount. */
 const EVERYBODY = "*";
 
 interface AccessLookupOptions {

@@ -1,5 +1,5 @@
-// Searches the audit logs of all nodes. Each node writes its own, so each searches its own, on a thread
-// beside those of requests, and the node that is asked collects what they have found.
+// Searches the audit logs of all nodes. Each node searches its own on a key thread, and the node that
+// received the request merges the results.
 
 import type { MemberView } from "#cluster/membership/cluster-view.ts";
 import type { NodeFindings } from "#core/activity/activity-path.ts";
@@ -30,7 +30,7 @@ export interface ActivitySearchOptions {
 
 /** Longer than a node searches. */
 const TIMEOUT_MS = 15_000;
-/** Of one thread; further ones are refused. */
+/** Per thread; further searches are rejected. */
 const MAX_WAITING = 4;
 
 export class ActivitySearch {
@@ -50,7 +50,7 @@ export class ActivitySearch {
     return Promise.all([own, ...others.map((member) => this.#ask(member, query))]);
   }
 
-  /** One search after the other. Never rejects. */
+  /** Runs one search at a time. Never rejects. */
   async here(query: ActivityQuery): Promise<LogFindings> {
     if (this.#waiting >= MAX_WAITING) return nothing("busy");
     this.#waiting++;

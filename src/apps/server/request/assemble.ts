@@ -1,4 +1,4 @@
-// Connects the parts of the core on one request thread: the only place that knows both sides.
+// Wires the parts of the core together on one request thread.
 
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";

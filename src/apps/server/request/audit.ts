@@ -66,8 +66,8 @@ export interface AuditWatchOptions {
 const CHECK_INTERVAL_MS = 250;
 
 /**
- * Tells the consensus thread whether this thread can write audit entries. A leader that cannot do this
- * refuses all requests, so another node should lead.
+ * Tells the consensus thread whether this thread can write audit entries. A leader that cannot rejects all
+ * requests, so another node should lead.
  */
 export class AuditWatch {
   readonly #options: AuditWatchOptions;

@@ -27,7 +27,7 @@ export interface ClusterEndpointOptions {
   readonly port: MessagePort;
   readonly store: ReplaceableStore<LevelStore>;
   readonly credentials: NodeCredentials;
-  /** Called for refused connections, once per source and reason. */
+  /** Called for rejected connections, once per source and reason. */
   readonly rejected: (rejection: Rejection) => void;
 }
 
@@ -66,7 +66,7 @@ export class ClusterEndpoint {
     return this.#options.store.current.freeze();
   }
 
-  /** Accepts members' calls. @param services beside transfers of the state */
+  /** Accepts members' calls. @param services in addition to snapshot transfers */
   async listen(services: readonly MemberService[] = []): Promise<void> {
     const { data, rejected } = this.#options;
     if (!data.addresses.isClustered) return;
@@ -102,7 +102,7 @@ export class ClusterEndpoint {
   }
 
   #reportActivity(peer: number): void {
-    // The call fails only while the process ends.
+    // The call fails only while the process exits.
     this.consensus.call("snapshotActivity", { peer }).catch(() => {});
   }
 

@@ -1,4 +1,4 @@
-// Leases and effects on other servers. They need each other, so they are connected in one place.
+// Wires up leases and effects on external systems, which depend on each other.
 
 import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";

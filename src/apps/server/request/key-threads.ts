@@ -1,5 +1,5 @@
-// Starts key threads when a request thread needs RSA keys, has bcrypt hashes to check or an audit log to
-// search, and ends them when there was no such work for a while, since each takes some megabytes of memory.
+// Starts key threads on demand for RSA keys, bcrypt hashes and audit log searches, and stops idle ones, since
+// each takes several megabytes.
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import type { LogFindings } from "#core/activity/found-events.ts";
@@ -30,7 +30,7 @@ export class KeyThreads {
     clearTimeout(this.#idleTimer);
     const worker = this.#idle.pop() ?? startThread();
     worker.postMessage(work);
-    // If the thread fails, it has ended.
+    // A thread that fails has exited.
     const [result] = await once(worker, "message");
     this.#idle.push(worker);
     clearTimeout(this.#idleTimer);
@@ -38,7 +38,7 @@ export class KeyThreads {
     return result;
   }
 
-  /** Ends the threads that are idle. */
+  /** Stops idle threads. */
   close(): void {
     clearTimeout(this.#idleTimer);
     for (const worker of this.#idle.splice(0)) void worker.terminate();

@@ -22,10 +22,10 @@ import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import type { ServerServices } from "./server-services.ts";
 
 export interface LargeBodiesOptions {
-  /** Each made by `BodyBudget.memory`. */
+  /** Each created by `BodyBudget.memory`. */
   readonly memory: Readonly<Record<"bodies" | "strangersBodies" | "forwardedBodies", SharedArrayBuffer>>;
   readonly maxEntryBytes: number;
-  /** Also finds a path that every node answers for itself. */
+  /** Also finds node-local paths. */
   readonly findRoute: (request: Request) => Route | undefined;
   readonly isSealed: () => boolean;
   /** Whether this node has proved that no other node leads, which could know newer tokens and policies. */
@@ -35,7 +35,7 @@ export interface LargeBodiesOptions {
   /** Resolves the namespace on the current state. @throws VaultError */
   readonly place: (request: Request) => Request;
   readonly identify: (request: Request) => Principal;
-  /** Records the refusal. @throws VaultError `refusal` */
+  /** Audits the rejection. @throws VaultError `rejection` */
   readonly reject: (request: Request, rejection: VaultError) => Promise<never>;
 }
 

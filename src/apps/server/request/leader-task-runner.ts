@@ -38,7 +38,7 @@ class TaskGroup {
     this.#tasks = tasks;
   }
 
-  /** Stops take effect synchronously. @returns settles when earlier runs have ended */
+  /** Stops take effect synchronously. @returns resolves when earlier runs have finished */
   set(isOn: boolean): Promise<unknown> {
     if (isOn === this.isOn) return this.#stopped;
     this.isOn = isOn;

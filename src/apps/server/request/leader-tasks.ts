@@ -1,5 +1,5 @@
-// Background tasks of the leader: jobs, expiration of tokens and leases, periodic tasks of engines, calls to
-// other servers, autopilot, and maintenance.
+// The leader's background tasks: jobs, expiration, periodic engine tasks, external calls, autopilot and
+// maintenance.
 
 import type { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
 import { proveRestoredMembers } from "#cluster/membership/restore-ticket.ts";
@@ -33,7 +33,7 @@ export interface LeaderTasksOptions {
   readonly holders: KeyHolders;
   /** Absent: this node runs none. */
   readonly plugins?: readonly BackgroundTask[];
-  /** Of nodes that are members without having joined. */
+  /** Admits nodes that become members without joining. */
   readonly admission: BackgroundTask;
   readonly schedules: { readonly task: BackgroundTask; readonly metricsTask: BackgroundTask };
 }
@@ -68,7 +68,7 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
     options.schedules.task,
   ];
   const withoutExternalEffects = [
-    // Jobs, expiry and the comparison reach external systems only through acts, which check the hold.
+    // Jobs, expiry and the comparison reach external systems only by external calls, which check the hold.
     new JobRunner({ ...thread, logger, kinds }),
     new ExpirySweeper({ ...thread, logger, handlers, onEnded }),
     new UpgradeSweeper({ ...thread, logger, holders }),

@@ -50,7 +50,7 @@ export class ListenerAccess {
 
   /**
    * @param isMetricsPath it was received at `metricsPath`
-   * @returns the listener's own response; `undefined`: the request goes on, marked if it needs no token
+   * @returns the listener's own response; `undefined`: the request continues, marked if it needs no token
    */
   respond(request: Request, isMetricsPath = false): MaybePromise<CoreResponse> | undefined {
     const { metrics, metricsPath } = this.#access;
@@ -58,7 +58,7 @@ export class ListenerAccess {
     const isMetrics = path?.opening === "metrics";
     if (metrics === "none" && isMetrics)
       return rejected(request, 403, "metrics endpoint is disabled for this listener");
-    // With a path of its own for the metrics, the usual one is closed too.
+    // A custom metrics path disables the standard one.
     if (metrics === "only" && (!isMetrics || isMetricsPath !== (metricsPath !== undefined)))
       return rejected(request, 404, ONLY_METRICS);
     if (!isOpened(path, this.#openings)) return undefined;

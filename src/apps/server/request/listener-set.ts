@@ -76,7 +76,7 @@ export interface ListenerSetOptions {
   logger: Logger;
   /** X-Vault-Hostname and X-Vault-Raft-Node-ID, where the configuration wants them. */
   nodeHeaders: Readonly<Record<string, string>>;
-  /** At which completed requests are logged; `undefined`: they are not. */
+  /** The log level of completed requests; `undefined`: not logged. */
   requestsLevel: LogLevel | undefined;
   life: Pick<RequestHandler, "serve" | "upgrade">;
   paths: DeclaredPaths;
@@ -85,7 +85,7 @@ export interface ListenerSetOptions {
   crossOrigin(origin: string): CrossOriginRules | undefined;
   readonly refreshCrossOrigin?: AppOptions["refreshCrossOrigin"];
   telemetry: RequestTelemetry;
-  /** `undefined`: there is none under /ui/. */
+  /** `undefined`: the web UI is disabled. */
   webPage: WebUi | undefined;
 }
 
@@ -170,7 +170,7 @@ class RunningListener {
     const meters = telemetry.instruments.http(this.place);
     this.#responded = (status, url) => meters.responded(status, url);
     this.#app = this.#makeApp();
-    // Before the files are read: what changes in between is noticed at the next look.
+    // Started before the files are read, so that no change is missed.
     this.#watch = config.tls && this.#watchCertificate(config.tls);
     const tls = config.tls && readTlsFiles(config.tls);
     const fetch: App["fetch"] = (...given) => this.#app.fetch(...given);
@@ -275,7 +275,7 @@ class RunningListener {
     return this.#access.servesOnlyMetrics ? undefined : this.#options.webPage;
   }
 
-  /** What is served beside the API. */
+  /** Routes other than the API. */
   #routes(): ReadonlyMap<string, ExchangeHandler> {
     const { metricsPath, servesOnlyMetrics } = this.#access;
     if (servesOnlyMetrics) return new Map(metricsPath === undefined ? [] : [[metricsPath, this.#metrics]]);

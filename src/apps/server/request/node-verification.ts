@@ -1,5 +1,5 @@
-// Checks this node when the cluster asks for it: every record of its state, and what an operator has to look
-// after. It runs beside all requests, on the first request thread, and takes little of it.
+// Runs this node's part of the cluster integrity check: every record of its state, and conditions that need
+// an operator. It runs in the background on the first request thread.
 
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -60,7 +60,7 @@ export class NodeVerification {
   readonly #closing = new AbortController();
   readonly #logger: Logger;
   #running: Promise<void> = Promise.resolve();
-  /** Of the check that runs, or ran last. */
+  /** ID of the current or last check. */
   #id = "";
 
   constructor(options: NodeVerificationOptions) {

@@ -33,7 +33,7 @@ export interface RemoteNodeOptions {
 }
 
 export class RemoteNode implements NodePort, JoiningPort {
-  /** What needs keys of several holders. */
+  /** Operations that need a quorum of key shares. */
   readonly quorum: QuorumPort;
   readonly #options: RemoteNodeOptions;
 

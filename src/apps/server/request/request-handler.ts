@@ -1,5 +1,5 @@
-// The life of a request to Vault's API on this thread, in order. Before it, HTTP becomes a Request
-// (http-api/read-request.ts); after it, the outcome becomes HTTP again (http-api/write-response.ts).
+// Routes an API request on this thread, in four steps. http-api/read-request.ts has parsed it, and
+// http-api/write-response.ts encodes the outcome.
 
 import type { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
@@ -83,21 +83,20 @@ export class RequestHandler {
     });
   }
 
-  /** Steps 1 to 3. @throws VaultError for every refusal */
+  /** Steps 1 to 3. @throws VaultError */
   serve(request: Request, access: ListenerAccess, isMetricsPath = false): MaybePromise<Outcome> {
-    // 1. The listener may refuse the request, answer it, or open its path to callers without a token.
+    // 1. The listener may reject the request, respond itself, or allow the path without a token.
     const result = access.respond(request, isMetricsPath);
     if (result) return result;
-    // 2. A sealed node answers everything itself, and as such even if it is unsealed at this moment: its
-    // state may be old.
+    // 2. A sealed node responds itself, as sealed even if it unseals right now: its state may be old.
     const { thread, parts } = this.#options;
     if (thread.barrier.isSealed) return parts.pipeline.respondSealed(request);
-    // An unsealed one does so for what concerns this node alone.
+    // An unsealed node serves node-local paths itself.
     const path = parts.paths.ofSystem(request.path);
     if (path?.runsOn === "asked")
       return andThen(requireCurrentState(thread, request, path), () => this.#handle(request));
-    // 3. The leader serves all the rest: this node (step 4), or another one that gets the request forwarded.
-    // A standby may answer reads itself.
+    // 3. The leader serves the rest: this node (step 4) or, by forwarding, another. A standby may serve
+    // reads.
     const { configClients } = this.#options;
     if (configClients.concerns(request)) {
       return configClients.respond(request, () => this.#cluster.handle(request));
@@ -107,7 +106,7 @@ export class RequestHandler {
     return andThen(outcome, (admitted) => this.#options.events.poll(request, admitted));
   }
 
-  /** A request for a WebSocket. @throws VaultError for every refusal */
+  /** A WebSocket request. @throws VaultError */
   async upgrade(
     request: Request,
     access: ListenerAccess,
@@ -133,8 +132,8 @@ export class RequestHandler {
   }
 
   /**
-   * 4. On the leader, also for requests that other nodes forward: the node proves that it still leads, and
-   * core/pipeline/pipeline.ts finds the mount, identifies the caller, decides, audits, runs the handler and commits.
+   * 4. On the leader, also for forwarded requests: the node confirms its leadership, and
+   * core/pipeline/pipeline.ts routes, authenticates, authorizes, audits, runs the handler and commits.
    */
   serveAsLeader(request: Request): MaybePromise<CoreResponse> {
     return serveWithProofOfLeadership(this.#leadership, request, this.#handle);
@@ -174,14 +173,14 @@ export class RequestHandler {
 }
 
 export function isSnapshotRequest({ path, operation, wrapTtlSeconds }: Request): boolean {
-  // A wrapped answer would not tell the ticket: the leader refuses that.
+  // A wrapped response would hide the ticket, so the leader rejects it.
   return operation === "read" && wrapTtlSeconds === undefined && path === `sys/${SNAPSHOT}`;
 }
 
 /**
  * Serves a snapshot from a standby's own data, after the leader has authorized it with a ticket. Vault
- * redirects to the leader instead, which the Go client cannot follow (hashicorp/vault#15258). @returns the
- * archive, or the leader's refusal or redirect
+ * redirects to the leader instead, which the Go client cannot follow (hashicorp/vault#15258).
+ * @returns the archive, or the leader's error or redirect
  */
 export async function saveLocalSnapshot(
   request: Request,

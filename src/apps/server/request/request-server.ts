@@ -1,4 +1,4 @@
-// Brings requests to this thread's core, from clients and other members, and does the node's own work.
+// Passes requests of clients and other members to this thread's core, and runs the node's tasks.
 
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
@@ -23,7 +23,7 @@ const CHECK_INTERVAL_MS = 250;
 
 /**
  * Preloads the engines of all mounts after unseal, so that no request waits for code, and an upgrade can
- * replace the files of a running server. @returns ends it early
+ * replace the files of a running server. @returns a function that cancels it
  */
 export function loadMountedEngines(
   thread: Pick<CoreResources, "barrier" | "cache" | "logTimeMs" | "store">,
@@ -106,7 +106,7 @@ export class RequestServer {
     audit.declare(auditPlan.declared);
   }
 
-  /** Called when the node stops. KMIP clients still get the answers that they wait for. */
+  /** Called when the node stops. KMIP clients still get their pending responses. */
   async closeKmip(): Promise<void> {
     await this.#nodeTasks?.closeKmip();
   }

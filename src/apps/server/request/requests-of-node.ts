@@ -22,11 +22,11 @@ export interface RequestOfNode {
   readonly operation: "read" | "update";
   readonly path: string;
   readonly parameters: Readonly<Record<string, Parameter>>;
-  /** For whom the node asks. Absent: for itself. */
+  /** The client on whose behalf the node sends it. Absent: none. */
   readonly connection?: Connection;
 }
 
-/** @returns the answer's data. @throws VaultError for every refusal */
+/** @returns the response's data. @throws VaultError */
 export type NodeRequester = (asked: RequestOfNode) => Promise<JsonObject>;
 
 /** @param node where its address is for the audit log */

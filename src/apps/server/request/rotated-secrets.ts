@@ -21,7 +21,7 @@ interface Rotated {
   readonly name: string;
   /** Wall or log time. 0: not known. */
   readonly changedMs: number;
-  /** Absent: it changes only when somebody renews it. */
+  /** Absent: it is only rotated manually. */
   readonly nextMs?: number | undefined;
   /** The command that renews it. */
   readonly renew: string;

@@ -29,7 +29,7 @@ export interface AssembleOptions {
   activity: ActivitySearch;
   node: NodePort & JoiningPort & { readonly quorum: QuorumPort };
   membership: MembershipOperations;
-  /** Lets this node's site take over from one that is lost. */
+  /** Promotes this node's DR site. */
   failover: Failover;
   telemetry: RequestTelemetry;
   /** Default: true. */

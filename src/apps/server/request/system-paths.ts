@@ -111,7 +111,7 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
   ];
 }
 
-/** What each namespace has of its own. */
+/** The paths that exist in each namespace. */
 function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
   const { thread, membership } = options;
   const { mounts, removal, move, upgrade, tokens, policies, router } = parts;

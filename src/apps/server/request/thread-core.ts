@@ -1,4 +1,4 @@
-// The core on one request thread, and what it is made of, from the bottom up.
+// Builds the core of one request thread, from the bottom up.
 import { setTimeout as delay } from "node:timers/promises";
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
@@ -83,7 +83,7 @@ function sharedWorkers(
   };
 }
 
-/** Making certificates alone takes a tenth of a thread's time, with reads beside it more than half. */
+/** Issuing certificates alone takes a tenth of a thread's time; with concurrent reads, more than half. */
 const BUSY_SHARE = 0.3;
 const LEAST_WINDOW_MS = 50;
 
@@ -130,7 +130,6 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const confirmed = confirmedStateOf(thread, data);
   const node = new RemoteNode({ data, thread, main, members, verifier, forwarding, confirmed });
 
-  // What records requests.
   const audit = createAuditBroker(thread, data, instruments.audit);
   /** Changed by SIGHUP. */
   const auditRules = { ...data.audit };
@@ -158,7 +157,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
   return { ...own, parts, loaded, keyThreads, verifier, forwarding, confirmed, siteSteps, snapshots };
 }
 
-/** The core with its paths for archives. Imports and loaded snapshots have cores of their own. */
+/** Adds the archive paths. Imports and loaded snapshots get separate cores. */
 function withArchives(
   { index, dataDirectory, maxEntryBytes, record }: RequestThreadData,
   snapshots: SnapshotService,

@@ -1,5 +1,4 @@
-// The web page under /ui/: built files (src/apps/ui), the same on every node, sealed or not. It gets all its
-// data from the API, like any other client.
+// Serves the built web UI (src/apps/ui) under /ui/, sealed or not. The UI gets all its data from the API.
 import { readdir, readFile } from "node:fs/promises";
 import type { IncomingHttpHeaders } from "node:http";
 import { promisify } from "node:util";
@@ -13,14 +12,12 @@ import type { Exchange, ExchangeHandler, HttpResponse } from "#lib/http/exchange
 import { rawPathOf } from "#lib/http/request-target.ts";
 
 interface UiNodesOptions {
-  /** Origins at which this node itself looks for others, as its configuration names them. */
+  /** Origins of the other nodes in this node's configuration. */
   readonly otherNodes: readonly string[];
   /**
-   * Where browsers reach the members of the cluster, as each of them reports it; `undefined` while this node
-   * is sealed and cannot tell who is one.
+   * The members' self-reported API addresses; `undefined` while this node is sealed and cannot verify them.
    */
   readonly members: () => readonly string[] | undefined;
-  /** Of this node. */
   readonly apiAddress: string;
 }
 
@@ -32,14 +29,14 @@ export class UiNodes {
     this.#options = options;
   }
 
-  /** Origins: browsers send the page's requests there, and other nodes' pages may ask this one. */
+  /** The origins that the web UI may call, and that may call this node. */
   get all(): readonly string[] {
     return this.#others([...this.#options.otherNodes, ...(this.#options.members() ?? [])]);
   }
 
   /**
-   * Read by the page, which asks all `nodes` for their state and gives them unseal keys, since a new node
-   * cannot be a member before it has them; tokens and passwords go to `members` alone.
+   * The web UI sends status requests and unseal keys to all `nodes`, since a new node needs the keys to
+   * become a member. Tokens and passwords go only to `members`.
    */
   get response(): Uint8Array {
     const members = this.#options.members();
@@ -60,9 +57,9 @@ function originOf(address: string): string | undefined {
 
 export const UI_PATH = "/ui/";
 const START = "index.html";
-/** Made anew for each request. */
+/** Generated for each request. */
 const NODES = "nodes.json";
-/** Beside the threads and their parts in the built program (scripts/build/bundle.ts). */
+/** Relative to the bundle's layout (scripts/build/bundle.ts). */
 const BUILT = new URL("../ui/built/", import.meta.url);
 const POLICY_HEADER = "Content-Security-Policy";
 const POLICY = [
@@ -85,7 +82,7 @@ const HEADERS = {
   Vary: "Accept-Encoding",
 };
 
-/** Headers of the page's requests. Without the one for a token another origin could do nothing. */
+/** The web UI's request headers. Cross-origin requests need the token header. */
 const UI_HEADERS = ["Content-Type", "X-Vault-Token", "X-Vault-Wrap-TTL"];
 
 interface WebUiOptions extends UiNodesOptions {
@@ -103,25 +100,25 @@ export class WebUi {
     this.#addedHeaders = options.addedHeaders;
   }
 
-  /** For the pages of the other nodes; `undefined`: it is none of them. */
+  /** For the web UI of other nodes; `undefined`: the origin is not one of them. */
   crossOriginFor(origin: string): CrossOriginRules | undefined {
     const origins = this.#nodes.all;
     return origins.includes(origin) ? { origins, headers: UI_HEADERS } : undefined;
   }
 
-  /** @param hidesNodes from strangers, as the listener wants: the page then only contacts its own node */
+  /** @param hidesNodes the listener redacts addresses, so the web UI contacts only its own node */
   routes(hidesNodes: boolean): [path: string, handler: ExchangeHandler][] {
     return [[`${UI_PATH}*`, (exchange) => this.#respond(exchange, hidesNodes)]];
   }
 
-  /** Paths without a file are handled by the page itself. */
+  /** The web UI's router handles paths without a file. */
   async #respond({ incoming }: Exchange, hidesNodes: boolean): Promise<HttpResponse> {
     if (incoming.method !== "GET" && incoming.method !== "HEAD") {
       throw new VaultError("unsupported_operation", "unsupported operation");
     }
     const headers = this.#headers(hidesNodes);
     const path = rawPathOf(incoming.url ?? UI_PATH);
-    // The page's own addresses are relative to its folder.
+    // The web UI's URLs are relative to its directory.
     if (`${path}/` === UI_PATH) return redirectTo(UI_PATH);
     const name = path.slice(UI_PATH.length);
     if (name === NODES) {
@@ -142,7 +139,7 @@ export class WebUi {
     };
     for (const [name, values] of Object.entries(this.#addedHeaders())) {
       const text = values.join(", ");
-      // Policies with a comma between them are all in force, so one more cannot weaken that of the page.
+      // All comma-separated policies are enforced, so an added one cannot weaken the web UI's.
       all[name] = name === POLICY_HEADER ? `${all[name]}, ${text}` : text;
     }
     return all;
@@ -192,7 +189,7 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
 /** As long as those of the request's headers, so that no proxy cuts it. */
 const TAG_LETTERS = 22;
 
-/** @throws the system's error when the folder is not there */
+/** @throws the system's error if the directory is missing */
 async function readUiFiles(folder: URL): Promise<ReadonlyMap<string, UiFile>> {
   const names = (await readdir(folder)).filter((name) => contentTypeOf(name) !== undefined);
   const read = async (name: string): Promise<[string, UiFile]> => [

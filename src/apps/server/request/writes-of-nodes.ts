@@ -1,5 +1,5 @@
-// What every node writes of its own accord: when tokens were last used, and the root key under the seal of
-// its site. Standbys send it to the leader.
+// Writes that any node initiates: last use of tokens, and the root key wrapped by its site's seal. Standbys
+// send them to the leader.
 
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import {

@@ -10,12 +10,12 @@ import { ConsensusTelemetry } from "../observability/threads/consensus-telemetry
 import { systemClock } from "../system-clock.ts";
 import type { ThreadFailure } from "./worker-threads.ts";
 
-/** The main thread asks for it last: no other one reads the state then. */
+/** The main thread requests it last, when no other thread reads the state. */
 let isClosing = false;
 
 /**
- * Hands the error to the main thread, which ends the process, and stops here for good. Ending by itself, this
- * thread would take LevelDB's block cache with it, and the others would crash before the error is printed.
+ * Passes the error to the main thread, which exits the process, and blocks forever. If this thread exited, it
+ * would free LevelDB's block cache, and the others would crash before the error is printed.
  */
 function fail(error: unknown): void {
   if (isClosing) throw error;

@@ -1,13 +1,12 @@
-// Entry point of a key thread: makes RSA keys, checks bcrypt hashes and searches audit logs, one after the
-// other. Its priority is below that of other threads, so that it mostly uses the processor time that requests
-// leave.
+// Entry point of a key thread: generates RSA keys, checks bcrypt hashes and searches audit logs, one at a
+// time. It has a low priority, so it mostly uses idle CPU time.
 import { getPriority, setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { generateRsaHere } from "#lib/crypto/rsa-generation.ts";
 import type { KeyThreadWork } from "../request/key-threads.ts";
 
-/** Beside busy requests it still gets a third of the time of one, so that clients do not wait in vain. */
+/** Under load it still gets a third of a request thread's CPU time, so that clients do not starve. */
 const NICENESS = 5;
 const MIN_PRIORITY = 19;
 

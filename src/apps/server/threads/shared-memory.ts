@@ -1,4 +1,4 @@
-// The memory that all threads of a node share. The main thread makes it and hands it to each worker.
+// The memory that all threads of a node share. The main thread allocates it and passes it to each worker.
 import { availableParallelism } from "node:os";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
@@ -39,7 +39,7 @@ export function createSharedMemory() {
     slowPasswordSlots: SharedSlots.forSlots(1),
     /** Limits how many slow operations with private keys run at once. */
     keyWorkSlots: KeyWorkQueue.slotsFor(cores),
-    /** Limits how many acts use each other server at once. */
+    /** Limits concurrent external calls to each external system. */
     connectionSlots: ConnectionSlots.memory(),
     /** How much large bodies take: a BodyBudget. */
     bodies: BodyBudget.memory(),

@@ -7,9 +7,9 @@ import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 
 export const THREAD_LIVENESS_BYTES = MAX_REQUEST_THREADS * Int32Array.BYTES_PER_ELEMENT;
 const BEAT_MS = 250;
-/** A stall: no request thread has answered for this long. */
+/** A stall: no request thread has made progress for this long. */
 const STALL_MS = 1000;
-/** A hang: one thread has not answered for this long. No request takes that much time. */
+/** A hang: one thread has made no progress for this long, which no request takes. */
 const HANG_MS = 10_000;
 
 /** Increases the counter of this thread for as long as the thread lives. @param thread its index */

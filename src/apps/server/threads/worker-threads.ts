@@ -5,13 +5,13 @@ import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
 
 /**
- * V8 fills the whole young generation, three semi-spaces, before it collects any of it. With semi-spaces of 4
- * MiB a request costs no more processor time than with larger ones; with 1 or 2 MiB it costs a fifth more.
+ * V8 fills the whole young generation (three semi-spaces) before it collects. With 4 MiB semi-spaces a
+ * request costs no more CPU time than with larger ones; with 1 or 2 MiB it costs 20% more.
  */
 export const YOUNG_MEMORY = {
   consensus: { maxYoungGenerationSizeMb: 12 },
   request: { maxYoungGenerationSizeMb: 12 },
-  /** The log thread only writes bytes that other threads made, a key thread has only keys. */
+  /** The log thread only writes other threads' bytes, and a key thread holds only keys. */
   log: { maxYoungGenerationSizeMb: 3 },
   key: { maxYoungGenerationSizeMb: 3 },
 } satisfies Record<string, ResourceLimits>;
@@ -28,7 +28,7 @@ const V8_SETTINGS = [
   "--no-flush-bytecode",
 ];
 
-/** A thread's only message after "ready": it has stopped and waits to be ended. */
+/** A thread's only message after "ready": it has stopped and waits to be terminated. */
 export interface ThreadFailure {
   readonly message: string;
   readonly stack: string | undefined;
@@ -38,13 +38,13 @@ export interface SpawnedThreadOptions {
   kind: "consensus" | "request";
   workerData: object;
   transferList: readonly MessagePort[];
-  /** The thread has failed or ended, also when it was asked to end. May be called twice. */
+  /** The thread has failed or exited, even on request. May be called twice. */
   ended(error: Error): void;
 }
 
 export class SpawnedThread {
   readonly worker: Worker;
-  /** Settles when the thread says that it is ready. Never settles when the thread ends before that. */
+  /** Resolves when the thread is ready; never settles if it exits first. */
   readonly ready: Promise<void>;
 
   constructor({ kind, workerData, transferList, ended }: SpawnedThreadOptions) {
@@ -66,7 +66,7 @@ export class SpawnedThread {
   }
 }
 
-/** The bundle (scripts/build/bundle.ts) has this module in a folder beside `threads/`, hence the way by `..`. */
+/** The bundle (scripts/build/bundle.ts) puts this module in a sibling of `threads/`, hence the `..`. */
 export function threadFile(thread: "consensus" | "key" | "log" | "request"): URL {
   return new URL(`../threads/${thread}-thread${extname(import.meta.url)}`, import.meta.url);
 }
@@ -77,9 +77,9 @@ export function tokenProgram(): URL {
 }
 
 /**
- * Settings for a process that serves for days. On the command line each of them would make Node compile its
- * own code anew in every thread: a sixth of a start. V8 reads them at each collection and compilation, so the
- * main thread sets them once all other threads have loaded and cached their code.
+ * Tunes V8 for a long-running process. As command-line flags, these would make Node recompile its own code in
+ * every thread: a sixth of the start time. V8 reads them at each collection and compilation, so the main
+ * thread sets them once all other threads have loaded and cached their code.
  */
 export function tuneV8(): void {
   // Code that is compiled from now on cannot be used by a process that starts without these settings.

@@ -28,7 +28,7 @@ export interface NodeClusterOptions {
   readonly sealIfForeign: () => Promise<boolean>;
   /** Unseals with the configured seal, if that needs no keys from operators. */
   readonly unseal: () => void;
-  /** Ends the process. */
+  /** Exits the process. */
   readonly fail: (reason: string) => void;
   readonly logger: Logger;
 }

@@ -57,7 +57,7 @@ export class CertificateFigures {
     );
   }
 
-  /** When each issuer expires, by its name for people: Unix time in milliseconds. */
+  /** When each issuer expires, by display name: Unix time in milliseconds. */
   get issuerEnds(): readonly (readonly [issuer: string, endMs: number])[] {
     return this.#ends.flatMap(([mount, { issuers }]) =>
       issuers.map(({ issuer, endMs }) => [`the issuer ${issuer} of ${mount}`, endMs] as const),

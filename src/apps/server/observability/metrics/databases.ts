@@ -1,4 +1,4 @@
-// Measures what engines do on other servers: duration and failures. Databases have Vault's names.
+// Measures the duration and failures of external calls. Database metrics have Vault's names.
 
 import type { ExternalCallConditions, ExternalCallRunner } from "#core/model/external-work.ts";
 import type { OpenMount } from "#core/model/route.ts";

@@ -1,7 +1,7 @@
 // Metrics of requests between nodes.
 import type { Meter } from "#lib/metrics/meter.ts";
 
-/** Requests that this node forwards to the leader, and the answers to its pings, under Vault's names. */
+/** Forwarded requests and pings to the leader, under Vault's names. */
 export class ForwardMeter {
   readonly #timer;
   readonly #errors;

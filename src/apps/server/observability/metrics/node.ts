@@ -27,7 +27,7 @@ export function nodeGauges({ status, nodeId, lockedUsers }: NodeGaugesOptions): 
   ];
 }
 
-/** The sites of a cluster, in the words of Vault's replication between clusters. */
+/** DR sites, under the names of Vault's replication metrics. */
 function siteGauges(status: NodeStatus): GaugeReading[] {
   const { siteRole } = status;
   const isMain = siteRole === "main";
@@ -61,7 +61,7 @@ function raftGauges(status: NodeStatus, nodeId: string): GaugeReading[] {
   ];
 }
 
-/** Only the active node ends leases. */
+/** Only the active node expires leases. */
 function ending(status: NodeStatus): GaugeReading {
   return gauge("expire.num_leases", status.get("expiring"));
 }

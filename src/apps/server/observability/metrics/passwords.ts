@@ -5,7 +5,7 @@ import type { Meter } from "#lib/metrics/meter.ts";
 import { gauge } from "#lib/metrics/reading.ts";
 import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
 
-/** Measures password hashing with its queue, and counts the refusals. */
+/** Measures password hashing and its queue, and counts rejections. */
 export class MeteredPasswords implements PasswordHasher {
   readonly #passwords: PasswordHasher;
   readonly #timer;

@@ -1,4 +1,4 @@
-// Two measurements of the leader: how long entries take to commit, and how quickly followers answer.
+// Measures, on the leader, how long entries take to commit and how quickly followers respond.
 import type { PeerBatch } from "#raft/node/ports.ts";
 
 interface Appended {
@@ -53,11 +53,11 @@ export interface PeerTimesOptions {
 
 interface Peer {
   heardAtMs: number;
-  /** The oldest append without an answer. */
+  /** The oldest unacknowledged append. */
   append: { readonly lastIndex: number; readonly sentAtMs: number } | undefined;
 }
 
-/** Measures when each follower was last heard, and how long it takes to answer an append. */
+/** Measures each follower's last contact and append latency. */
 export class PeerTimes {
   readonly #options: PeerTimesOptions;
   readonly #peers = new Map<number, Peer>();

@@ -1,5 +1,5 @@
-// Measures each request in the pipeline: by kind, by mount, by path, and in progress. As it runs for every
-// request, the series of a mount are looked up once, and an answer within one turn allocates nothing.
+// Measures requests by kind, mount and path, and those in flight. This is a hot path: a mount's series are
+// looked up once, and a synchronous response allocates nothing.
 
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { OpenMount, Route } from "#core/model/route.ts";
@@ -200,7 +200,7 @@ export class RequestMeters implements RequestMeter {
 
   #responded(metered: MeteredRequest, result: CoreResponse, startedMs: number): void {
     const tookMs = performance.now() - startedMs;
-    // The answer's operation is the decided one: `create` for an update of something new.
+    // The response has the resolved operation: `create` for an update of something new.
     this.#ended(metered, result.operation as Operation, { statusClass: classOf(result), tookMs });
     if (result.auth && metered.route) this.#tokens.responded(result, metered.route, tookMs);
     if (result.newLease && metered.route) this.#leases.responded(result, metered.route, tookMs);
@@ -252,7 +252,7 @@ interface End {
   tookMs: number;
 }
 
-/** As http-api/write-response.ts will decide: a read without a reply is a 404. */
+/** As in http-api/write-response.ts, a read without a response is a 404. */
 function classOf({ response, operation, auth }: CoreResponse): StatusClass {
   if (response?.status !== undefined) return Math.floor(response.status / 100) as StatusClass;
   return isReadOperation(operation) && !response && !auth ? 4 : 2;

@@ -1,4 +1,4 @@
-// Metrics of tokens and leases: how long they take to look up, how many are issued, and how many end.
+// Metrics of tokens and leases: lookup time, and how many are issued and expire.
 
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
@@ -89,7 +89,7 @@ export class TokenMeters {
     this.#roots = meter.counter("token.create_root");
   }
 
-  /** Called with each answer. A token in it is committed. */
+  /** Called with each response, whose token is already committed. */
   responded({ auth }: CoreResponse, { mount, match }: Route, tookMs: number): void {
     const { type, path, kind } = mount.entry;
     if (!auth || kind !== "auth") return;
@@ -137,7 +137,7 @@ export class LeaseMeters {
   }
 }
 
-/** @returns what to call when the expiry sweeper has ended tokens or leases */
+/** @returns the callback for tokens and leases that the expiry sweeper has removed */
 export function meterEnded(meter: Meter): NonNullable<ExpirySweeperOptions["onEnded"]> {
   const revoke = meter.timer("expire.revoke");
   meter.counter("coffer.expired", { kind: "token" });

@@ -1,5 +1,5 @@
-// A thread makes one profile of its time and one of its memory at once. Vault's `debug` command asks for all
-// of them at the same moment, so the others wait.
+// Queues profiles: a thread can take only one CPU and one heap profile at a time, and Vault's `debug` command
+// requests all of them concurrently.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { ProfileRequest } from "./take-profile.ts";
 

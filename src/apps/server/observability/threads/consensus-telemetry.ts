@@ -67,7 +67,7 @@ export function nodeReports({ logger, nameOf, onVerified }: NodeReportsOptions):
   };
 }
 
-/** Reports what only Raft may meet. */
+/** Logs the events that only Raft has. */
 export function raftReports(
   logger: Logger,
   meters: Pick<ConsensusMeters, "alarm">,

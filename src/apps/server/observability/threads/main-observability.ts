@@ -30,7 +30,7 @@ export interface MainObservabilityOptions {
   lockedUsers(): number;
 }
 
-/** The calls that a request thread answers here. */
+/** The calls that a request thread handles for metrics. */
 export interface ObservedRequestThread extends MeteredThread {
   describeInFlight(): Promise<JsonObject>;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
@@ -72,7 +72,7 @@ export class MainObservability {
     return { readings: [...readings, this.#read(lateThreads)], lateThreads };
   }
 
-  /** The requests that all threads are serving, by id, except of threads that do not answer in time. */
+  /** The in-flight requests of all threads that respond in time, by ID. */
   async collectInFlight(): Promise<JsonObject> {
     const found: JsonObject[] = [];
     const responses = this.#requestThreads.map(async (thread) => found.push(await thread.describeInFlight()));
@@ -80,7 +80,7 @@ export class MainObservability {
     return Object.assign({}, ...found) as JsonObject;
   }
 
-  /** Of the main thread and those that serve requests. @throws VaultError too_many_requests */
+  /** Profiles the main and request threads. @throws VaultError too_many_requests */
   collectProfiles(request: ProfileRequest): Promise<NamedProfile[]> {
     return this.#profiles.run(request, () =>
       Promise.all([

@@ -1,11 +1,11 @@
-// Reads the meters of all threads at a scrape. If a thread does not answer in time, its last figures are
-// used: Prometheus would take a missing counter for a restart.
+// Reads the meters of all threads at a scrape. For a thread that times out, its last figures are used:
+// Prometheus would take a missing counter for a restart.
 import type { Reading } from "#lib/metrics/reading.ts";
 
 /** The readings of one scrape. */
 export interface CollectedReadings {
   readonly readings: readonly Reading[];
-  /** Threads that did not answer in time. */
+  /** Threads that timed out. */
   readonly lateThreads: number;
 }
 
@@ -15,7 +15,7 @@ export interface MeteredThread {
 }
 
 export interface MeterCollectorOptions {
-  /** Resolves after a time in which every healthy thread answers. */
+  /** Resolves after a time in which every healthy thread responds. */
   timeout(): Promise<void>;
 }
 

@@ -31,7 +31,7 @@ export class RequestInstruments {
   readonly audit: AuditMeters;
   readonly requests: RequestMeters;
   readonly forwards: ForwardMeter;
-  /** The expiry sweeper has ended tokens or leases. */
+  /** The expiry sweeper has removed tokens or leases. */
   readonly onEnded: NonNullable<ExpirySweeperOptions["onEnded"]>;
 
   constructor(options: RequestInstrumentsOptions) {

@@ -1,5 +1,4 @@
-// Telemetry of a request thread: the API paths about the node, this thread's part of a scrape, and the usage
-// counts that the leader's first thread makes.
+// Telemetry of a request thread: the node's API paths, its part of a scrape, and the leader's usage counts.
 
 import type { OpenAccess } from "#config/listener/open-access.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -34,10 +33,7 @@ import type { RequestInstruments } from "./request-instruments.ts";
 
 const RETRY_MS = 5000;
 
-/**
- * The leader's telemetry tasks, which run on its first request thread. The telemetry tasks of the leader:
- * counts what is stored, and records the version that it runs.
- */
+/** Counts what is stored and records the running version, on the leader's first request thread. */
 class TelemetryTasks {
   readonly #thread: CoreResources;
   readonly #data: RequestThreadData;
@@ -209,7 +205,7 @@ export class RequestTelemetry {
     this.#configuration = configuration;
   }
 
-  /** Ends responses without an end, such as those of sys/monitor: the node stops. */
+  /** Closes endless responses, such as sys/monitor, when the node stops. */
   endStreams(): void {
     this.#monitors.close();
   }

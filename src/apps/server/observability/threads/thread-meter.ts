@@ -69,7 +69,7 @@ export class SampledTimers {
 const INTERVAL_MS = INTERVAL_SECONDS * 1000;
 /** Often enough to notice stalls that matter, at no measurable cost. */
 const LAG_PROBE_MS = 250;
-/** Series of one metric for each mount: operations times kinds of answers. */
+/** Series of one metric for each mount: operations times status classes. */
 const SERIES_OF_A_MOUNT = 28;
 const MIN_SERIES = 100;
 const NS_PER_MS = 1e6;

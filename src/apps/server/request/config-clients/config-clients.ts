@@ -23,10 +23,7 @@ export class ConfigClients {
   readonly #memberAddresses: () => readonly string[];
   readonly #apiAddress: string;
 
-  /**
-   * @param memberAddresses where clients reach the members of the cluster
-   * @param node where they reach this one
-   */
+  /** @param memberAddresses where clients reach the members. @param node where they reach this one */
   constructor(
     thread: Pick<CoreResources, "memory" | "pause" | "clock">,
     memberAddresses: () => readonly string[],
@@ -78,7 +75,7 @@ export class ConfigClients {
     return systemResponse(request, { raw: { contentType: JSON_TYPE, body: utf8(JSON.stringify(nodes)) } });
   }
 
-  /** If the listener hides addresses from strangers, the client keeps using the address of its request. */
+  /** If the listener redacts addresses, the client keeps using the address of its request. */
   #addressesFor({ redaction, headers }: Request): readonly string[] {
     const host = headers.get("host");
     if (!redaction?.addresses || host === undefined) return this.#memberAddresses();

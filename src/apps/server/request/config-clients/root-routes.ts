@@ -14,7 +14,7 @@ function takeToken({ headers, rawHeaders }: Exchange["incoming"]): void {
   delete headers.authorization;
 }
 
-/** @param answer answers a request as if it was for a path of the API */
+/** @param respond serves a request as if it were for an API path */
 export function rootRoutes(
   respond: (exchange: Exchange, path: string) => MaybePromise<HttpResponse>,
 ): readonly (readonly [path: string, handler: ExchangeHandler])[] {

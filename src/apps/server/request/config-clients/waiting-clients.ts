@@ -135,7 +135,7 @@ export class WaitingClients {
     this.#asking--;
   }
 
-  /** @param text the leader's answer @throws VaultError when the node is sealed or stops */
+  /** @param text the leader's response. @throws VaultError when the node is sealed or stops */
   wait(
     text: Uint8Array,
     since: number,

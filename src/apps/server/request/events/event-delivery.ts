@@ -81,7 +81,7 @@ export class EventDelivery {
     return (socket) => new SocketSubscriber({ socket, subscription, rights }).begin(this.#feed, from);
   }
 
-  /** Ends all subscriptions. */
+  /** Closes all subscriptions. */
   close(reason: VaultError): void {
     this.#feed.close(reason);
   }
@@ -168,7 +168,7 @@ export class EventDelivery {
   }
 }
 
-/** `undefined`: the leader has refused, or redirects. */
+/** `undefined`: the leader rejected or redirected the request. */
 function admissionIn(outcome: Outcome): Admission | undefined {
   if (outcome instanceof RelayedResponse) {
     if (outcome.status !== 200 || outcome.body === undefined) return undefined;

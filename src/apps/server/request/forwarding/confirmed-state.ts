@@ -1,24 +1,20 @@
-// How old this node's state may be: since when no leader has confirmed that it is the latest. A site whose
-// link is cut goes on answering reads for as long as `stale_reads` allows.
+// Tracks when a leader last confirmed this node's state. A disconnected DR secondary keeps serving reads for
+// as long as `stale_reads` allows.
 
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 
 export interface ConfirmedStateOptions {
-  /** The configured limit; 0: outdated answers are never given. */
+  /** The configured limit; 0: no stale reads. */
   readonly limitMs: number;
-  /**
-   * Whether this node belongs to a site that follows another one. Elsewhere there is a quorum, or nothing may
-   * be read.
-   */
+  /** Whether this node is in a DR secondary. Elsewhere, reads require a quorum. */
   readonly isFollowing: () => boolean;
   /** Settles once the state is as recent as the leader's was. `false`: this could not be confirmed. */
   readonly gate: () => MaybePromise<boolean>;
   readonly nowMs: () => number;
 }
 
-/** Of a request thread. */
 export function confirmedStateOf(
   { status, consensus, monotonicMs }: Pick<CoreResources, "status" | "consensus" | "monotonicMs">,
   { staleReadsMs: limitMs }: Pick<RequestThreadData, "staleReadsMs">,
@@ -33,7 +29,7 @@ export function confirmedStateOf(
 }
 
 const ASK_MS = 1000;
-/** Longer than an election and the questions around it: until then requests wait for the leader. */
+/** Longer than an election and its probes. Until then, requests wait for the leader. */
 const CUT_MS = 5000;
 
 export class ConfirmedState {
@@ -47,7 +43,7 @@ export class ConfirmedState {
     if (options.limitMs > 0) this.#timer = setInterval(() => void this.ask(), ASK_MS).unref();
   }
 
-  /** The age of what is answered now without a leader; `undefined`: there is one, or the state is too old. */
+  /** The age of the state that is served without a leader; `undefined`: there is one, or it is too old. */
   get staleMs(): number | undefined {
     const { limitMs, nowMs, isFollowing } = this.#options;
     if (this.#confirmedAtMs === undefined || !isFollowing()) return undefined;

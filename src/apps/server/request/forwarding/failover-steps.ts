@@ -1,6 +1,5 @@
-// What the nodes of a site ask of each other when it takes over from one that is lost. Nobody leads then, so
-// the requests go from node to node, over the connections on which both ends have proved that they hold the
-// root key.
+// The DR failover steps that the nodes of a site request from each other. There is no leader then, so they go
+// from node to node, over connections on which both ends have proved that they hold the root key.
 import { setTimeout as delay } from "node:timers/promises";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
 import type { MemberView } from "#cluster/membership/cluster-view.ts";
@@ -22,7 +21,7 @@ export interface SiteStepsOptions {
 
 /** Each step waits for disks and for threads at most. */
 const TIMEOUT_MS = 15_000;
-/** A node that cannot be reached for so long is taken for lost. */
+/** A node that is unreachable for this long counts as lost. */
 const LOST_MS = 3000;
 const AGAIN_MS = 50;
 
@@ -33,10 +32,7 @@ export class SiteSteps {
     this.#options = options;
   }
 
-  /**
-   * Has a node of this site take the step: another one, or this node. @throws VaultError for its refusal;
-   * ForwardError
-   */
+  /** Runs the step on a node of this site, possibly this one. @throws VaultError if rejected; ForwardError */
   async ask({ incarnation, apiAddr }: MemberView, step: SiteStep): Promise<NodeState> {
     const { forwarding, thread } = this.#options;
     if (incarnation === forwarding.self) return this.take(step);

@@ -1,5 +1,5 @@
-// Asks another node something about itself, whether it leads or not, over the connections on which both ends
-// have proved that they hold the root key. serve-for-member.ts answers.
+// Queries another node, leader or not, over a connection on which both ends have proved that they hold the
+// root key. serve-for-member.ts responds.
 
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
@@ -16,7 +16,7 @@ interface MemberRequest {
   readonly untilMs: number;
 }
 
-/** @throws VaultError for the node's refusal; ForwardError */
+/** @throws VaultError if the node rejects the request; ForwardError */
 export async function askMember(
   forwarding: Pick<RequestForwarding, "forward">,
   clock: Pick<Clock, "monotonicMs">,

@@ -24,7 +24,7 @@ export interface RequestForwardingOptions {
 
 const DIAL_MS = 1500;
 const MAX_MESSAGE_BYTES = 1024 * 1024;
-/** For names, headers and a certificate beside a body. An answer may also be larger than its request. */
+/** Room for names, headers and a certificate. A response may also be larger than its request. */
 const AROUND_BYTES = 1024 * 1024;
 const MAX_CALLS = 4096;
 /** Longer than the second after which `haveProvedSince` is called again. */
@@ -67,7 +67,7 @@ export class RequestForwarding {
     });
   }
 
-  /** This node's incarnation. */
+  /** This node's Raft ID. */
   get self(): number {
     return this.#options.data.record.incarnation;
   }
@@ -154,7 +154,7 @@ export class RequestForwarding {
     };
   }
 
-  /** That this node holds the root key. `undefined`: the key was wiped while it was used. */
+  /** Proves that this node holds the root key. `undefined`: the key was wiped meanwhile. */
   prove(message: Uint8Array): Uint8Array | undefined {
     try {
       return this.#options.thread.barrier.withRootKey((rootKey) => forwardingProof(rootKey, message));

@@ -30,7 +30,7 @@ interface MemberServiceParts {
 /** The time limit of a connection's opening. */
 const OPENING_MS = 2000;
 const ADMITTED: HttpResponse = { status: 204, contentType: undefined, body: undefined };
-/** Refusals after which nothing was done, so that another leader may serve the request. */
+/** Errors after which nothing was executed, so that another leader may serve the request. */
 const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "no_leader", "standby", "sealed"]);
 
 export function serveMembers(parts: MemberServiceParts): ForwardingService {
@@ -83,6 +83,6 @@ function written({ status, contentType, headers, body }: HttpResponse): MaybePro
     isNotExecuted: false,
   });
   if (body === undefined || body instanceof Uint8Array) return made(body);
-  // A raw answer of an engine. Endless streams are never forwarded: each node answers them itself.
+  // An engine's raw response. Endless streams are never forwarded: each node serves them itself.
   return new Response(body).bytes().then(made);
 }

@@ -14,7 +14,7 @@ export interface StandbyReadsOptions {
   readonly isRead: (request: Request) => boolean;
   /** Settles once the state is as recent as the leader's was. `false`: this could not be confirmed. */
   readonly gate: () => MaybePromise<boolean>;
-  /** The age of the state while the link to all leaders is cut, and such answers are allowed. */
+  /** The age of the state while no leader is reachable and stale reads are allowed. */
   readonly staleMs: () => number | undefined;
   readonly nowMs: () => number;
   /** Increases when a replacement of the whole state starts, and when it ends. */
@@ -26,8 +26,8 @@ export interface StandbyReadsOptions {
 }
 
 /**
- * Refusals that only depend on the request and the state. In all other cases the leader serves the read
- * again, since its response may differ.
+ * Errors that depend only on the request and the state. After any other, the leader serves the read again,
+ * since its response may differ.
  */
 const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found"]);
 

@@ -31,7 +31,7 @@ export class StandbyWarmUp {
     if (sizeOf(request) > MAX_BYTES) return;
     this.#lastMs = nowMs;
     this.#isInProgress = true;
-    // The client gets any refusal from the leader.
+    // The client gets any error from the leader.
     setImmediate(() => {
       const done = (): void => {
         this.#isInProgress = false;

@@ -1,5 +1,4 @@
-// The KMIP listeners of this node, as the mounts of the engine `kmip` ask for them. A sealed node has none:
-// its clients go on to the next server.
+// Runs the listeners of the `kmip` mounts. A sealed node has none, so clients move on to the next server.
 
 import type { PortRange } from "#config/kmip-ports.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
@@ -31,8 +30,8 @@ export interface KmipListenersOptions {
   /** A restored copy opens no listeners until an operator releases it. */
   isHeld(): boolean;
   /**
-   * Ports that the server has itself. Whoever configures a mount must not get connections of the API: the
-   * system would share the port.
+   * The server's own ports. A mount must not bind them: the port would be shared, and it would get API
+   * connections.
    */
   readonly ownPorts: ReadonlySet<number>;
   readonly namespacePorts: readonly PortRange[];
@@ -40,7 +39,7 @@ export interface KmipListenersOptions {
 
 /** Several changes within this time are handled together. */
 const PAUSE_MS = 100;
-/** An address may be taken for a while, by what ran before. */
+/** The previous owner may hold an address for a while. */
 const AGAIN_MS = 5000;
 const DRAIN_MS = 5000;
 /** Clients with a wrong certificate try again and again. */
@@ -59,12 +58,12 @@ export class KmipListeners {
   readonly #watching: Promise<void>;
   /** By address. */
   readonly #running = new Map<string, Running>();
-  /** Where the mounts of the engine keep theirs. */
+  /** Storage keys of the mounts' settings. */
   #settings: readonly string[] = [];
   #hasChanged = true;
   #wasSealed = true;
   #complainedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last trouble with each address, which is logged once. */
+  /** The last error of each address, which is logged once. */
   readonly #troubles = new Map<string, string>();
 
   constructor(options: KmipListenersOptions) {
@@ -89,7 +88,7 @@ export class KmipListeners {
     await this.#apply(new Map());
   }
 
-  /** Looks after each change of settings, mounts or seal. */
+  /** Reconciles after each change of settings, mounts or seal. */
   async #watch(signal: AbortSignal): Promise<void> {
     const { status, cache, pause } = this.#options.thread;
     while (!signal.aborted) {
@@ -106,7 +105,7 @@ export class KmipListeners {
     }
   }
 
-  /** @returns whether all is as it should be */
+  /** @returns whether the listeners match the settings */
   async #look(): Promise<boolean> {
     const { barrier, cache, logger } = this.#options.thread;
     const { isSealed } = barrier;

@@ -96,7 +96,7 @@ async function emitEventOf(
 const eventRecord = jsonRecord<{ atMs: number }>("plugin-event", 1);
 const LAST_EVENT = clusterKey("guard", "plugin-event");
 
-/** @param namespace of the mount, whose plugin sees nobody of other namespaces */
+/** @param namespace the mount's; its plugin sees no identities of other namespaces */
 function pluginIdentities(
   cache: StateCache,
   namespace: string,
@@ -141,7 +141,7 @@ function pluginIdentities(
 const LOST = new Set(["standby", "sealed"]);
 
 /**
- * Each write is a commit of its own: a plugin records what it is about to do on another server, and that
+ * Each write is a separate commit: a plugin records what it is about to do on an external system, and that
  * record must be durable first. The plugin protocol does not say which request causes a write, so the list of
  * lost writes names the mount and the storage key.
  */

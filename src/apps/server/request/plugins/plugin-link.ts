@@ -15,7 +15,7 @@ import type { BackgroundTask } from "../leader-task-runner.ts";
 import { changedPlugins, hostedMounts } from "./hosted-mounts.ts";
 import type { HostedMountsInput } from "./hosted-services.ts";
 
-/** Its errors would reach another thread as a fault of the program. */
+/** Thrown errors would reach another thread as internal errors. */
 type Outcome<T> =
   | { readonly value: T }
   | { readonly rejection: Rejection; readonly message: string }
