@@ -17,10 +17,9 @@ import { type LoadedSnapshots, routeInSnapshot } from "../model/snapshot-reads.t
 import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
 import type { RateLimits } from "../quotas/rate-limits.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
-import type { Proposer } from "../state/proposer.ts";
+import type { Proposer, Try } from "../state/proposer.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
-import { commitAttempt } from "./commit-attempt.ts";
 import { type CallerRecorders, callerIfValid, identifyCaller } from "./identify-caller.ts";
 import { routeOfRecovery } from "./recover.ts";
 import { isLocked, type PlacingDependencies, resolveNamespace, withOwnToken } from "./resolve-namespace.ts";
@@ -399,4 +398,30 @@ function afterChargedUse(error: unknown): unknown {
   if (!(error instanceof VaultError) || !NOT_EXECUTED.has(error.code)) return error;
   const reason = `the request was not completed, but it has consumed one use of the token: ${error.message}`;
   return new VaultError("outcome_unknown", reason);
+}
+
+/**
+ * Commits the writes of a request. After a conflict, authorization and the handler run again.
+ * @returns the response of the attempt that was committed @throws VaultError
+ */
+async function commitAttempt(
+  proposer: Proposer,
+  first: Attempt,
+  firstResponse: CoreResponse,
+): Promise<CoreResponse> {
+  const { request } = first;
+  requireAwaited(request);
+  let attempt = first;
+  const again = async (): Promise<Try<CoreResponse>> => {
+    attempt = attempt.retry();
+    const result = await attempt.respond();
+    requireAwaited(request);
+    return { transaction: attempt.transaction, result };
+  };
+  const committed = await proposer.commitTries(
+    { transaction: first.transaction, result: firstResponse },
+    again,
+  );
+  committed.result.isCommitted = committed.version !== undefined;
+  return committed.result;
 }
