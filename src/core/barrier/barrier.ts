@@ -82,9 +82,9 @@ export class Barrier {
   /** Works with the root key, of which `use` must keep nothing. @throws VaultError sealed, also meanwhile */
   withRootKey<T>(use: (rootKey: Uint8Array) => T): T {
     const epoch = this.#epochUnsealed();
-    const made = use(this.#keys.rootKey);
+    const result = use(this.#keys.rootKey);
     if (this.epoch !== epoch) throw sealed();
-    return made;
+    return result;
   }
 
   /** @throws VaultError sealed; DamagedRecordError */

@@ -48,18 +48,20 @@ export class CredentialWork implements ExternalWorker {
     if (!change) return;
     const { mount, credential, next } = change;
     const [kind, name] = placeOf(work);
-    let made: Secret | undefined;
+    let generated: Secret | undefined;
     try {
       const declared = mount.engine.credentials?.find((one) => one.name === kind);
       const apply = async (externalCall: ExternalCall) =>
         declared?.apply(mount.instance, name, credential, externalCall);
-      made =
+      generated =
         (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
     } catch (error) {
       await this.#rejected(work, rejectionIn(error));
       return;
     }
-    await this.#with(work, (credentials) => credentials.settle(kind, name, next, made && textOf(made)));
+    await this.#with(work, (credentials) =>
+      credentials.settle(kind, name, next, generated && textOf(generated)),
+    );
   }
 
   /** Credentials stay in the queue, since they are still needed. */

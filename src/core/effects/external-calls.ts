@@ -96,12 +96,12 @@ class ExternalCallLimits {
     if (!clientWaitsMs) return;
     void this.#watchClient(clientWaitsMs);
     // The wait for a slot counts towards the limit, since the client is waiting.
-    this.#endAfter(Math.min(EXTERNAL_CALL_MS, clientWaitsMs()));
+    this.#abortAfter(Math.min(EXTERNAL_CALL_MS, clientWaitsMs()));
   }
 
   /** Called when the act has its slot. */
   begin(): void {
-    if (this.#untilMs === Number.POSITIVE_INFINITY) this.#endAfter(EXTERNAL_CALL_MS);
+    if (this.#untilMs === Number.POSITIVE_INFINITY) this.#abortAfter(EXTERNAL_CALL_MS);
   }
 
   get signal(): AbortSignal {
@@ -131,7 +131,7 @@ class ExternalCallLimits {
     if (!this.#watch.signal.aborted) this.#externalCall.abort(new EgressError("timed out", reason));
   }
 
-  #endAfter(ms: number): void {
+  #abortAfter(ms: number): void {
     const { monotonicMs, pause } = this.#options;
     this.#untilMs = monotonicMs() + ms;
     const reason = `the server did not respond within ${Math.round(ms / 1000)} s`;

@@ -41,9 +41,9 @@ export class NewPassword implements StartedEffect {
     const { effect, origin, kind, change, entry } = this.#started;
     const { openMount: mount, clientWaitsMs } = origin;
     const never = { untilWallMs: Number.POSITIVE_INFINITY };
-    let made: unknown;
+    let received: unknown;
     try {
-      made = await this.#options.externalCalls.run(
+      received = await this.#options.externalCalls.run(
         mount,
         change,
         (externalCall) => effect.execute(mount.instance, externalCall, never),
@@ -57,7 +57,7 @@ export class NewPassword implements StartedEffect {
     }
     try {
       return await commit(async (call, transaction) => {
-        const value = made instanceof Secret ? textOf(made) : entry.next;
+        const value = received instanceof Secret ? textOf(received) : entry.next;
         if (!this.#credentials(transaction).settle(kind, change.name, entry.next ?? "", value)) {
           throw new VaultError(
             "outcome_unknown",

@@ -43,10 +43,10 @@ export class NewSecret implements StartedEffect {
     const { externalCalls, wallMs, leases } = this.#options;
     const { effect, origin, lease, account } = this.#leased;
     const { openMount: mount, clientWaitsMs, namespace } = origin;
-    let made: unknown;
+    let received: unknown;
     try {
       const validity = { untilWallMs: wallMs() + lease.seconds * 1000 + SPARE_MS };
-      made = await externalCalls.run(
+      received = await externalCalls.run(
         mount,
         account,
         (externalCall) => effect.execute(mount.instance, externalCall, validity),
@@ -61,7 +61,7 @@ export class NewSecret implements StartedEffect {
     try {
       return await commit(async (call, transaction) => {
         leases.commitOutcome(transaction, namespace, lease.id);
-        return { response: await effect.commitOutcome(mount.instance, made, call), lease };
+        return { response: await effect.commitOutcome(mount.instance, received, call), lease };
       });
     } catch (error) {
       // The lease may have been committed. Then its revocation drops the account.

@@ -29,7 +29,7 @@ export class Query implements StartedEffect {
 
   async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
     const { instance } = this.#origin.openMount;
-    for (let externalCalls = 1; ; externalCalls++) {
+    for (let calls = 1; ; calls++) {
       const received = await this.#send();
       try {
         return await commit(async (call) => ({
@@ -37,7 +37,7 @@ export class Query implements StartedEffect {
         }));
       } catch (error) {
         if (!(error instanceof RetryExternalCall)) throw error;
-        if (externalCalls >= MAX_CALLS)
+        if (calls >= MAX_CALLS)
           throw new VaultError("not_executed", "not executed: other requests are changing the same data");
       }
     }

@@ -64,19 +64,19 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       const keys = await store.keys({ prefix: EXPIRY_PREFIX, limit: PAGE, after });
       const due = keys.filter((key) => key < horizon);
       if (after === undefined && due.length === 0) this.#next = { appliedIndex, key: keys[0] ?? NEVER };
-      await this.#endAll(due, signal);
+      await this.#expireAll(due, signal);
       after = due.at(-1);
       if (due.length < PAGE) return;
     }
   }
 
-  async #endAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
+  async #expireAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
     const { monotonicMs, pause } = this.#options;
     for (const [kind, due] of Map.groupBy(this.#expected(keys), (expiring) => expiring.kind)) {
       const handler = this.#handlers.get(kind);
       for (let from = 0; handler && from < due.length && !signal.aborted; ) {
         const startedMs = monotonicMs();
-        from += await this.#endSome(handler, due.slice(from, from + BATCH));
+        from += await this.#expireSome(handler, due.slice(from, from + BATCH));
         if (from < due.length) await pause(REST * (monotonicMs() - startedMs), signal);
       }
     }
@@ -92,7 +92,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
   }
 
   /** @returns how many were handled */
-  async #endSome(handler: ExpiryHandler, due: readonly Expiring[]): Promise<number> {
+  async #expireSome(handler: ExpiryHandler, due: readonly Expiring[]): Promise<number> {
     const { transactor, monotonicMs, onEnded } = this.#options;
     const startedMs = monotonicMs();
     try {
@@ -103,7 +103,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       // This node is sealed or no longer leads: the next sweep, here or on the new leader, handles the rest.
       if (error instanceof VaultError) throw error;
       if (due.length === 1) this.#skip(due[0] as Expiring, error);
-      else for (const one of due) await this.#endSome(handler, [one]);
+      else for (const one of due) await this.#expireSome(handler, [one]);
       return due.length;
     }
   }

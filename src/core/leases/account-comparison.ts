@@ -25,7 +25,7 @@ const PAUSE_FACTOR = 20;
 const AT_ONCE = 8;
 /** Questions to one server: ten in a second, for five minutes at most. */
 const BETWEEN_QUESTIONS_MS = 100;
-const ASKING_MS = 300_000;
+const LOOKUP_MS = 300_000;
 const MAX_QUESTIONS = 2000;
 const MAX_NAMED = 10;
 
@@ -76,7 +76,7 @@ export class AccountComparison {
     const unleased = new Set(servers.all.flatMap(({ names }) => [...(names ?? [])]));
     await this.#readLeases(servers, unleased, signal);
     await servers.each(async (server) => {
-      await this.#askForUnlisted(server, signal);
+      await this.#lookUpUnlisted(server, signal);
       // Several connections may lead to one server: the first of them tells.
       const names = [...(server.names ?? [])].filter((name) => unleased.delete(name));
       if (names.length === 0 || signal.aborted) return;
@@ -146,10 +146,10 @@ export class AccountComparison {
     }
   }
 
-  async #askForUnlisted(server: Server, signal: AbortSignal): Promise<void> {
+  async #lookUpUnlisted(server: Server, signal: AbortSignal): Promise<void> {
     const { externalCalls, monotonicMs, pause } = this.#options;
     const { mount, secret, connection, unlisted, lost } = server;
-    const untilMs = monotonicMs() + ASKING_MS;
+    const untilMs = monotonicMs() + LOOKUP_MS;
     for (const lease of unlisted) {
       if (server.problem !== undefined || signal.aborted || monotonicMs() > untilMs) return;
       try {

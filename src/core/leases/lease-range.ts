@@ -6,9 +6,9 @@ import type { RevokedRange } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type LeaseEnding, MAX_ENDED } from "./lease-ending.ts";
 import { leaseKey } from "./lease-entry.ts";
 import { findLease } from "./lease-records.ts";
+import { type LeaseRevoker, MAX_REVOKED } from "./lease-revoker.ts";
 
 const ID_LENGTH = 24;
 
@@ -25,11 +25,11 @@ export interface LeaseRange extends JsonObject {
 
 export class LeaseRangeRevocation implements JobKind<LeaseRange> {
   readonly name = "lease-path-revocation";
-  readonly #ending: LeaseEnding;
+  readonly #revoker: LeaseRevoker;
   readonly #jobs: JobService;
 
-  constructor(ending: LeaseEnding, jobs: JobService) {
-    this.#ending = ending;
+  constructor(revoker: LeaseRevoker, jobs: JobService) {
+    this.#revoker = revoker;
     this.#jobs = jobs;
   }
 
@@ -42,22 +42,22 @@ export class LeaseRangeRevocation implements JobKind<LeaseRange> {
   }
 
   async step({ state }: JobEntry<LeaseRange>, transaction: Transaction): Promise<LeaseRange | undefined> {
-    const { after, isLast } = await this.endSome(transaction, state);
+    const { after, isLast } = await this.revokeSome(transaction, state);
     return isLast ? undefined : { ...state, after };
   }
 
   /** @returns the last id that was checked. `isLast`: all are revoked, or waiting for other servers */
-  async endSome(transaction: Transaction, range: LeaseRange): Promise<{ after: string; isLast: boolean }> {
+  async revokeSome(transaction: Transaction, range: LeaseRange): Promise<{ after: string; isLast: boolean }> {
     const { namespace, prefix, isForced, askedAtMs } = range;
     const area = leaseKey(namespace, "");
     const after = range.after === "" ? undefined : area + range.after;
-    const limit = transaction.isRetry ? Math.ceil(MAX_ENDED / 10) : MAX_ENDED;
+    const limit = transaction.isRetry ? Math.ceil(MAX_REVOKED / 10) : MAX_REVOKED;
     const keys = await transaction.keys(area + prefix, limit, after);
     for (const key of keys) {
       const id = key.slice(area.length);
       const entry = findLease(transaction, namespace, id);
       if (!entry || entry.issuedAtMs > askedAtMs) continue;
-      await this.#ending.end(transaction, { namespace, id, entry }, { isForced });
+      await this.#revoker.revoke(transaction, { namespace, id, entry }, { isForced });
     }
     return { after: keys.at(-1)?.slice(area.length) ?? range.after, isLast: keys.length < limit };
   }

@@ -95,12 +95,16 @@ export class LeaseRenewal {
             ),
           { clientWaitsMs: request.remainingMs, purpose: "renew" },
         ),
-      commitOutcome: (_engine, made, call) => {
-        const settled = call as SystemWriteCall;
-        const now = this.#find(settled.transaction, { namespace, id, incrementSeconds });
+      commitOutcome: (_engine, received, call) => {
+        const outcomeCall = call as SystemWriteCall;
+        const now = this.#find(outcomeCall.transaction, { namespace, id, incrementSeconds });
         const { lease } = now;
-        const extended = { ...lease, entry: { ...lease.entry, ...(made as ExtendedSecret) } };
-        return this.#write(settled, lease, this.#renewed(settled.transaction, { ...now, lease: extended }));
+        const extended = { ...lease, entry: { ...lease.entry, ...(received as ExtendedSecret) } };
+        return this.#write(
+          outcomeCall,
+          lease,
+          this.#renewed(outcomeCall.transaction, { ...now, lease: extended }),
+        );
       },
     };
   }
@@ -136,14 +140,14 @@ export class LeaseRenewal {
         );
       },
       commitOutcome: (_engine, _made, call) => {
-        const settled = call as SystemWriteCall;
-        const settling = settled.transaction;
+        const outcomeCall = call as SystemWriteCall;
+        const settling = outcomeCall.transaction;
         const { incrementSeconds } = first;
         const now = this.#find(settling, { namespace, id, incrementSeconds });
         if (now.lease.entry.expiresAtMs === promised.before.expiresAtMs) {
           const { expiresAtMs, lastRenewalAtMs } = promised.after;
-          const after = { ...settledEntry(now.lease.entry), expiresAtMs, lastRenewalAtMs };
-          return this.#write(settled, now.lease, { ...promised, after });
+          const after = { ...withoutRenewal(now.lease.entry), expiresAtMs, lastRenewalAtMs };
+          return this.#write(outcomeCall, now.lease, { ...promised, after });
         }
         // Another renewal was committed first, and the other server may have either expiry.
         promised = this.#renewed(settling, now);
@@ -251,7 +255,7 @@ function withStartedRenewal(entry: LeaseEntry, nowMs: number): LeaseEntry {
 }
 
 /** The entry after the server has accepted the new expiry. */
-function settledEntry(entry: LeaseEntry): LeaseEntry {
+function withoutRenewal(entry: LeaseEntry): LeaseEntry {
   const { renewingUntilMs, ...rest } = entry;
   if (!entry.isEndDoubtful || renewingUntilMs === undefined) return rest;
   return { ...entry, dueAtMs: renewingUntilMs };

@@ -27,7 +27,7 @@ export interface LeaseWorkOptions extends Pick<CoreThread, "transactor" | "logge
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
   /** Sends the expiry of a live lease to the server. */
-  repeatEnd(lease: StoredLease, mount: OpenMount, nowMs: number): Promise<void>;
+  resendExpiry(lease: StoredLease, mount: OpenMount, nowMs: number): Promise<void>;
 }
 
 /** A lease with a due task, and its mount. */
@@ -48,7 +48,7 @@ export class LeaseWork implements ExternalWorker {
   async perform(work: ExternalWork): Promise<void> {
     const task = await this.#begin(work);
     if (!task) return;
-    if (task.lease.entry.state === "live") return this.#repeatEnd(work, task);
+    if (task.lease.entry.state === "live") return this.#resendExpiry(work, task);
     let lateMs: number;
     try {
       lateMs = await this.#drop(work, task);
@@ -60,10 +60,10 @@ export class LeaseWork implements ExternalWorker {
     await this.#dropped(work, lateMs);
   }
 
-  async #repeatEnd(work: ExternalWork, { lease, mount, nowMs }: Task): Promise<void> {
+  async #resendExpiry(work: ExternalWork, { lease, mount, nowMs }: Task): Promise<void> {
     let isRejected = false;
     try {
-      if (mount) await this.#options.repeatEnd(lease, mount, nowMs);
+      if (mount) await this.#options.resendExpiry(lease, mount, nowMs);
     } catch (error) {
       const reason = rejectionIn(error);
       isRejected = true;
@@ -78,7 +78,7 @@ export class LeaseWork implements ExternalWorker {
       changeLease(
         transaction,
         { ...now, entry },
-        isRejected ? rejectedEnd(entry, nowMs) : withKnownEnd(entry),
+        isRejected ? rejectedExpiry(entry, nowMs) : withKnownExpiry(entry),
       );
     });
   }
@@ -174,7 +174,7 @@ export class LeaseWork implements ExternalWorker {
 }
 
 /** The server has the current expiry, and no late statement can change it. */
-function withKnownEnd({
+function withKnownExpiry({
   dueAtMs: _,
   renewingUntilMs: __,
   isEndDoubtful: ___,
@@ -184,7 +184,7 @@ function withKnownEnd({
 }
 
 /** The server may be read-only for a while. Each pause doubles the total waiting time. */
-function rejectedEnd(entry: LeaseEntry, nowMs: number): LeaseEntry {
+function rejectedExpiry(entry: LeaseEntry, nowMs: number): LeaseEntry {
   const { renewingUntilMs = nowMs } = entry;
   return { ...entry, dueAtMs: nowMs + Math.max(LATE_MS, nowMs - renewingUntilMs) };
 }

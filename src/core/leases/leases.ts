@@ -25,18 +25,18 @@ import { type JobKind, JobPostponed } from "../state/job-record.ts";
 import { TransactionView } from "../state/mount-view.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { LeaseEnding, type LeaseEndingOptions, MAX_ENDED } from "./lease-ending.ts";
 import { expiryOf, irrevocableKey, leaseKey, leasesElsewhereKey, tokenGenerationKey } from "./lease-entry.ts";
 import { LeaseIssuer } from "./lease-issuer.ts";
 import { LeaseRangeRevocation } from "./lease-range.ts";
 import { findLease, removeLease } from "./lease-records.ts";
 import { LeaseRenewal, type LeaseRenewalOptions } from "./lease-renewal.ts";
+import { LeaseRevoker, type LeaseRevokerOptions, MAX_REVOKED } from "./lease-revoker.ts";
 import { LeaseWaits, type LeaseWaitsOptions } from "./lease-waits.ts";
 import { LeaseWork } from "./lease-work.ts";
 import { RejectedRevocations } from "./rejected-revocations.ts";
 
 export interface LeasesOptions
-  extends LeaseEndingOptions,
+  extends LeaseRevokerOptions,
     LeaseRenewalOptions,
     LeaseWaitsOptions,
     Pick<CoreThread, "transactor" | "logger"> {
@@ -51,21 +51,21 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   /** For the queues of other servers. */
   readonly work: readonly ExternalWorker[];
   readonly #options: LeasesOptions;
-  readonly #ending: LeaseEnding;
+  readonly #revoker: LeaseRevoker;
   readonly #issuer: LeaseIssuer;
   readonly #renewal: LeaseRenewal;
   readonly #waits: LeaseWaits;
 
   constructor(options: LeasesOptions) {
     this.#options = options;
-    this.#ending = new LeaseEnding(options);
+    this.#revoker = new LeaseRevoker(options);
     this.#issuer = new LeaseIssuer((entry) => options.limitsOf(entry));
     this.#renewal = new LeaseRenewal(options);
     this.#waits = new LeaseWaits(options);
-    this.rangeRevocation = new LeaseRangeRevocation(this.#ending, options.jobs);
+    this.rangeRevocation = new LeaseRangeRevocation(this.#revoker, options.jobs);
     const work = new LeaseWork({
       ...options,
-      repeatEnd: (lease, mount, nowMs) => this.#renewal.repeat(lease, mount, nowMs),
+      resendExpiry: (lease, mount, nowMs) => this.#renewal.repeat(lease, mount, nowMs),
     });
     this.work = [work, new RejectedRevocations(options)];
   }
@@ -95,7 +95,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
       const entry = findLease(transaction, namespace, id);
       if (!entry) return;
       if (isGone && entry.state !== "live") removeLease(transaction, { namespace, id, entry });
-      else await this.#ending.end(transaction, { namespace, id, entry });
+      else await this.#revoker.revoke(transaction, { namespace, id, entry });
     });
   }
 
@@ -138,7 +138,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   ): Promise<Wait | undefined> {
     const entry = findLease(transaction, namespace, id);
     if (!entry) return undefined;
-    await this.#ending.end(transaction, { namespace, id, entry }, options);
+    await this.#revoker.revoke(transaction, { namespace, id, entry }, options);
     return entry.server && this.#waits.forOne(namespace, id, entry);
   }
 
@@ -149,13 +149,13 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   }
 
   /** Revokes some leases of a mount that no longer serves requests. */
-  async endSome(
+  async revokeOfMount(
     transaction: Transaction,
     namespace: string,
     { path, after }: { path: string; after: string },
   ): Promise<string | undefined> {
     const range = { namespace, prefix: path, isForced: false, askedAtMs: transaction.nowMs, after };
-    const checked = await this.rangeRevocation.endSome(transaction, range);
+    const checked = await this.rangeRevocation.revokeSome(transaction, range);
     // Commits these revocations before it waits for them. Each lease is only ended once: how often its server
     // is asked again is decided by the queue of that server.
     if (checked.after !== after) return checked.after;
@@ -176,28 +176,28 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
 
   /** Revokes some leases of a token that is being removed. New ones write the guard, so none is missed. */
   async revokeSome(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
-    const guard = tokenGenerationKey(name);
-    if (!transaction.has(guard)) return true;
-    const limit = transaction.isRetry ? Math.ceil(MAX_ENDED / 10) : MAX_ENDED;
-    const inRoot = await transaction.keys(`${guard}/`, limit);
+    const generationKey = tokenGenerationKey(name);
+    if (!transaction.has(generationKey)) return true;
+    const limit = transaction.isRetry ? Math.ceil(MAX_REVOKED / 10) : MAX_REVOKED;
+    const inRoot = await transaction.keys(`${generationKey}/`, limit);
     for (const key of inRoot)
-      await this.#endIndexed(transaction, key, ROOT_NAMESPACE, key.slice(guard.length + 1));
+      await this.#revokeIndexed(transaction, key, ROOT_NAMESPACE, key.slice(generationKey.length + 1));
     if (inRoot.length === limit) return false;
     const folder = leasesElsewhereKey(name);
     const elsewhere = await transaction.keys(folder, limit);
     for (const key of elsewhere) {
       const [namespace = "", ...id] = key.slice(folder.length).split("/");
-      await this.#endIndexed(transaction, key, namespace, id.join("/"));
+      await this.#revokeIndexed(transaction, key, namespace, id.join("/"));
     }
     if (elsewhere.length === limit) return false;
-    transaction.delete(guard);
+    transaction.delete(generationKey);
     return true;
   }
 
   /** @param key of the index of the token's leases */
-  async #endIndexed(transaction: Transaction, key: string, namespace: string, id: string): Promise<void> {
+  async #revokeIndexed(transaction: Transaction, key: string, namespace: string, id: string): Promise<void> {
     const entry = findLease(transaction, namespace, id);
-    if (entry) await this.#ending.end(transaction, { namespace, id, entry });
+    if (entry) await this.#revoker.revoke(transaction, { namespace, id, entry });
     else transaction.delete(key);
   }
 
@@ -212,7 +212,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
         const atMs = entry.state === "live" ? postponedRevocationMs(transaction, entry) : undefined;
         // The key of a postponed revocation is not among the indexes of the lease.
         transaction.delete(key);
-        if (atMs === undefined) await this.#ending.end(transaction, lease);
+        if (atMs === undefined) await this.#revoker.revoke(transaction, lease);
         else transaction.write(markRecord, expiryKey(atMs, "lease", namespace, id), {});
       }
     }
@@ -223,10 +223,10 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   async retryAll(transaction: Transaction, namespace: string): Promise<void> {
     for await (const server of waitingServers(transaction, namespace)) retryRejected(transaction, server);
     const prefix = irrevocableKey(namespace, "");
-    for (const key of await transaction.keys(prefix, MAX_ENDED)) {
+    for (const key of await transaction.keys(prefix, MAX_REVOKED)) {
       const id = key.slice(prefix.length);
       const entry = findLease(transaction, namespace, id);
-      if (entry && !entry.server) await this.#ending.end(transaction, { namespace, id, entry });
+      if (entry && !entry.server) await this.#revoker.revoke(transaction, { namespace, id, entry });
     }
   }
 }

@@ -16,7 +16,7 @@ export class ChangeUnderWay extends VaultError {
   }
 
   /** @throws itself, when the client no longer waits */
-  async ended(): Promise<void> {
+  async finished(): Promise<void> {
     if (!(await waitUntil(this.#isOver, this.#patience))) throw this;
   }
 }

@@ -82,7 +82,7 @@ export interface MountLeases {
    * @returns where to continue; `undefined`: none is left @throws JobPostponed while other servers revoke the
    * last ones
    */
-  endSome(
+  revokeOfMount(
     transaction: Transaction,
     namespace: string,
     of: { path: string; after: string },

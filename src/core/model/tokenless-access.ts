@@ -51,8 +51,8 @@ export function withCallerToken(request: Request, route: Route | undefined): Req
 
 /** Whether the request's token is looked at, and so must be valid. */
 export function identifiesCaller(route: Route | undefined, request: Request): boolean {
-  const isAskedFor = route?.match?.path.optionalAuth === true && request.token !== undefined;
-  return isAskedFor || accessOf(route, request) !== "none";
+  const isOffered = route?.match?.path.optionalAuth === true && request.token !== undefined;
+  return isOffered || accessOf(route, request) !== "none";
 }
 
 /** Whether the listener serves the path to callers without a token. */

@@ -108,7 +108,9 @@ export class MountMove implements JobKind<Move> {
     try {
       const of = { path: from, after: after ?? "" };
       const next =
-        after === undefined ? undefined : await this.#options.leases.endSome(transaction, namespace, of);
+        after === undefined
+          ? undefined
+          : await this.#options.leases.revokeOfMount(transaction, namespace, of);
       if (next !== undefined) return { ...state, leasesAfter: next };
     } catch (error) {
       if (!(error instanceof JobPostponed) || state.to === undefined) throw error;

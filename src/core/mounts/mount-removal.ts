@@ -164,7 +164,7 @@ export class MountRemoval implements JobKind<Removal> {
   async #close(transaction: Transaction, state: Removal, after: string): Promise<Removal> {
     const { leasesAfter: _, ...rest } = state;
     const { namespace, path, uuid } = state;
-    const next = await this.#options.leases.endSome(transaction, namespace, { path, after });
+    const next = await this.#options.leases.revokeOfMount(transaction, namespace, { path, after });
     if (next !== undefined) return { ...rest, leasesAfter: next };
     const entry = transaction.read(mountRecord, mountKey(namespace, path));
     if (entry?.uuid !== uuid) return rest;

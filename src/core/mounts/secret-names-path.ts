@@ -63,10 +63,10 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
     if (!names || isDone || !requests.reaches(entry.path)) continue;
     if (toShow <= 0 || toCheck <= 0) return continuedAt(entry.path);
     const { storage } = viewsOfMount(transaction, { ...entry, namespace: request.namespace });
-    const rights = new FolderRights(requests, entry.path, names);
+    const access = new FolderAccess(requests, entry.path, names);
     const from = after.startsWith(entry.path) ? after.slice(entry.path.length) : "";
     const part = { toShow, toCheck, areOnlyNames, changed };
-    const { checked, last, ...shown } = await searchMount({ names, storage, rights }, from, part);
+    const { checked, last, ...shown } = await searchMount({ names, storage, access }, from, part);
     if (shown.keys.length > 0) found[entry.path] = shown;
     if (last !== undefined) return continuedAt(entry.path + last);
     toShow -= shown.keys.length;
@@ -96,7 +96,7 @@ export function searchedNamesOf(
 interface SearchedMount {
   readonly names: SearchedNames;
   readonly storage: ReadStorageView;
-  readonly rights: FolderRights;
+  readonly access: FolderAccess;
 }
 
 interface Part {
@@ -124,7 +124,7 @@ async function searchMount(
   from: string,
   part: Part,
 ): Promise<Found & { checked: number; last: string | undefined }> {
-  const { names, storage, rights } = mount;
+  const { names, storage, access } = mount;
   const found: Found = { keys: [], custom_metadata: Object.create(null) };
   if (part.changed) found.changes = Object.create(null);
   let checked = 0;
@@ -135,7 +135,7 @@ async function searchMount(
         return { ...found, checked, last: after };
       if (++checked % NAMES_A_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
       after = name;
-      if (rights.mayList(name.slice(0, name.lastIndexOf("/") + 1))) addName(found, name, mount, part);
+      if (access.mayList(name.slice(0, name.lastIndexOf("/") + 1))) addName(found, name, mount, part);
     }
     size = page.length;
   }
@@ -144,7 +144,7 @@ async function searchMount(
 
 function addName(found: Found, name: string, mount: SearchedMount, { areOnlyNames, changed }: Part): void {
   found.keys.push(name);
-  if (areOnlyNames || !mount.rights.mayReadMetadata(name)) return;
+  if (areOnlyNames || !mount.access.mayReadMetadata(name)) return;
   const metadata = mount.names.metadata?.of(mount.storage, name);
   if (!metadata) return;
   const { custom, changedMs } = metadata;
@@ -154,7 +154,7 @@ function addName(found: Found, name: string, mount: SearchedMount, { areOnlyName
 }
 
 /** A name is shown only to callers who could also list or scan its folder. */
-class FolderRights {
+class FolderAccess {
   readonly #requests: Requests;
   readonly #mount: string;
   readonly #names: SearchedNames;

@@ -74,14 +74,14 @@ function mountAround(mounts: Mounts, namespace: string, path: string): MountEntr
 }
 
 /** A path below the mount must not bypass the rules of the mount's own tune path. @throws VaultError */
-function requireOwnPath(call: SystemReadCall, asked: string, entry: MountEntry): void {
+function requireOwnPath(call: SystemReadCall, requested: string, entry: MountEntry): void {
   // An auth method is also reachable at sys/mounts/auth/NAME.
   if (entry.kind === "auth") requireNoneDenied(call, [`sys/${entry.path}tune`]);
-  if (asked !== entry.path) requireStoredPath(call, ownPath(call, asked, entry), TUNING);
+  if (requested !== entry.path) requireStoredPath(call, ownPath(call, requested, entry), TUNING);
 }
 
-function ownPath({ request }: SystemReadCall, asked: string, { path }: MountEntry): string {
-  const below = `${asked.slice(path.length)}tune`;
+function ownPath({ request }: SystemReadCall, requested: string, { path }: MountEntry): string {
+  const below = `${requested.slice(path.length)}tune`;
   return `${withoutLastSlashes(request.path).slice(0, -below.length)}tune`;
 }
 

@@ -10,9 +10,9 @@ import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import { actingPrincipal } from "../model/authorize.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
-import { codesOfHeader } from "../model/factor-codes.ts";
 import { checkNoEscalation } from "../model/given-policies.ts";
 import { noteDeletion } from "../model/login-records.ts";
+import { codesOfHeader } from "../model/mfa-codes.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
 import type { OpenMount, Route } from "../model/route.ts";
@@ -143,7 +143,7 @@ export class Attempt {
 
   /** Whether the operation is declared as one that writes nothing. */
   get onlyReads(): boolean {
-    const { declaration, operation } = this.#decided;
+    const { declaration, operation } = this.#authorization;
     return !declaration.writes || (declaration.writesOnlyNew === true && operation !== "create");
   }
 
@@ -191,7 +191,7 @@ export class Attempt {
   }
 
   /** Runs the handler. @returns the answer if it needs no promise, commit or follow-up. @throws VaultError */
-  runAtOnce(): CoreResponse | undefined {
+  runSync(): CoreResponse | undefined {
     if (this.#login) return undefined;
     try {
       this.#responding = this.#handle();
@@ -204,14 +204,14 @@ export class Attempt {
     return result.begun || result.afterCommit ? undefined : result;
   }
 
-  /** Runs the handler, unless `runAtOnce` did. Its writes stay in the transaction. @throws VaultError */
+  /** Runs the handler, unless `runSync` did. Its writes stay in the transaction. @throws VaultError */
   run(): MaybePromise<CoreResponse> {
     if (this.#responding) return this.#responding;
     return this.#login ? this.#login.counting(() => this.#handle()) : this.#handle();
   }
 
   #handle(): MaybePromise<CoreResponse> {
-    const { route, path, declaration, fields } = this.#decided;
+    const { route, path, declaration, fields } = this.#authorization;
     const call = this.#callWith(route.mount, fields);
     if (declaration.writes) checkNoEscalation(path, route.mount.instance, call, this.#routed.principal);
     if (declaration.writes && this.operation === "delete") noteDeletion(this.transaction, route);
@@ -239,10 +239,10 @@ export class Attempt {
     const result = this.#newResponse(call, undefined);
     result.begun = this.#dependencies.effects.begin(this.transaction, effect, {
       ...this.#origin,
-      openMount: this.#decided.route.mount,
+      openMount: this.#authorization.route.mount,
       clientWaitsMs: this.request.remainingMs ?? (() => Number.POSITIVE_INFINITY),
     });
-    this.#requireAuthority(result);
+    this.#addPreconditions(result);
     return result;
   }
 
@@ -250,26 +250,26 @@ export class Attempt {
   #complete(
     call: HandlerCall,
     returned: Response | undefined,
-    made?: GrantedLease,
+    created?: GrantedLease,
   ): MaybePromise<CoreResponse> {
     this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
     const response = this.#responseOf(
       returned?.data?.key_info ? this.#allowedDetails(call, returned) : returned,
     );
     const result = this.#newResponse(call, response);
-    if (!response?.auth) return this.#finish(result, made);
+    if (!response?.auth) return this.#finish(result, created);
     const issuing = this.#dependencies.tokens.issueLogin(this.transaction, response.auth, this.#loginOrigin);
     return andThen(issuing, (issued) => {
       if ("minted" in issued) result.auth = issued.minted;
       else result.afterCommit = () => Promise.reject(issued.rejection);
-      return this.#finish(result, made);
+      return this.#finish(result, created);
     });
   }
 
-  #finish(result: CoreResponse, made: GrantedLease | undefined): MaybePromise<CoreResponse> {
+  #finish(result: CoreResponse, created: GrantedLease | undefined): MaybePromise<CoreResponse> {
     const { leases } = this.#dependencies;
     const { response } = result;
-    const lease = response?.secret ? leases.grant(this.transaction, response.secret, this.#origin) : made;
+    const lease = response?.secret ? leases.grant(this.transaction, response.secret, this.#origin) : created;
     if (lease) {
       result.lease = lease;
       result.newLease = lease;
@@ -277,7 +277,7 @@ export class Attempt {
     result.warnings = this.#warningsOf(result, lease);
     this.#givesToken = result.auth !== undefined;
     if (this.#isWrapped(result)) return this.#wrap(result);
-    this.#requireAuthority(result);
+    this.#addPreconditions(result);
     return result;
   }
 
@@ -288,7 +288,7 @@ export class Attempt {
   #isWrapped({ response, afterCommit }: CoreResponse): boolean {
     if (this.request.wrapTtlSeconds === undefined && response?.wrap === undefined) return false;
     if (afterCommit) return false;
-    const { path, operation } = this.#decided;
+    const { path, operation } = this.#authorization;
     return path.whenSealed !== "serve" && operation !== "help";
   }
 
@@ -297,21 +297,21 @@ export class Attempt {
     const caller = this.#routed.principal?.entry.displayName;
     const wrapped = await wrapping.wrap(this.transaction, result, this.request, caller);
     wrapped.newLease = result.newLease;
-    this.#requireAuthority(result);
+    this.#addPreconditions(result);
     return wrapped;
   }
 
   #allowedDetails(call: HandlerCall, response: Response): Response {
     if (!this.#routed.principal || !isListOperation(this.operation)) return response;
     const { namespace, path } = this.request;
-    const { route } = this.#decided;
+    const { route } = this.#authorization;
     const findRoute = (one: string) => (route.snapshot ?? this.#dependencies).findRoute(namespace, one);
     return withoutDeniedDetails(response, { path, route, caller: call.subRequests(), findRoute });
   }
 
   /** The reply as the client may see it. */
   #responseOf(returned: Response | undefined): Response | undefined {
-    const { route, path, operation, hasUnknownParameters } = this.#decided;
+    const { route, path, operation, hasUnknownParameters } = this.#authorization;
     const { kind, type, config } = route.mount.entry;
     if (returned)
       return isCoreMount(kind, type) ? returned : responseOfEngine(returned, config, path.responseHeaders);
@@ -322,8 +322,8 @@ export class Attempt {
 
   /** All properties are set from the start, so that every answer has the same shape for V8. */
   #newResponse(call: HandlerCall, response: Response | undefined): CoreResponse {
-    const { route, path, operation } = this.#decided;
-    this.transaction.note?.handled(this.#decided, response);
+    const { route, path, operation } = this.#authorization;
+    this.transaction.note?.handled(this.#authorization, response);
     const ofCore = call instanceof CoreCall ? call : undefined;
     return {
       requestId: this.request.id,
@@ -343,17 +343,17 @@ export class Attempt {
   }
 
   #warningsOf({ auth, response }: CoreResponse, lease: GrantedLease | undefined): readonly string[] {
-    const lists = [auth, response, this.#previous, this.#decided, { warnings: this.#warnings }, lease];
+    const lists = [auth, response, this.#previous, this.#authorization, { warnings: this.#warnings }, lease];
     return lists.some((list) => list?.warnings?.length)
       ? lists.flatMap((list) => list?.warnings ?? [])
       : NO_WARNINGS;
   }
 
-  #requireAuthority(result: CoreResponse): void {
+  #addPreconditions(result: CoreResponse): void {
     if (this.transaction.hasWrites) requireAuthority(this.transaction, this.#routed, result);
   }
 
-  get #decided(): AuthorizedRequest {
+  get #authorization(): AuthorizedRequest {
     if (!this.#authorized) throw new TypeError("run() was called before decide()");
     return this.#authorized;
   }
@@ -361,7 +361,7 @@ export class Attempt {
   get #origin(): LeaseOrigin {
     const { namespace, path: requestPath } = this.request;
     return {
-      mount: this.#decided.route.mount.entry,
+      mount: this.#authorization.route.mount.entry,
       namespace,
       requestPath,
       token: this.#routed.principal?.entry,
@@ -371,7 +371,7 @@ export class Attempt {
   get #loginOrigin(): LoginOrigin {
     const { request } = this;
     const { connection, namespace, headers } = request;
-    const { mount, match } = this.#decided.route;
+    const { mount, match } = this.#authorization.route;
     // `login/BOB` is the user `bob`, so revoking the prefix `login/bob` must cover its token.
     const requestPath =
       match?.normalizedPath === undefined ? request.path : mount.entry.path + match.normalizedPath;

@@ -110,18 +110,18 @@ export class Pipeline {
     return { request, route, principal: undefined, rejection, dispatcher: this.#dispatcher };
   }
 
-  handle(asked: Request): MaybePromise<CoreResponse> {
+  handle(incoming: Request): MaybePromise<CoreResponse> {
     const { isSealed, cache, findRoute, rateLimits, meter } = this.#dependencies;
-    if (isSealed()) return this.respondSealed(asked);
-    requireAwaited(asked);
+    if (isSealed()) return this.respondSealed(incoming);
+    requireAwaited(incoming);
     cache.refresh();
-    const located = resolveNamespace(this.#dependencies, asked);
+    const located = resolveNamespace(this.#dependencies, incoming);
     const route = findRoute(located.namespace, located.path);
     const request = withCallerToken(located, route);
     const admission = rateLimits?.admit(request, route);
     if (admission?.rejection && !admission.isAudited) throw admission.rejection;
     const pending = this.#pending(request, route, admission?.rejection);
-    const result = meter ? meter.measure(pending, this.#handleAtOnce) : this.#handleAtOnce(pending);
+    const result = meter ? meter.measure(pending, this.#handleSync) : this.#handleSync(pending);
     return admission ? withHeaders(result, admission.headers) : result;
   }
 
@@ -130,26 +130,26 @@ export class Pipeline {
    * serve it, since it would write, use up its token, count towards a rate limit, or be refused here. @throws
    * VaultError
    */
-  async readAsFollower(asked: Request): Promise<CoreResponse | undefined> {
+  async readAsFollower(incoming: Request): Promise<CoreResponse | undefined> {
     const { isSealed, cache, findRoute, rateLimits, meter, locate } = this.#dependencies;
     if (isSealed()) return undefined;
     cache.refresh();
     if (this.#dependencies.audit.lacksLeaderDevices) return undefined;
-    const located = locate(asked);
+    const located = locate(incoming);
     // The leader may know a namespace that this node does not.
     if (!located) return undefined;
     const request = withOwnToken(this.#dependencies, located);
     const route = findRoute(request.namespace, request.path);
     if (route?.match?.path.runsOn !== "any" || rateLimits?.limitOf(request, route)) return undefined;
     const pending = this.#pending(request, route);
-    const attempt = await this.#decideReading(pending);
+    const attempt = await this.#authorizeRead(pending);
     if (!attempt) return undefined;
     const serve = (): MaybePromise<CoreResponse> =>
-      (this.#isAudited(pending) ? undefined : attempt.runAtOnce()) ?? this.#handleLater(pending, attempt);
+      (this.#isAudited(pending) ? undefined : attempt.runSync()) ?? this.#handleLater(pending, attempt);
     return meter ? meter.measure(pending, serve) : serve();
   }
 
-  async #decideReading(pending: PendingRequest): Promise<Attempt | undefined> {
+  async #authorizeRead(pending: PendingRequest): Promise<Attempt | undefined> {
     try {
       const found = identifyCaller(this.#dependencies, pending);
       const principal = typeof found === "function" ? await found() : found;
@@ -165,27 +165,27 @@ export class Pipeline {
   }
 
   /** The request as its namespace sees it. @throws VaultError if there is no such namespace */
-  place(asked: Request): Request {
+  place(incoming: Request): Request {
     this.#dependencies.cache.refresh();
-    return resolveNamespace(this.#dependencies, asked);
+    return resolveNamespace(this.#dependencies, incoming);
   }
 
   /** Records a request that is refused before its body is read. @throws VaultError, always */
-  async reject(asked: Request, rejection: VaultError): Promise<never> {
-    const request = this.place(asked);
+  async reject(incoming: Request, rejection: VaultError): Promise<never> {
+    const request = this.place(incoming);
     const route = this.#dependencies.findRoute(request.namespace, request.path);
     await this.#handleLater(this.#pending(request, route, rejection));
     throw rejection;
   }
 
   /** Most reads find their values in memory, and need no promise. All others take the steps below. */
-  readonly #handleAtOnce = (pending: PendingRequest): MaybePromise<CoreResponse> => {
-    const attempt = this.#decideAtOnce(pending);
-    return attempt?.runAtOnce() ?? this.#handleLater(pending, attempt);
+  readonly #handleSync = (pending: PendingRequest): MaybePromise<CoreResponse> => {
+    const attempt = this.#authorizeSync(pending);
+    return attempt?.runSync() ?? this.#handleLater(pending, attempt);
   };
 
   /** `undefined`: an audit entry or a use of the token must be written, or large policies loaded, first. */
-  #decideAtOnce(pending: PendingRequest): Attempt | undefined {
+  #authorizeSync(pending: PendingRequest): Attempt | undefined {
     if (pending.rejection || this.#isAudited(pending) || concernsSnapshot(pending.request)) return undefined;
     const principal = identifyCaller(this.#dependencies, pending);
     if (typeof principal === "function" || (principal && principal.entry.usesLeft !== 0)) return undefined;
@@ -277,7 +277,7 @@ export class Pipeline {
         return await this.#runAndCommit(attempt);
       } catch (error) {
         if (!(error instanceof ChangeUnderWay)) throw error;
-        await error.ended();
+        await error.finished();
         attempt = attempt.retry();
         attempt.authorizeRequest(await attempt.exists());
       }
@@ -372,9 +372,9 @@ export class Pipeline {
    * Runs an engine's request without its writes, to compile the code and fill the caches. Never logins or the
    * core's own paths, which have other effects. @throws VaultError
    */
-  async warmUp(asked: Request): Promise<void> {
+  async warmUp(incoming: Request): Promise<void> {
     const { findRoute, tokens, logTimeMs, proposer } = this.#dependencies;
-    const request = this.place(asked);
+    const request = this.place(incoming);
     const route = findRoute(request.namespace, request.path);
     const { kind, type, plugin } = route?.mount.entry ?? {};
     // Plugins run only on the leader, and must see each request once.

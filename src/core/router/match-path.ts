@@ -17,7 +17,7 @@ interface CompiledPath<E> {
   segments: readonly Segment[];
   /** Captures the remaining segments, up to `ending`. */
   rest: Segment | undefined;
-  ending: readonly string[];
+  suffix: readonly string[];
 }
 
 interface PathMatch<E> {
@@ -65,7 +65,7 @@ function matchAmong<E>(
 
 /** Normalizes captured names: Unicode normalization, and lower case for names that ignore case. */
 function normalized<E>(
-  { path, segments: declared, rest, ending }: CompiledPath<E>,
+  { path, segments: declared, rest, suffix }: CompiledPath<E>,
   captured: Map<string, string>,
   segments: readonly string[],
 ): PathMatch<E> {
@@ -78,7 +78,7 @@ function normalized<E>(
   const words = segments.slice(0, declared.length);
   const normalizedPath = [
     ...words.map((word, at) => captured.get(declared[at]?.capture ?? "") ?? word),
-    ...(rest ? [captured.get(rest.capture ?? "") ?? "", ...ending] : segments.slice(declared.length)),
+    ...(rest ? [captured.get(rest.capture ?? "") ?? "", ...suffix] : segments.slice(declared.length)),
   ].join("/");
   return normalizedPath === segments.join("/") ? { path, captured } : { path, captured, normalizedPath };
 }
@@ -86,9 +86,9 @@ function normalized<E>(
 function compile<E>(path: AnyPath<E>): CompiledPath<E> {
   const words = path.pattern.split("/");
   const restAt = words.findIndex((word) => word.endsWith("*"));
-  const ending = restAt < 0 ? [] : words.slice(restAt + 1);
+  const suffix = restAt < 0 ? [] : words.slice(restAt + 1);
   assert(
-    !ending.some((word) => word.startsWith(":")),
+    !suffix.some((word) => word.startsWith(":")),
     `path ${path.pattern}: only literal segments may follow the last capture`,
   );
   const rest = restAt < 0 ? undefined : restOf(words[restAt] ?? "", path);
@@ -101,7 +101,7 @@ function compile<E>(path: AnyPath<E>): CompiledPath<E> {
     const isName = captures.includes(name) || path.printable?.includes(name);
     assert(isName, `path ${path.pattern}: the caseless field ${name} must be one segment, or printable`);
   }
-  return { path, segments, rest, ending };
+  return { path, segments, rest, suffix };
 }
 
 function segmentOf<E>(word: string, { colons = [], printable = [] }: AnyPath<E>): Segment {
@@ -122,9 +122,9 @@ function moreSpecificFirst<E>(a: CompiledPath<E>, b: CompiledPath<E>): number {
   return first < second ? -1 : first > second ? 1 : 0;
 }
 
-function shapeOf<E>({ segments, rest, ending }: CompiledPath<E>): string {
+function shapeOf<E>({ segments, rest, suffix }: CompiledPath<E>): string {
   const fixed = segments.map((segment) => (segment.literal === undefined ? "1" : "0")).join("");
-  return rest === undefined ? fixed : fixed + (ending.length > 0 ? "2" : "3");
+  return rest === undefined ? fixed : fixed + (suffix.length > 0 ? "2" : "3");
 }
 
 function capture<E>(entry: CompiledPath<E>, words: readonly string[]): Map<string, string> | undefined {
@@ -142,16 +142,16 @@ function capture<E>(entry: CompiledPath<E>, words: readonly string[]): Map<strin
     captured.set(segment.capture, word);
   }
   if (rest === undefined) return captured;
-  const remaining = withoutEnding(words.slice(segments.length), entry.ending)?.join("/");
+  const remaining = withoutSuffix(words.slice(segments.length), entry.suffix)?.join("/");
   if (remaining === undefined || !rest.name.test(remaining)) return undefined;
   return captured.set(rest.capture ?? "", remaining);
 }
 
 /** Undefined if the path has another ending, or nothing before it. */
-function withoutEnding(words: readonly string[], ending: readonly string[]): readonly string[] | undefined {
-  if (ending.length === 0) return words;
-  const length = words.length - ending.length;
-  return length > 0 && ending.every((word, at) => word === words[length + at])
+function withoutSuffix(words: readonly string[], suffix: readonly string[]): readonly string[] | undefined {
+  if (suffix.length === 0) return words;
+  const length = words.length - suffix.length;
+  return length > 0 && suffix.every((word, at) => word === words[length + at])
     ? words.slice(0, length)
     : undefined;
 }

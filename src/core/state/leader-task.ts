@@ -7,7 +7,7 @@ export class LeaderTask {
   readonly #work: (signal: AbortSignal) => Promise<void>;
   #current: AbortController | undefined;
   /** Settles when all earlier runs have ended. */
-  #ended: Promise<void> = Promise.resolve();
+  #stopped: Promise<void> = Promise.resolve();
 
   /** @param work ends soon after the signal; never rejects */
   constructor(work: (signal: AbortSignal) => Promise<void>) {
@@ -19,14 +19,14 @@ export class LeaderTask {
     if (this.#current) return;
     this.#current = new AbortController();
     const { signal } = this.#current;
-    this.#ended = this.#ended.then(() => (signal.aborted ? undefined : this.#work(signal)));
+    this.#stopped = this.#stopped.then(() => (signal.aborted ? undefined : this.#work(signal)));
   }
 
   /** Resolves when the work has ended. */
   stop(): Promise<void> {
     this.#current?.abort();
     this.#current = undefined;
-    return this.#ended;
+    return this.#stopped;
   }
 }
 

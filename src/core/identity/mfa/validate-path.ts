@@ -4,7 +4,7 @@ import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import { codesOfPayload } from "../../model/factor-codes.ts";
+import { codesOfPayload } from "../../model/mfa-codes.ts";
 import type { TokenService } from "../../model/services.ts";
 import { systemPath, systemWrites } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";

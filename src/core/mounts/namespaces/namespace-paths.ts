@@ -168,8 +168,8 @@ async function create(options: NamespacePathOptions, call: WriteCall): Promise<R
   if (outdated.length > 0)
     throwInvalidRequest(`these nodes do not support namespaces: ${outdated.join(", ")}. Upgrade them first`);
   const customMetadata = textsOf(fields.custom_metadata ?? {});
-  const made = await writeNewNamespace(transaction, options, { path, customMetadata });
-  return { data: describe(made) };
+  const created = await writeNewNamespace(transaction, options, { path, customMetadata });
+  return { data: describe(created) };
 }
 
 function textsOf(given: JsonObject): Record<string, string> {

@@ -35,11 +35,16 @@ export async function writeNewNamespace(
     namespacePath: above,
     path: path.slice(above.length),
   });
-  const made = { id: randomBase62(ID_LENGTH), uuid: randomUuid(), createdAtMs: transaction.nowMs, ...wanted };
-  transaction.write(namespaceRecord, namespaceKey(path), made);
-  writeFirstMounts(transaction, made.id, path);
-  seedPolicies(transaction, made.id);
-  return made;
+  const created = {
+    id: randomBase62(ID_LENGTH),
+    uuid: randomUuid(),
+    createdAtMs: transaction.nowMs,
+    ...wanted,
+  };
+  transaction.write(namespaceRecord, namespaceKey(path), created);
+  writeFirstMounts(transaction, created.id, path);
+  seedPolicies(transaction, created.id);
+  return created;
 }
 
 function requireName(path: string): void {

@@ -97,13 +97,13 @@ export function pluginCatalogPaths(
 function registrationWrites(registry: PluginRegistry) {
   return {
     update: systemWrites(async (call: WriteCall) => {
-      requireRootRights(call);
+      requireRoot(call);
       await registry.add(call.transaction, registrationOf(call.fields));
       return undefined;
     }),
     // Like Vault, removing an unknown plugin succeeds.
     delete: systemWrites((call: WriteCall) => {
-      requireRootRights(call);
+      requireRoot(call);
       const { name = "", version = "", type: given } = call.fields;
       const types = given === undefined ? PLUGIN_TYPES : [pluginType(given)];
       for (const type of types)
@@ -114,7 +114,7 @@ function registrationWrites(registry: PluginRegistry) {
 }
 
 /** All namespaces share the catalog: no administrator of one may change which programs the cluster runs. */
-function requireRootRights({ request, caller }: WriteCall): void {
+function requireRoot({ request, caller }: WriteCall): void {
   if (request.namespace === ROOT_NAMESPACE || caller?.isRoot) return;
   throwInvalidRequest(
     "operation only available in the root namespace: its plugins can be mounted in all namespaces",

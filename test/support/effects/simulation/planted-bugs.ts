@@ -71,7 +71,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
       },
       // Else it would end by time at once.
       {
-        file: `${LEASES}/lease-ending.ts`,
+        file: `${LEASES}/lease-revoker.ts`,
         find: "expiresAtMs: Math.min(entry.expiresAtMs, transaction.nowMs),",
         replace: "",
       },
@@ -82,7 +82,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     story: "clients send the request again, and get two accounts",
     patches: [
       {
-        file: `${EFFECTS}/act-failure.ts`,
+        file: `${EFFECTS}/external-call-failure.ts`,
         find: "  const reason = reasonOf(error);\n",
         replace: "  if (error instanceof VaultError) return error;\n  const reason = reasonOf(error);\n",
       },

@@ -11,37 +11,37 @@ import type { Transaction } from "../state/transaction.ts";
 import { changeLease, removeLease, type StoredLease } from "./lease-records.ts";
 
 /** Maximum number of leases per transaction. */
-export const MAX_ENDED = 100;
+export const MAX_REVOKED = 100;
 const RARELY_MS = 24 * 3_600_000;
 
-export interface LeaseEndingOptions extends Pick<CoreThread, "cache" | "logger"> {
+export interface LeaseRevokerOptions extends Pick<CoreThread, "cache" | "logger"> {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
   credentialsOf(transaction: Transaction, mount: OpenMount): Credentials;
 }
 
-export interface EndingOptions {
+export interface RevokeOptions {
   /** Delete the lease after one attempt, even if that fails. On hold, there is no attempt. */
   isForced?: boolean;
 }
 
-export class LeaseEnding {
-  readonly #options: LeaseEndingOptions;
+export class LeaseRevoker {
+  readonly #options: LeaseRevokerOptions;
   /** Mounts by accessor, since most leases of a transaction belong to the same mount. */
   readonly #mounts = new WeakMap<Transaction, Map<string, OpenMount | undefined>>();
 
-  constructor(options: LeaseEndingOptions) {
+  constructor(options: LeaseRevokerOptions) {
     this.#options = options;
   }
 
   /** Idempotent. */
-  async end(
+  async revoke(
     transaction: Transaction,
     lease: StoredLease,
-    { isForced = false }: EndingOptions = {},
+    { isForced = false }: RevokeOptions = {},
   ): Promise<void> {
     const { entry } = lease;
-    if (!entry.server) return this.#endStored(transaction, lease, isForced);
+    if (!entry.server) return this.#revokeStored(transaction, lease, isForced);
     if (isForced && this.#options.externalCalls.holdReason() !== undefined)
       return this.#discard(transaction, lease);
     if (entry.state === "ending" && !isForced) return;
@@ -65,12 +65,13 @@ export class LeaseEnding {
     removeLease(transaction, lease);
   }
 
-  async #endStored(transaction: Transaction, lease: StoredLease, isForced: boolean): Promise<void> {
+  async #revokeStored(transaction: Transaction, lease: StoredLease, isForced: boolean): Promise<void> {
     const { entry, id } = lease;
     const mount = this.#mountOf(transaction, lease);
     const secret = mount?.engine.secrets?.find(({ name }) => name === entry.secret);
     try {
-      if (mount && secret && !secret.isExternal) await this.#revoke(transaction, mount, { secret, lease });
+      if (mount && secret && !secret.isExternal)
+        await this.#revokeSecret(transaction, mount, { secret, lease });
       removeLease(transaction, lease);
     } catch (error) {
       if (error instanceof VaultError) throw error;
@@ -97,7 +98,7 @@ export class LeaseEnding {
     );
   }
 
-  async #revoke(
+  async #revokeSecret(
     transaction: Transaction,
     mount: OpenMount,
     { secret, lease }: { secret: StoredSecret<unknown>; lease: StoredLease },
