@@ -1,5 +1,5 @@
-// Encrypts everything that passes between the core and storage. Below it there is only ciphertext. Every
-// encryption checks the seal epoch before and after: or thousands of records could get a zeroed key.
+// Encrypts everything that the core stores. Each encryption checks the seal epoch before and after, because
+// another thread may seal the node and zero the key while it is in use.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -8,14 +8,14 @@ import { KEYRING_KEY, Keyring } from "./keyring.ts";
 import { openUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "./root-key-upgrade.ts";
 import { DamagedRecordError, openRecord, recordTerm, sealRecord } from "./sealed-record.ts";
 
-/** Records under the root key itself have this term. */
+/** The term of records that are encrypted with the root key itself. */
 export const ROOT_KEY_TERM = 0;
 
 export interface BarrierOptions {
   keys: KeyMemory;
   status: NodeStatus;
   store: Pick<KvReader, "get">;
-  /** Called for every encryption: the count triggers rotation of the key. */
+  /** Called for every encryption, because the count triggers key rotation. */
   onEncrypted?: () => void;
 }
 
@@ -47,7 +47,7 @@ export class Barrier {
     return this.#seal(path, plaintext, term, key);
   }
 
-  /** For the keyring alone. @throws VaultError sealed */
+  /** Only for the keyring. @throws VaultError sealed */
   encryptUnderRootKey(path: string, plaintext: Uint8Array): Uint8Array {
     return this.#seal(path, plaintext, ROOT_KEY_TERM, this.#keys.rootKey);
   }
@@ -79,7 +79,7 @@ export class Barrier {
     return record;
   }
 
-  /** Works with the root key, of which `use` must keep nothing. @throws VaultError sealed, also meanwhile */
+  /** `use` must not retain the root key. @throws VaultError sealed, also if that happens during the call */
   withRootKey<T>(use: (rootKey: Uint8Array) => T): T {
     const epoch = this.#epochUnsealed();
     const result = use(this.#keys.rootKey);
@@ -97,7 +97,9 @@ export class Barrier {
     throw new DamagedRecordError(path, "message authentication failed");
   }
 
-  /** Like `decrypt` for input of a client: `undefined` if not encrypted here. @throws VaultError sealed */
+  /**
+   * Decrypts client input. @returns undefined if this barrier did not encrypt it @throws VaultError sealed
+   */
   tryDecrypt(purpose: string, record: Uint8Array): Uint8Array | undefined {
     this.#epochUnsealed();
     const term = recordTerm(record);
@@ -113,9 +115,8 @@ export class Barrier {
   }
 
   /**
-   * Reads the keyring again after a rotation or a change of the root key, on any node and thread. All threads
-   * hear of a change at once: they reload one after the other, or one would use the key that another has just
-   * replaced.
+   * Reloads the keyring after a rotation or a root key change. All threads learn of a change together, so
+   * they reload under a lock: otherwise one could use a key that another has just replaced.
    * @throws DamagedRecordError
    */
   reloadKeyring(): void {
@@ -137,7 +138,7 @@ export class Barrier {
     return stored;
   }
 
-  /** Opens the keyring under the root key, or under one that follows it. @returns false: under none */
+  /** Decrypts the keyring with the root key or one of its successors. @returns false if none fits */
   #load(keyring: Uint8Array): boolean {
     const { rootKey } = this.#keys;
     const bytes = openRecord(rootKey, KEYRING_KEY, keyring);
@@ -180,7 +181,7 @@ export class Barrier {
   }
 }
 
-/** Decoded keys go into shared memory; the bytes they were decoded from are zeroed. */
+/** Copies the keys into shared memory and zeroes `keyringBytes`. */
 export function loadKeyring(keys: KeyMemory, rootKey: Uint8Array, keyringBytes: Uint8Array): void {
   const keyring = Keyring.decode(keyringBytes);
   keys.load(rootKey, keyring.terms, keyring.active.term);

@@ -35,7 +35,6 @@ export class KeyMemory {
     return Atomics.load(this.#header, ACTIVE_TERM);
   }
 
-  /** The keyring's oldest term. */
   get firstTerm(): number {
     return this.#termAt(0);
   }

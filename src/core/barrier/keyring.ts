@@ -11,7 +11,7 @@ const LAYOUT = 1;
 export const KEYRING_KEY = clusterKey("core", "keyring");
 
 export interface KeyTerm {
-  /** From 1; 0 names the root key itself. */
+  /** Starts at 1. Term 0 is the root key itself. */
   term: number;
   installedAtMs: number;
   key: Uint8Array;

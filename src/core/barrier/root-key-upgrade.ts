@@ -1,20 +1,17 @@
-// A record left behind when the root key changes: the new one encrypted under the old one, for nodes and
-// threads that still hold the old. They notice when the keyring no longer opens. A node that has missed
-// several changes follows them one by one. Layout of each, the oldest first: createdAt(8, ms) ‖ barrier
-// record of term 0.
+// When the root key changes, the new key is stored encrypted with the old one, for nodes and threads that
+// still hold the old key and can no longer decrypt the keyring. A node that missed several changes follows
+// them in order. Layout of each, oldest first: createdAt(8, ms) ‖ barrier record of term 0.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import { openRecord, RECORD_OVERHEAD_BYTES, sealRecord } from "./sealed-record.ts";
 
 export const ROOT_KEY_UPGRADE_KEY = clusterKey("core", "root-key-upgrade");
-/** How many changes are remembered. */
 export const MAX_UPGRADES = 32;
 
 const TIME_BYTES = 8;
 const UPGRADE_BYTES = TIME_BYTES + RECORD_OVERHEAD_BYTES + 32;
 
-/** One change of the root key, as it is stored. */
 export function encodeUpgrade(before: Uint8Array, after: Uint8Array, nowMs: number): Uint8Array {
   const record = sealRecord({ term: 0, key: before }, ROOT_KEY_UPGRADE_KEY, after);
   return new ByteWriter(UPGRADE_BYTES).u64(nowMs).raw(record).finish();

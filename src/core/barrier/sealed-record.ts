@@ -31,7 +31,7 @@ export function sealRecord({ term, key }: RecordKey, path: string, plaintext: Ui
   return record;
 }
 
-/** The key term that a record was encrypted under; `undefined` when it is no record. */
+/** The key term of a record, or `undefined` if the bytes are not a barrier record. */
 export function recordTerm(record: Uint8Array): number | undefined {
   if (record.length < RECORD_OVERHEAD_BYTES || record[4] !== FORMAT) return undefined;
   return uint32At(record, 0);
@@ -44,7 +44,7 @@ export function openRecord(key: Uint8Array, path: string, record: Uint8Array): U
   return openAs(key, record.subarray(HEADER_BYTES), pathBytes(path));
 }
 
-/** A stored record that does not authenticate: changed, cut, or of another path. Names only the path. */
+/** A stored record fails authentication: it was modified, truncated or moved. Reveals only the path. */
 export class DamagedRecordError extends Error {
   readonly path: string;
 

@@ -1,10 +1,9 @@
-// Limits how many acts use a server at the same time, across all threads of this node. Each server has a
-// counter in shared memory, found by the hash of its name. Two servers with the same counter share the limit.
+// Limits concurrent external calls for each server, across all threads of this node. Each server has a
+// counter in shared memory, found by the hash of its name. Servers whose hashes collide share the limit.
 import { utf8 } from "#lib/base/bytes.ts";
 
 const CELLS = 4096;
 const NODE_CELL = CELLS;
-/** Limit for all servers together. */
 const NODE_WIDTH = 256;
 export const DEFAULT_WIDTH = 4;
 

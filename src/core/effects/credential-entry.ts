@@ -1,4 +1,4 @@
-// The stored record of a password that Coffer changes on another server.
+// The stored record of a password that Coffer rotates in an external system.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
@@ -29,10 +29,8 @@ export interface CredentialEntry extends Connection {
 
 export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential", 1);
 
-/** Identifies a credential. */
 export interface CredentialPlace {
   namespace: string;
-  /** Accessor of the mount. */
   accessor: string;
   kind: string;
   name: string;

@@ -71,7 +71,7 @@ function isVisible(call: SystemReadCall, mount: MountEntry, sources: readonly st
   return call.caller?.isRoot === true || sources.some((path) => mayRead(mount.path + path));
 }
 
-/** The command that renews it. */
+/** The command that rotates the credential. */
 function renewal({ path }: MountEntry, renewedAt: string | undefined, namespace = ""): string {
   return renewedAt === undefined ? "" : commandLine("vault write -f", { namespace }, path + renewedAt);
 }

@@ -1,5 +1,5 @@
-// Changes passwords that are due, and completes changes that a request or a former leader left unfinished.
-// Those use the same new value, since it may already be active.
+// Rotates passwords that are due, and completes changes that a request or a former leader left unfinished. An
+// unfinished change keeps its new value, since that may already be active.
 import type { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
@@ -72,7 +72,7 @@ export class CredentialWork implements ExternalWorker {
     return this.#with(work, async (credentials, { mount, transaction }) => {
       const entry = credentials.entry(kind, name);
       if (!entry || entry.dueAtMs !== work.atMs) return undefined;
-      // Nobody could read the new password. Revocations try `next` too, so an unfinished change can wait.
+      // No client could read the new password. Revocations try `next` too, so an unfinished change can wait.
       if (isBeingRemoved(transaction, mount)) {
         credentials.change(kind, name, { ...entry, dueAtMs: transaction.nowMs + MAX_RETRY_MS });
         return undefined;
@@ -112,7 +112,7 @@ export class CredentialWork implements ExternalWorker {
     try {
       return { ...entry, next: textOf(await makeNext(credentials.instance, name, views)) };
     } catch (error) {
-      // Such as a password policy that was deleted.
+      // For example, the password policy was deleted.
       this.#postpone(credentials, work, entry, rejectionIn(error));
       return undefined;
     }

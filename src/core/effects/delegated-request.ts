@@ -1,4 +1,4 @@
-// A request that a plugin executes, once. If its outcome cannot be committed, the plugin is to undo it.
+// A request that a plugin executes once. If its outcome cannot be committed, the plugin must undo it.
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -58,7 +58,7 @@ export class DelegatedRequest implements StartedEffect {
     }
   }
 
-  /** @returns whether nothing is left */
+  /** @returns whether the plugin undid the request */
   async #withdraw(received: unknown): Promise<boolean> {
     const { openMount: mount } = this.#origin;
     try {

@@ -24,9 +24,7 @@ const RELEASE = 'if this cluster replaces the original, run "vault write -f sys/
 const COPY_REASON = `this data was restored from another cluster, so snapshot schedules, rotations, revocations, plugins and KMIP listeners are on hold: ${RELEASE}`;
 const ACCOUNTS_REASON = `this data was imported or restored from another cluster, so changes to accounts in external systems are on hold: ${RELEASE}`;
 
-/**
- * Passwords set before are then applied again, since late statements may have replaced them. 0: no restore.
- */
+/** Until this time, late statements may overwrite passwords, which are then applied again. 0: no restore. */
 export function lateAfterRestoreMs(transaction: Transaction): number {
   return transaction.read(ownerRecord, OWNER_KEY)?.lateUntilMs ?? 0;
 }
@@ -37,7 +35,6 @@ export interface EffectsOwnerOptions {
   clusterId(): string | undefined;
   /** Version of the oldest record of the cluster. A restore gives all records the same version. */
   oldestVersion(): number;
-  /** Whether a snapshot was ever restored. */
   wasRestored(): boolean;
   /** Whether the state was replaced by a snapshot, and `noteRestore` has not been committed yet. */
   isRestorePending(): boolean;
@@ -121,7 +118,7 @@ export class EffectsOwner {
     if (!this.#read()) this.claim(transaction);
   }
 
-  /** The accounts on other servers belong to another cluster until `claim`. */
+  /** The accounts in external systems belong to another cluster until `claim`. */
   leaveTo(transaction: Transaction, clusterId: string): void {
     transaction.write(ownerRecord, OWNER_KEY, {
       clusterId,

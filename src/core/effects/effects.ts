@@ -1,5 +1,26 @@
-// Effects of requests on other servers: the intent is committed, the act runs once, its outcome is committed,
-// and only then the client gets its answer. After a crash, the record is due and the leader cleans up.
+// An effect is a change that a request makes in an external system, such as a new database account. A handler
+// cannot make it directly: it may run several times, and a crash could leave an account that no lease tracks.
+// So the handler returns an `Effect`, which the core carries out in three steps (docs/decisions/effects.md):
+// 1. `begin` records the intent in the request's transaction. For a new account, that is a lease in state
+//    "making", with a revocation task that is due after ABANDONED_AFTER_MS. Its commit proves leadership.
+// 2. `StartedEffect.perform` makes the external call, once and with a timeout (external-calls.ts).
+// 3. The pipeline authorizes the request again and commits the outcome: the lease becomes "live" and its task
+//    is removed. Only then does the client get the secret.
+//
+// If step 2 or 3 fails, new-secret.ts drops the account or queues its revocation. If the node crashes, the
+// task comes due on the next leader. Revocation and expiry lead to the same queue: the lease becomes
+// "ending", and leases/lease-work.ts drops the account and then deletes the lease. After repeated rejections
+// the lease becomes "irrevocable" and is retried daily.
+//
+// The invariants are:
+// - The lease is committed before its account exists, and outlives it unless an operator forces its removal.
+// - Step 3 and revocation both write the lease, so a revoked lease never becomes live.
+// - After step 1, no error says "not executed", because the client would retry and create a second account.
+// - A call that timed out may still execute. The leader therefore looks for such an account twice, at least
+//   LATE_MS apart, before it deletes the lease.
+//
+// Password changes take the same steps (new-password.ts), but the leader completes an abandoned one instead
+// of undoing it. Queries and plugin requests record no intent.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Effect } from "#sdk/logical/path.ts";

@@ -1,5 +1,5 @@
-// The errors that clients get for failed acts. Once the intent is committed, no error may mean "not
-// executed", since clients would retry it.
+// The errors that clients get for failed external calls. Once the intent is committed, no error may mean "not
+// executed", since clients would retry.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, UNSENT_FAILURES } from "#sdk/logical/egress.ts";

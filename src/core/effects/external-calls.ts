@@ -1,4 +1,4 @@
-// Runs acts on other servers: a few at a time, by a deadline, while the client waits and this node leads.
+// Runs external calls with a concurrency limit and a deadline, while the client waits and this node leads.
 import { PAUSE_ENDED } from "#lib/base/clock.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
@@ -52,7 +52,7 @@ export class ExternalCalls implements ExternalCallRunner {
       try {
         limits.begin();
         if (limits.signal.aborted) throw new EgressError("busy", String(limits.signal.reason.message));
-        // The engine may ignore the signal, and its server may never answer.
+        // The engine may ignore the signal, and the external system may never respond.
         return await Promise.race([work(this.#createCall(mount, limits)), limits.aborted]);
       } finally {
         give?.();
@@ -83,7 +83,7 @@ export class ExternalCalls implements ExternalCallRunner {
   }
 }
 
-/** Aborts at the deadline, and when the client has left, or the node lost the lead or was sealed. */
+/** Aborts at the deadline, and when the client disconnects or the node loses leadership or is sealed. */
 class ExternalCallLimits {
   readonly #options: ExternalCallsOptions;
   #untilMs = Number.POSITIVE_INFINITY;
@@ -99,7 +99,6 @@ class ExternalCallLimits {
     this.#abortAfter(Math.min(EXTERNAL_CALL_MS, clientWaitsMs()));
   }
 
-  /** Called when the act has its slot. */
   begin(): void {
     if (this.#untilMs === Number.POSITIVE_INFINITY) this.#abortAfter(EXTERNAL_CALL_MS);
   }
@@ -112,7 +111,6 @@ class ExternalCallLimits {
     return Math.max(0, this.#untilMs - this.#options.monotonicMs());
   }
 
-  /** Rejects when the act is aborted. */
   get aborted(): Promise<never> {
     return new Promise((_, reject) => {
       const { signal } = this;

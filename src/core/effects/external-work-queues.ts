@@ -1,5 +1,5 @@
-// The leader's work on other servers, one queue each in the store. When a server does not answer, its queue
-// pauses, and then tries one task after the other. Waiting tasks cost neither writes nor memory.
+// Runs the leader's background work in external systems, from one stored queue for each server. If a server
+// does not respond, its queue backs off and probes with one task at a time. Waiting tasks use no memory.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -16,11 +16,10 @@ const CHECK_INTERVAL_MS = 1000;
 /** Changes that follow each other quickly are handled together. */
 const GATHER_MS = 5;
 const MAX_SERVERS = 10_000;
-/** Number of parallel tasks for one server. */
 const AT_ONCE = 8;
 const FIRST_PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 60_000;
-/** Before a task is retried that failed unexpectedly, or alone gets no answer. Others continue. */
+/** The retry delay of a task that failed unexpectedly, or is the only one to time out. Others continue. */
 const TASK_RETRY_MS = 60_000;
 const MAX_FAILED_TASKS = 10_000;
 
@@ -33,11 +32,10 @@ export interface ExternalWorkQueuesOptions
   prepare(): Promise<void>;
 }
 
-/** A server that does not answer. */
+/** A server that does not respond. */
 interface Outage {
   failures: number;
   untilMs: number;
-  /** Key of the task that was tried last. */
   tried?: string;
 }
 
@@ -48,7 +46,7 @@ export class ExternalWorkQueues {
   readonly #running = new Map<string, Promise<void>>();
   readonly #outages = new Map<string, Outage>();
   readonly #failedTasks = new Map<string, number>();
-  /** When a server has last answered, and when it has not about a task. */
+  /** When each server last responded, and when each task last timed out. */
   readonly #respondedAtMs = new Map<string, number>();
   readonly #silentAtMs = new Map<string, number>();
   #hasNewWork = false;
@@ -63,7 +61,7 @@ export class ExternalWorkQueues {
     });
   }
 
-  /** Works until the signal; never rejects. For a leader only. */
+  /** Runs on the leader until `signal` aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { logger, prepare } = this.#options;
     this.#outages.clear();
@@ -101,7 +99,7 @@ export class ExternalWorkQueues {
         if (signal.aborted || this.#running.has(queue)) continue;
         const [first] = await store.keys({ prefix: queue, limit: 1 });
         const isPaused = monotonicMs() < (this.#outages.get(queue)?.untilMs ?? 0);
-        // Work that an operator forced or retried has the time 0, and does not wait for the end of the pause.
+        // Work that an operator forced or retried has time 0, and bypasses the backoff.
         if (first === undefined || !this.#isDue(first) || (isPaused && parseWorkKey(first).atMs > 0))
           continue;
         this.#running.set(
@@ -112,7 +110,6 @@ export class ExternalWorkQueues {
     }
   }
 
-  /** Prefixes of their work, in all namespaces. */
   async #mountsWithWork(): Promise<string[]> {
     const { store } = this.#options;
     const prefixes: string[] = [];
@@ -135,7 +132,7 @@ export class ExternalWorkQueues {
     if (this.#hasNewWork) await pause(GATHER_MS, signal);
   }
 
-  /** Works until nothing is due at the server, or it does not answer. */
+  /** Runs until nothing is due in the queue, or the server does not respond. */
   async #work(queue: string, signal: AbortSignal): Promise<void> {
     try {
       if (!(await this.#responses(queue))) return;
@@ -160,12 +157,11 @@ export class ExternalWorkQueues {
     return keys.filter((key) => this.#isDue(key));
   }
 
-  /** Tries the task after the last one, if there was no answer before. @throws EgressError if still none */
+  /** During an outage, probes the server with the next task. @throws EgressError if it is still down */
   async #responses(queue: string): Promise<boolean> {
     const outage = this.#outages.get(queue);
     if (!outage) return true;
     const first = await this.#dueIn(queue);
-    // Forced work comes first.
     const isForced = first[0] !== undefined && parseWorkKey(first[0]).atMs === 0;
     const next = isForced || outage.tried === undefined ? [] : await this.#dueIn(queue, outage.tried);
     for (const key of [...next, ...first]) {
@@ -198,7 +194,7 @@ export class ExternalWorkQueues {
     }
   }
 
-  /** Whether the server has answered others since it was silent about this task. */
+  /** Whether the server has responded to other tasks since this one last timed out. */
   #isAlone(queue: string, task: string): boolean {
     const silentAtMs = this.#silentAtMs.get(task);
     note(this.#silentAtMs, task, this.#options.monotonicMs());
@@ -240,7 +236,7 @@ export class ExternalWorkQueues {
   }
 }
 
-/** Maps of tasks have a limit: beyond it they begin anew. */
+/** Bounds the map by clearing it when it is full. */
 function note(times: Map<string, number>, task: string, atMs: number): void {
   if (times.size >= MAX_FAILED_TASKS) times.clear();
   times.set(task, atMs);

@@ -59,7 +59,7 @@ export class MountCredentials implements Credentials {
 
   release(kind: string, name: string): string | undefined {
     const entry = this.entry(kind, name);
-    // After a restore the last value is sent again.
+    // After a restore, the last value is sent again.
     const isUncertain = entry?.next !== undefined && (entry.next !== entry.current || entry.isRestored);
     if (!isUncertain) {
       this.delete(kind, name);
@@ -85,7 +85,7 @@ export class MountCredentials implements Credentials {
     return this.#options.transaction.read(credentialRecord, credentialKey(this.#place(kind, name)));
   }
 
-  /** Whether a change runs that nothing has disturbed yet: whoever wants another one waits for its end. */
+  /** Whether a change is in progress and has had no failure. A request for another change waits for it. */
   isChanging(kind: string, name: string): boolean {
     const {
       next,
@@ -99,14 +99,14 @@ export class MountCredentials implements Credentials {
     return next !== undefined && !isDisturbed && dueAtMs > this.nowMs;
   }
 
-  /** Nobody knows whether the change to `value` has come through: it is sent again. */
+  /** Records that the outcome of the change to `value` is unknown, so that it is sent again. */
   doubt(kind: string, name: string, value: string): void {
     const entry = this.entry(kind, name);
     if (entry?.next === value && !entry.isDoubtful) this.#write(kind, name, { ...entry, isDoubtful: true });
   }
 
   /**
-   * Stores the next value, or joins a disturbed change.
+   * Stores the next value, or joins an unfinished change.
    * @throws VaultError not_executed: a late statement may arrive
    */
   begin(kind: string, { name, next, connection, width }: CredentialChange): CredentialEntry {
@@ -190,7 +190,6 @@ export class MountCredentials implements Credentials {
     return this.#options.mount.engine.credentials?.find(({ name }) => name === kind);
   }
 
-  /** What the engine needs to decide about a credential. */
   get views(): Pick<MountViews, "storage" | "cachedStorage"> & { wallMs: number } {
     const { transaction, namespace, mount, wallMs } = this.#options;
     const { storage, cachedStorage } = viewsOfMount(transaction, { namespace, uuid: mount.entry.uuid });
@@ -201,7 +200,7 @@ export class MountCredentials implements Credentials {
   #scheduled(kind: string, name: string, entry: CredentialEntry): CredentialEntry {
     const { nextChangeWallMs: _, dueAtMs: __, ...rest } = entry;
     const { transaction, mount, wallMs } = this.#options;
-    // The clock was ahead at the last change: by that time the next one would come years too late.
+    // If the clock was ahead at the last change, the next one could be years late.
     const changedAtWallMs = Math.min(entry.changedAtWallMs, wallMs);
     const { current } = shownCredential(entry);
     const declared = this.kindOf(kind);

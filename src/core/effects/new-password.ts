@@ -1,5 +1,5 @@
-// The change of a password on another server, from the recorded next value to the answer. If the outcome is
-// unknown, the leader completes the change.
+// Changes a password in an external system, once its next value is recorded. If the outcome is unknown, the
+// leader completes the change.
 import { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -19,7 +19,6 @@ export interface PasswordEffect {
   origin: EffectOrigin;
   kind: string;
   change: CredentialChange;
-  /** The committed record. */
   entry: CredentialEntry;
 }
 
@@ -91,7 +90,7 @@ export class NewPassword implements StartedEffect {
     return isForgotten;
   }
 
-  /** The leader ends the change, or the next request, which need not wait. The client may be gone. */
+  /** Leaves the change to the leader or the next request, which need not wait. The client may be gone. */
   async #doubt(): Promise<void> {
     const { kind, change, entry } = this.#started;
     try {

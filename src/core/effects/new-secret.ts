@@ -1,4 +1,4 @@
-// The creation of an account on another server, from the recorded lease to the answer.
+// Creates an account in an external system, once its lease is recorded: steps 2 and 3 of effects.ts.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
@@ -79,7 +79,9 @@ export class NewSecret implements StartedEffect {
     return failureOf(error, isAbsent);
   }
 
-  /** Drops it even if this node leads no more: no other knows that it exists. @returns whether it is gone */
+  /**
+   * Drops the account even after losing leadership: only this node knows of it. @returns whether it is gone
+   */
   async #takeBack(): Promise<boolean> {
     const { externalCalls, monotonicMs, logger } = this.#options;
     const { origin, secret, account, lease } = this.#leased;
@@ -106,7 +108,7 @@ export class NewSecret implements StartedEffect {
       const fields = { lease: lease.id, error: String(error) };
       logger.warn("could not drop an account without a lease: the leader will retry", fields);
     }
-    // Another server may have answered, which does not know the account yet: the leader looks for it again.
+    // A replica that lacks the account may have responded, so the leader looks for it again.
     await this.#abandon(wasThere);
     return isGone;
   }

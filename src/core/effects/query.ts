@@ -1,4 +1,4 @@
-// An act without a recorded intent, as nothing remains to clean up: a query, or an account's renewal.
+// An external call that records no intent, because it leaves nothing to clean up: a query or a renewal.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -7,7 +7,6 @@ import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-r
 import { type ExternalCallRunner, RetryExternalCall } from "../model/external-work.ts";
 import type { EffectOrigin } from "../model/services.ts";
 
-/** Limit on repetitions after conflicts. */
 const MAX_CALLS = 5;
 const WIDTH = 64;
 const NEVER = { untilWallMs: Number.POSITIVE_INFINITY };

@@ -1,5 +1,5 @@
-// After a restore, other servers may have newer passwords than the data. Those that Coffer manages for others
-// are applied again. One with which an engine itself logs in is only reported if its server refuses it.
+// After a restore, external systems may have newer passwords than the data. The passwords of managed accounts
+// are applied again. An engine's own login password is not: it is only reported if the system rejects it.
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { bumpWorkGeneration, type FindMountOf } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -58,7 +58,7 @@ async function applySome(
 
 function dueAgain(entry: CredentialEntry, nowMs: number): CredentialEntry | undefined {
   const next = entry.next || entry.current;
-  // Empty: the password is unknown. Setting an empty one would lock the account, or open it.
+  // Empty means unknown. Setting an empty password would lock the account, or leave it unprotected.
   return next ? { ...entry, next, isRestored: true, dueAtMs: nowMs } : undefined;
 }
 

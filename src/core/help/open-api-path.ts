@@ -30,7 +30,7 @@ export function openApiPaths(
   ];
 }
 
-/** A plugin describes its own paths. If it does not answer, the declared ones are shown. */
+/** A plugin describes its own paths. If it does not respond, the declared ones are shown. */
 async function describedGroup(mount: OpenMount, isGeneric: boolean): Promise<PathGroup> {
   const group = pathGroupOf(mount, isGeneric);
   const help = await mount.engine.help?.(mount.instance, "").catch(() => undefined);

@@ -1,5 +1,5 @@
-// Builds an OpenAPI 3.0.2 document from declared paths, with the extensions that Vault's user interface and
-// client generators read.
+// Builds an OpenAPI 3.0.2 document from declared paths, with the extensions that Vault's web UI and client
+// generators read.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { VAULT_VERSION } from "#lib/base/version.ts";
 import type { Field, Fields } from "#sdk/logical/fields/field.ts";
@@ -16,14 +16,13 @@ const MERGE_PATCH = "application/merge-patch+json";
 const OK = { 200: { description: "OK" } };
 const NOTHING = { 204: { description: "empty body" } };
 
-/** Paths with a common base. */
 export interface PathGroup {
   /** With a slash at both ends. */
   readonly base: string;
   /** Parameters for the placeholders in `base`. */
   readonly parameters: readonly JsonObject[];
   readonly paths: readonly AnyPath<unknown>[];
-  /** In place of `paths`: an OpenAPI document whose paths lie below `base`. */
+  /** In place of `paths`: an OpenAPI document whose paths are relative to `base`. */
   readonly document?: JsonObject;
 }
 
@@ -107,7 +106,6 @@ function operation(path: AnyPath<unknown>, name: DeclaredOperation, more: JsonOb
   };
 }
 
-/** Marks paths that need no token or also need `sudo`. */
 function accessFlag(access: Access | undefined): JsonObject {
   if (access === "none") return { "x-vault-unauthenticated": true };
   return access === "sudo" || access === "node" ? { "x-vault-sudo": true } : {};

@@ -17,7 +17,6 @@ function pathText(path: AnyPath<unknown>, relative: string): string {
   ].join("\n\n");
 }
 
-/** Describes all paths of a mount. */
 function mountText({ type, kind, paths }: Pick<Engine, "type" | "kind" | "paths">): string {
   const what = kind === "auth" ? "auth method" : "backend";
   const lines = [...paths]

@@ -1,5 +1,5 @@
 // Runs the periodic tasks of engines, such as key rotations, on one thread of the leader. Writes commit only
-// while the mount is unchanged, and never those of a former leader, so a task need not stop at once.
+// while the mount is unchanged and this node leads, so a task need not stop immediately.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { OpenMount } from "../model/route.ts";
@@ -11,11 +11,10 @@ import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 const EVERY_MS = 60_000;
-/** Some tasks wait for other servers. */
+/** Some tasks wait for external systems. */
 const AT_ONCE = 8;
 
 interface MountsWithTasks {
-  /** All mounts of engines that have a periodic task. */
   list(transaction: Transaction): Promise<readonly MountEntry[]>;
   find(namespace: string, path: string): OpenMount | undefined;
 }
@@ -24,7 +23,6 @@ export interface EngineTasksOptions extends Pick<CoreThread, "transactor" | "cac
   mounts: MountsWithTasks;
 }
 
-/** A step of one mount's task. */
 interface Step {
   entry: MountEntry;
   after: string | undefined;
@@ -77,7 +75,6 @@ export class EngineTasks extends PeriodicLeaderTask {
     }
   }
 
-  /** Until the mount has nothing left to do. */
   async #runSteps(entry: MountEntry, signal: AbortSignal): Promise<void> {
     let after: string | undefined;
     do {

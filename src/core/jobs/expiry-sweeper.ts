@@ -13,9 +13,11 @@ const EVERY_MS = 1000;
 const PAGE = 500;
 /** Items per write, which blocks the thread for about two milliseconds. */
 const BATCH = 60;
-/** Thousands may expire together. After each write it pauses this multiple of the time, for requests. */
+/**
+ * Thousands may expire together. To let requests run, each write is followed by a pause this many times as
+ * long.
+ */
 const REST = 3;
-/** Delay before a failed item is retried. */
 const RETRY_MS = 60_000;
 const MAX_FAILED = 10_000;
 /** Sorts after all keys of the index. */
@@ -51,7 +53,6 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     this.#handlers = new Map(options.handlers.map((handler) => [handler.kind, handler]));
   }
 
-  /** Handles everything that has expired. */
   async #sweep(isFirst: boolean, signal: AbortSignal): Promise<void> {
     const { store, logTimeMs, status } = this.#options;
     if (isFirst) this.#failed.clear();

@@ -13,7 +13,7 @@ const FALLBACK_CHECK_MS = 5000;
 const MAX_RUNNING = 8;
 const MAX_LISTED = 1000;
 const FIRST_DELAY_MS = 100;
-/** What has failed for a day will hardly succeed within seconds, and each attempt may ask another server. */
+/** A job that keeps failing is unlikely to succeed soon, and each attempt may call an external system. */
 const MAX_DELAY_MS = 3_600_000;
 const MAX_WAIT_MS = 5000;
 const PROGRESS_EVERY_MS = 10_000;
@@ -25,14 +25,12 @@ export interface JobRunnerOptions
 
 interface FailedJob {
   failures: number;
-  /** Time of the next attempt. */
   untilMs: number;
 }
 
 export class JobRunner extends LeaderTask {
   readonly #options: JobRunnerOptions;
   readonly #kinds: ReadonlyMap<string, JobKind>;
-  /** Keys of running jobs. */
   readonly #running = new Map<string, Promise<void>>();
   readonly #failed = new Map<string, FailedJob>();
   #hasNewJobs = true;
@@ -66,7 +64,6 @@ export class JobRunner extends LeaderTask {
     await Promise.all(this.#running.values());
   }
 
-  /** Waits until something has changed or a failed job is due again. */
   async #waitForJobs(signal: AbortSignal): Promise<void> {
     if (this.#hasNewJobs || signal.aborted) return;
     const { pause, cache, monotonicMs } = this.#options;
@@ -95,7 +92,6 @@ export class JobRunner extends LeaderTask {
     }
   }
 
-  /** Runs steps until the job is done or fails, or this node stops leading. */
   async #work(key: string, signal: AbortSignal): Promise<void> {
     const { monotonicMs, logger } = this.#options;
     const name = key.slice(JOB_PREFIX.length);

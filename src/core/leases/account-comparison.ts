@@ -1,6 +1,5 @@
-// Compares leases with the accounts that they stand for. Other servers are only asked, and politely: for a
-// list where they have one, else one question after the other, with pauses. Who gives no answer is not asked
-// again.
+// Compares leases with the accounts in external systems, read-only and throttled. It lists the accounts where
+// possible, and otherwise looks them up one at a time. A server that does not respond is not queried again.
 
 import { randomBelow } from "#lib/crypto/random-text.ts";
 import type { ExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -19,11 +18,10 @@ import { findLease, type StoredLease } from "./lease-records.ts";
 
 const LEASES = "lease/" satisfies `${KeyArea}/`;
 const PAGE = 200;
-/** Requests are served between the pages: 5 % of the thread's time at most go into reading leases. */
+/** Pauses between pages keep reading leases below 5% of the thread's time. */
 const PAUSE_FACTOR = 20;
-/** Servers that are asked at the same time. */
 const AT_ONCE = 8;
-/** Questions to one server: ten in a second, for five minutes at most. */
+/** Lookups on one server: ten per second, for at most five minutes. */
 const BETWEEN_QUESTIONS_MS = 100;
 const LOOKUP_MS = 300_000;
 const MAX_QUESTIONS = 2000;
@@ -33,7 +31,7 @@ export interface AccountComparisonOptions
   extends Pick<CoreThread, "store" | "barrier" | "cache" | "logTimeMs" | "monotonicMs" | "pause"> {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
-  /** All mounts whose engine makes accounts. */
+  /** All mounts whose engine creates accounts. */
   mountsWithAccounts(transaction: Transaction): Promise<readonly MountEntry[]>;
 }
 
@@ -42,14 +40,11 @@ interface Server {
   readonly mount: OpenMount;
   readonly secret: ExternalSecret<unknown>;
   readonly connection: Pick<LeasedAccount, "connection" | "width">;
-  /** Absent: it gives no list. */
+  /** Absent: the server does not list accounts. */
   names?: ReadonlySet<string> | undefined;
   leases: number;
   compared: number;
-  /**
-   * The server is asked for each of them: they are on no list. Of too many, chance decides, so that all have
-   * their turn.
-   */
+  /** Leases whose accounts are not in `names` and need a lookup. A random sample if there are too many. */
   readonly unlisted: StoredLease[];
   readonly lost: string[];
   readonly unleased: string[];
@@ -64,9 +59,9 @@ export class AccountComparison {
     this.#options = options;
   }
 
-  /** @returns what each server has shown; `undefined`: the signal came first */
+  /** @returns the result for each server; `undefined`: aborted */
   async run(signal: AbortSignal): Promise<readonly ComparedAccounts[] | undefined> {
-    // A copy of a cluster has nothing to ask the servers of the original.
+    // A restored copy must not contact the original cluster's external systems.
     if (this.#options.externalCalls.holdReason() !== undefined) return [];
     const servers = new Servers();
     await this.#findLists(servers);
@@ -77,10 +72,10 @@ export class AccountComparison {
     await this.#readLeases(servers, unleased, signal);
     await servers.each(async (server) => {
       await this.#lookUpUnlisted(server, signal);
-      // Several connections may lead to one server: the first of them tells.
+      // Several connections may lead to one server. Only the first reports an account.
       const names = [...(server.names ?? [])].filter((name) => unleased.delete(name));
       if (names.length === 0 || signal.aborted) return;
-      // Some have ended since, with their leases.
+      // Some accounts have since been revoked with their leases.
       const now = await this.#namesOn(server);
       server.unleased.push(...names.filter((name) => now?.has(name)));
     });
@@ -108,7 +103,7 @@ export class AccountComparison {
     }
   }
 
-  /** Those that look like Coffer's. A server that refuses to tell is asked for each lease. */
+  /** The accounts that look like Coffer's. If the server rejects the listing, each lease is looked up. */
   async #namesOn(server: Server): Promise<ReadonlySet<string> | undefined> {
     const { mount, secret, connection } = server;
     const { externalCalls } = this.#options;
@@ -124,7 +119,7 @@ export class AccountComparison {
     }
   }
 
-  /** @param unleased names of accounts: those of leases are taken out */
+  /** @param unleased account names; those that have a lease are removed */
   async #readLeases(servers: Servers, unleased: Set<string>, signal: AbortSignal): Promise<void> {
     const { store, barrier, monotonicMs, pause, findMount } = this.#options;
     for (let after: string | undefined; !signal.aborted; ) {
@@ -194,7 +189,7 @@ class Servers {
     });
   }
 
-  /** A few at a time: one that hangs delays no others. */
+  /** Runs concurrently, so that a server that hangs does not delay the others. */
   async each(work: (server: Server) => Promise<void>): Promise<void> {
     const waiting = this.all.values();
     const workOff = async (): Promise<void> => {

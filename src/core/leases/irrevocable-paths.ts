@@ -1,5 +1,5 @@
-// sys/leases, sys/leases/count and sys/leases/tidy: leases that cannot be revoked. sys/leases/release: ends
-// the hold on changes to other servers after a restore.
+// sys/leases, sys/leases/count and sys/leases/tidy: leases that cannot be revoked. sys/leases/release:
+// releases the hold on changes to external systems after a restore.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -25,7 +25,6 @@ const FIELDS = {
 };
 type Call = SystemReadCall<typeof FIELDS>;
 
-/** Whether changes on other servers are on hold, and how to release them. */
 export interface HeldEffects {
   holdReason(): string | undefined;
   claim(transaction: Transaction): void;

@@ -9,7 +9,7 @@ import { clusterKey, storageKey } from "#storage/key-areas.ts";
 import { workKey } from "../model/external-work.ts";
 import { expiryKey } from "../state/expiry.ts";
 
-/** The account on another server. */
+/** The account in an external system. */
 export interface LeasedAccount extends Connection {
   readonly account: string;
 }
@@ -18,9 +18,9 @@ export type LeaseState =
   /** The account is being created. */
   | "making"
   | "live"
-  /** To be revoked on another server. */
+  /** Revoked, but the account has yet to be dropped. */
   | "ending"
-  /** The other server has refused several times, so revocation is only retried once a day. */
+  /** Revocation has failed repeatedly, so it is only retried once a day. */
   | "irrevocable";
 
 export interface LeaseEntry {
@@ -30,12 +30,12 @@ export interface LeaseEntry {
   internal: JsonObject;
   mountAccessor: string;
   issuedAtMs: number;
-  /** For a lease that is no longer live: when it ended. */
+  /** For a lease that is no longer live: when it expired or was revoked. */
   expiresAtMs: number;
   /** 0: never renewed. */
   lastRenewalAtMs: number;
   renewable: boolean;
-  /** Of the role; 0: the mount's. */
+  /** The role's TTL; 0: the mount's. */
   ttlSeconds: number;
   maxTtlSeconds: number;
   /** Expiry of the batch token that requested it. */
@@ -44,22 +44,22 @@ export interface LeaseEntry {
   token?: string;
   /** Undefined: the secret is in the mount's own storage. */
   server?: LeasedAccount;
-  /** When the other server is contacted next; for a live lease, to repeat its expiry time. */
+  /** When the external system is contacted next; for a live lease, to resend its expiry. */
   dueAtMs?: number;
-  /** Until this log time, the statement of a renewal may still reach the other server. */
+  /** Until this log time, the statement of a renewal may still reach the external system. */
   renewingUntilMs?: number;
   /** Statements of several renewals may arrive in any order, and leave an outdated expiry at the server. */
   isEndDoubtful?: boolean;
-  /** How often the other server has refused to revoke it, and what it said. */
+  /** How often the external system has rejected the revocation. `reason` is its last error. */
   refusals?: number;
   reason?: string;
-  /** The server has dropped the account, but could not keep that. */
+  /** The server dropped the account, but could not persist that. */
   wasDropped?: boolean;
-  /** The creation may still reach the other server, even after a first revocation. */
+  /** The creation may still reach the external system, even after a first revocation. */
   mayComeLate?: boolean;
-  /** When the server has first answered a revocation. */
+  /** When the server first responded to a revocation. */
   reachedAtMs?: number;
-  /** An operator forced its end, whatever the server answers. */
+  /** An operator forced the revocation, so the lease is deleted even if that fails. */
   isForced?: boolean;
   /** Imported from another server, which may still renew it. */
   isImported?: true;
@@ -71,12 +71,14 @@ export function leaseKey(namespace: string, id: string): string {
   return storageKey("lease", namespace, id);
 }
 
-/** Each new lease of the token writes it unread: a revocation of the token conflicts, and misses no lease. */
+/**
+ * Each new lease writes this key blindly, so that a concurrent token revocation conflicts and misses none.
+ */
 export function tokenGenerationKey(token: string): string {
   return clusterKey("lease-index", `token/${token}`);
 }
 
-/** Prefix of the leases that the token has in other namespaces than the root: `<namespace>/<id>` follows. */
+/** Prefix of the token's leases outside the root namespace: `<namespace>/<id>` follows. */
 export function leasesElsewhereKey(token: string): string {
   return clusterKey("lease-index", `token-elsewhere/${token}/`);
 }
@@ -100,12 +102,12 @@ export function accountKey(
   );
 }
 
-/** Of leases whose revocation was refused, from the first time. */
+/** Indexes a lease from its first rejected revocation on. */
 export function irrevocableKey(namespace: string, id: string): string {
   return storageKey("lease-index", namespace, `irrevocable/${id}`);
 }
 
-/** When the expiry sweeper revokes it, or retries. Work on other servers has its own queues. */
+/** When the expiry sweeper revokes it, or retries. Work in external systems has separate queues. */
 export function expiryOf({ state, server, expiresAtMs, dueAtMs }: LeaseEntry): number | undefined {
   if (state === "live") return expiresAtMs;
   return state === "irrevocable" && !server ? dueAtMs : undefined;

@@ -1,4 +1,4 @@
-// Issues leases: in one step for secrets in the mount's storage, in two for accounts on other servers.
+// Issues leases: in one step for secrets in the mount's storage, in two for accounts in external systems.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -15,7 +15,7 @@ import { accountKey, type LeaseEntry } from "./lease-entry.ts";
 import { addLease, changeLease, findLease } from "./lease-records.ts";
 
 const RANDOM_LENGTH = 24;
-/** Vault's message. No secret is created, since its lease would end with this request. */
+/** Vault's message. No secret is created, since its lease would be revoked after this request. */
 const LAST_USE =
   "Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.";
 
@@ -32,7 +32,7 @@ export class LeaseIssuer {
     this.#limitsOf = limitsOf;
   }
 
-  /** For a secret that the same transaction writes, or that another server has already created. */
+  /** For a secret that the same transaction writes, or that an external system has already created. */
   grant(transaction: Transaction, secret: SecretGrant, origin: LeaseOrigin): GrantedLease {
     const { entry, warnings } = this.#newEntry(transaction, secret, origin);
     const id = newId(origin);
@@ -115,7 +115,7 @@ export class LeaseIssuer {
   }
 }
 
-/** A batch token is not stored, so its leases end with its parent. */
+/** A batch token is not stored, so its leases are revoked with its parent. */
 function holderOf(token: TokenEntry | undefined): string | undefined {
   return token?.type === "batch" ? token.parent : token?.name;
 }

@@ -215,7 +215,7 @@ class LeaseHandlers {
     const prefix = folder(fields.prefix);
     if (prefix === "") throwInvalidRequest("prefix must be specified");
     rejectBelow(call, prefix);
-    // The prefix may also be a complete lease id, to force the end of a single lease.
+    // The prefix may also be a complete lease ID, to force the revocation of a single lease.
     const one = this.#find(call, prefix.slice(0, -1));
     const waits = one
       ? [await one.source.revoke(transaction, namespace, one.lease.id, { isForced })]
@@ -253,7 +253,7 @@ class LeaseHandlers {
     return [...spellings];
   }
 
-  /** @throws VaultError when the id is one of a namespace below */
+  /** @throws VaultError if the ID belongs to a child namespace */
   #find(call: Located, id: string): Found | undefined {
     for (const source of this.#sources) {
       const lease = source.find(call.transaction, call.request.namespace, id);
@@ -270,12 +270,12 @@ function storedSpelling(call: PrefixCall, path: string): string {
   return foldLoginName(route && relative !== undefined ? route.mount.entry.path + relative : path);
 }
 
-/** Policies have judged the path, so the id in it wins over one in the body. */
+/** Policies have checked the path, so the ID in it overrides one in the body. */
 function idOf({ fields }: SystemReadCall<typeof BY_ID>): string {
   return fields.url_lease_id || fields.lease_id || throwInvalidRequest("lease_id must be specified");
 }
 
-/** Only the mount's own namespace finds a lease. @throws VaultError when the path lies in one below */
+/** Only the mount's namespace can find a lease. @throws VaultError if the path is in a child namespace */
 function rejectBelow({ transaction, request }: Located, path: string): void {
   const { namespacePath: own = "" } = request;
   let below = "";

@@ -1,4 +1,4 @@
-// All leases below a path: revoked by an operator, or because their mount is disabled or moved. There may be
+// Revokes all leases below a path, for an operator or because their mount is disabled or moved. There may be
 // millions, so a durable job handles them in bounded steps.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -14,7 +14,7 @@ const ID_LENGTH = 24;
 
 export interface LeaseRange extends JsonObject {
   namespace: string;
-  /** With its slash. */
+  /** With a trailing slash. */
   prefix: string;
   isForced: boolean;
   /** Leases that were issued later are kept. */
@@ -46,7 +46,7 @@ export class LeaseRangeRevocation implements JobKind<LeaseRange> {
     return isLast ? undefined : { ...state, after };
   }
 
-  /** @returns the last id that was checked. `isLast`: all are revoked, or waiting for other servers */
+  /** @returns the last ID that was checked. `isLast`: all are revoked, or waiting for external systems */
   async revokeSome(transaction: Transaction, range: LeaseRange): Promise<{ after: string; isLast: boolean }> {
     const { namespace, prefix, isForced, askedAtMs } = range;
     const area = leaseKey(namespace, "");

@@ -13,7 +13,6 @@ export function addLease(transaction: Transaction, namespace: string, id: string
   transaction.write(leaseRecord, leaseKey(namespace, id), entry);
 }
 
-/** A lease that was read from the store. */
 export interface StoredLease {
   namespace: string;
   id: string;
@@ -28,7 +27,7 @@ export function changeLease(
   const before = new Set(indexKeys(namespace, id, entry));
   const next = new Set(indexKeys(namespace, id, after));
   for (const key of before.difference(next)) transaction.delete(key);
-  // Records of earlier releases lack the index of refusals before the sixth.
+  // Earlier releases indexed a lease only from its sixth rejection on.
   const added = after.refusals ? next : next.difference(before);
   for (const key of added) transaction.write(markRecord, key, {});
   transaction.write(leaseRecord, leaseKey(namespace, id), after);

@@ -1,6 +1,5 @@
-// Renews leases. If another server stores the account's expiry, that is extended first: an account may live
-// slightly longer than its lease, never shorter. Parallel renewals may arrive in any order; then it is sent
-// again.
+// Renews leases. If an external system stores the account's expiry, that is extended first: an account may
+// outlive its lease slightly, but never expire before it. After overlapping renewals, the expiry is resent.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { ExtendedSecret, ExternalSecret, LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
@@ -34,7 +33,7 @@ export interface LeaseRenewalOptions extends Pick<CoreThread, "cache"> {
   restoredAtMs(nowMs: number): number;
 }
 
-/** Accounts on other servers are valid a little longer than their leases. */
+/** Accounts are valid a little longer than their leases. */
 export const SPARE_MS = 5000;
 
 interface Renewal {
@@ -149,7 +148,7 @@ export class LeaseRenewal {
           const after = { ...withoutRenewal(now.lease.entry), expiresAtMs, lastRenewalAtMs };
           return this.#write(outcomeCall, now.lease, { ...promised, after });
         }
-        // Another renewal was committed first, and the other server may have either expiry.
+        // Another renewal was committed first, and the external system may have either expiry.
         promised = this.#renewed(settling, now);
         throw new RetryExternalCall();
       },
@@ -157,9 +156,9 @@ export class LeaseRenewal {
   }
 
   /**
-   * Renews an expired lease that its holder may have renewed between a snapshot and its restore, so that no
-   * account in use is dropped. Once, since the holder can renew it again from then on.
-   * @returns whether it did
+   * Renews an expired lease that its client may have renewed between a snapshot and its restore, so that no
+   * account in use is dropped. This happens once, since the client can renew it again from then on.
+   * @returns whether the lease was renewed
    */
   renewRestored(transaction: Transaction, lease: StoredLease): boolean {
     const { entry } = lease;
@@ -170,12 +169,12 @@ export class LeaseRenewal {
     const incrementSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
     const renewed = this.#granted(transaction, { lease, mount, incrementSeconds });
     if (!renewed || renewed.after.expiresAtMs <= nowMs) return false;
-    // Its server gets the new expiry too.
+    // Queues the new expiry for the external system too.
     changeLease(transaction, lease, { ...renewed.after, ...(entry.server && { dueAtMs: nowMs }) });
     return true;
   }
 
-  /** Sends a live lease's expiry to the other server again. @throws EgressError when there was no answer */
+  /** Resends a live lease's expiry to the external system. @throws EgressError if it does not respond */
   async repeat({ entry }: StoredLease, mount: OpenMount, nowMs: number): Promise<void> {
     const { externalCalls, wallMs } = this.#options;
     const secret = mount.engine.secrets?.find(({ name }) => name === entry.secret);

@@ -1,5 +1,5 @@
-// Revokes leases in a transaction. The commit deletes a secret in the mount's own storage. For an account on
-// another server, its queue gets a task, and the lease stays until the account is dropped.
+// Revokes leases in a transaction. The commit deletes a secret in the mount's own storage. For an account in
+// an external system it queues a task (lease-work.ts), and the lease stays until the account is dropped.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { StoredSecret } from "#sdk/logical/effects/leased-secret.ts";

@@ -1,4 +1,4 @@
-// Waits until leases are revoked. Other servers may be slow, refuse, or not answer.
+// Waits until leases are revoked. External systems may be slow, reject the revocation, or not respond.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { type ExternalCallRunner, type FindMountOf, retryRejected } from "../model/external-work.ts";
@@ -7,7 +7,7 @@ import type { CoreThread } from "../state/core-thread.ts";
 import { waitUntil } from "../state/wait-until.ts";
 import { type LeaseEntry, leaseKey, leaseRecord } from "./lease-entry.ts";
 
-/** Then it checks whether the server answers at all: failed connections are not in the lease's record. */
+/** After this time the wait probes the server, because the lease does not record failed connections. */
 const CHECK_SERVER_AFTER_MS = 1000;
 const PAGE = 100;
 
@@ -52,7 +52,7 @@ export class LeaseWaits {
     };
   }
 
-  /** @returns the lease, if its account still exists @throws VaultError: the server has refused since */
+  /** @returns the lease, if its account still exists @throws VaultError after a new rejection */
   #waiting(key: string, rejectionsBefore = 0): LeaseEntry | undefined {
     const { store, barrier } = this.#options;
     const stored = store.get(key);
@@ -96,7 +96,7 @@ export class LeaseWaits {
     } catch (error) {
       if (error instanceof EgressError) throw failed(error.message);
     }
-    // The server answers again, so its queue need not wait for the end of a pause.
+    // The server responds again, so its queue can skip the backoff.
     const queue = { namespace, accessor: mountAccessor, connection: server.connection };
     await transactor.run((now) => retryRejected(now, queue));
   }

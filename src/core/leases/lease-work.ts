@@ -1,6 +1,6 @@
-// Revokes accounts on other servers from the queue of each server, and repeats the expiry of live ones after
-// parallel renewals. Each step is recorded before the server is contacted, so that any leader can continue,
-// and no request can settle a lease whose account is being dropped.
+// The leader's lease tasks in external systems: drops the accounts of revoked leases, and resends the expiry
+// of live ones after overlapping renewals. Each step is recorded before the server is contacted, so that any
+// leader can continue. effects/effects.ts explains the life cycle.
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { dropAccount, knownAfterMs } from "../model/drop-account.ts";
 import {
@@ -19,18 +19,16 @@ import { changeLease, findLease, removeLease, type StoredLease } from "./lease-r
 
 const MAX_REJECTIONS = 6;
 const FIRST_RETRY_MS = 10_000;
-/** Between attempts that may soon succeed. */
+/** Caps the backoff until the lease is irrevocable. */
 const MAX_RETRY_MS = 600_000;
 const RARELY_MS = 24 * 3_600_000;
 
 export interface LeaseWorkOptions extends Pick<CoreThread, "transactor" | "logger"> {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
-  /** Sends the expiry of a live lease to the server. */
   resendExpiry(lease: StoredLease, mount: OpenMount, nowMs: number): Promise<void>;
 }
 
-/** A lease with a due task, and its mount. */
 interface Task {
   lease: StoredLease;
   mount: OpenMount | undefined;
@@ -89,7 +87,7 @@ export class LeaseWork implements ExternalWorker {
     });
   }
 
-  /** After the commit, a request that is still creating the account can no longer settle its lease. */
+  /** After this commit, a request that is still creating the account can no longer make its lease live. */
   #begin(work: ExternalWork): Promise<Task | undefined> {
     return this.#change(work, (lease, transaction) => {
       const { entry, namespace } = lease;
@@ -104,13 +102,13 @@ export class LeaseWork implements ExternalWorker {
 
   /**
    * @returns how long an account may still appear, if its creation was interrupted
-   * @throws RejectedCallError, or EgressError when there was no answer
+   * @throws RejectedCallError, or EgressError if there was no response
    */
   async #drop(work: ExternalWork, { lease: { entry }, mount, nowMs }: Task): Promise<number> {
     const { server, secret, internal, mayComeLate: mayBeAbsent = false, wasDropped } = entry;
     const ageMs = wasDropped ? undefined : nowMs - entry.issuedAtMs;
     if (!mount || !server) throw new RejectedCallError("refused", "the mount of the lease no longer exists");
-    // Connection and answer may take long. If the creation has failed meanwhile, the lease is gone.
+    // The call may be slow. If the creation has failed meanwhile, the lease is gone.
     const isOurs = async (): Promise<boolean> => (await this.#change(work, () => true)) ?? false;
     const drop = (externalCall: ExternalCall): Promise<boolean> =>
       dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, externalCall);

@@ -1,4 +1,4 @@
-// The lease service: leased secrets of engines, for the other parts of the core.
+// The lease service, through which other modules issue, renew and revoke the leased secrets of engines.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
@@ -44,11 +44,8 @@ export interface LeasesOptions
 }
 
 export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, MountLeases, ExpiryHandler {
-  /** For the expiry sweeper. */
   readonly kind = "lease";
-  /** For the job runner. */
   readonly rangeRevocation: LeaseRangeRevocation;
-  /** For the queues of other servers. */
   readonly work: readonly ExternalWorker[];
   readonly #options: LeasesOptions;
   readonly #revoker: LeaseRevoker;
@@ -156,8 +153,8 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   ): Promise<string | undefined> {
     const range = { namespace, prefix: path, isForced: false, askedAtMs: transaction.nowMs, after };
     const checked = await this.rangeRevocation.revokeSome(transaction, range);
-    // Commits these revocations before it waits for them. Each lease is only ended once: how often its server
-    // is asked again is decided by the queue of that server.
+    // Commit these revocations before waiting for them. Each lease is revoked only once: the server's queue
+    // handles retries.
     if (checked.after !== after) return checked.after;
     const [left] = await transaction.keys(leaseKey(namespace, path), 1);
     if (left !== undefined) throw new JobPostponed("leases are waiting for external systems");
@@ -174,7 +171,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return undefined;
   }
 
-  /** Revokes some leases of a token that is being removed. New ones write the guard, so none is missed. */
+  /** Revokes some leases of a token that is being removed. The generation key ensures that none is missed. */
   async revokeSome(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
     const generationKey = tokenGenerationKey(name);
     if (!transaction.has(generationKey)) return true;
@@ -194,7 +191,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return true;
   }
 
-  /** @param key of the index of the token's leases */
+  /** @param key the lease's key in the token's index */
   async #revokeIndexed(transaction: Transaction, key: string, namespace: string, id: string): Promise<void> {
     const entry = findLease(transaction, namespace, id);
     if (entry) await this.#revoker.revoke(transaction, { namespace, id, entry });
@@ -219,7 +216,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return due.length;
   }
 
-  /** Retries all revocations that other servers refused, and some that failed in the local store. */
+  /** Retries all revocations that external systems rejected, and some that failed in the local store. */
   async retryAll(transaction: Transaction, namespace: string): Promise<void> {
     for await (const server of waitingServers(transaction, namespace)) retryRejected(transaction, server);
     const prefix = irrevocableKey(namespace, "");

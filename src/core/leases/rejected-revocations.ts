@@ -1,4 +1,4 @@
-// Retries revocations that a server has refused, after an operator has changed its connection's settings.
+// Retries revocations that an external system rejected, after an operator has changed the connection.
 import type { Logger } from "#lib/base/logger.ts";
 import {
   bumpWorkGeneration,
@@ -45,7 +45,6 @@ export class RejectedRevocations implements ExternalWorker {
 
 interface Moved {
   moved: number;
-  /** Where to continue. Undefined: done. */
   after: string | undefined;
 }
 

@@ -1,5 +1,4 @@
-// A delegation that results from an access request (core/identity/access). It is stored in the entity of the
-// user who made the request.
+// A delegation that results from an access request (core/identity/access), stored in the requester's entity.
 import type { DelegatedAcl, Delegation } from "./delegation.ts";
 
 export interface AccessGrant extends Delegation {
@@ -9,7 +8,6 @@ export interface AccessGrant extends Delegation {
   readonly within: string;
 }
 
-/** A grant that is in force, with what it allows now. */
 export interface LiveGrant {
   readonly grant: AccessGrant;
   readonly acl: DelegatedAcl;

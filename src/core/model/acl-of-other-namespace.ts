@@ -1,5 +1,5 @@
-// The rights of a token in another namespace than its own: they cover the paths of its own namespace and of
-// those below, whichever namespace a request begins from.
+// A token's ACL for a request in another namespace. It covers the token's namespace and its descendants,
+// whichever namespace the request's path is relative to.
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { Acl, AclQuestion } from "./acl.ts";
 
@@ -9,8 +9,8 @@ export class AclOfOtherNamespace implements Acl {
   readonly #requested: string;
 
   /**
-   * @param own path of the token's namespace, with trailing slash; "": the root
-   * @param requested the same of the request
+   * @param own path of the token's namespace, with a trailing slash; "": the root
+   * @param requested path of the request's namespace, in the same form
    */
   constructor(acl: Acl, own: string, requested: string) {
     this.#acl = acl;
@@ -72,7 +72,7 @@ export class AclOfOtherNamespace implements Acl {
   }
 }
 
-/** The rights as a request to the namespace at `requested` sees them. */
+/** The ACL with paths relative to the namespace at `requested`. */
 export function aclIn(acl: Acl, own: string, requested: string): Acl {
   return own === requested ? acl : new AclOfOtherNamespace(acl, own, requested);
 }

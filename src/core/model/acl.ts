@@ -1,4 +1,4 @@
-// The questions that the pipeline asks of policies. `core/policies` answers them.
+// The ACL interface that the pipeline uses. `core/policies` implements it.
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
@@ -12,18 +12,15 @@ export interface AclQuestion {
   parameters: ReadonlyMap<string, Parameter>;
   /** The parameters have not been read yet, so policy rules about them are skipped. */
   isWithoutBody?: true;
-  /** The parameters only name a snapshot and a source. The recovered data is checked once it has been read. */
+  /** The parameters only name a snapshot and a source. The recovered data is checked once it is read. */
   startsRecovery?: true;
   /** The declared fields, which normalize parameters. Absent: they are compared as sent. */
   fields?: Fields | undefined;
   wrapTtlSeconds: number | undefined;
-  /** The path also requires `sudo`. */
   needsSudo: boolean;
 }
 
-/** The rules of one set of policies, compiled. */
 export interface Acl {
-  /** Whether the set holds `root`. */
   readonly isRoot: boolean;
   /** Why everything is denied, such as an exceeded limit. Shown to the caller. */
   readonly problem?: string | undefined;
@@ -40,16 +37,16 @@ export interface Acl {
   /** Whether there is any capability at or below `prefix`. If so, the mount may be shown to the caller. */
   mayReachBelow(prefix: string): boolean;
   /**
-   * Whether a rule denies the path expressly. Absent: none does.
+   * Whether a rule explicitly denies the path. Absent: none does.
    * @param allowed a rule that also matches this path does not count: a more specific one has overridden it
    */
   denies?(path: string, allowed?: string): boolean;
   /**
-   * The same, but `denies` also has the deny rules of the grants that a request uses. Absent: no grants.
+   * This ACL, with `denies` extended by the deny rules of the grants that a request uses. Absent: no grants.
    * @param suffices whether the request is allowed with only one of the grants
    */
   withGrantDenials?(suffices: (withOne: Acl) => boolean): Acl;
-  /** The path in each other letter case of its last segment that has a rule. Absent: none has. */
+  /** Variants of the path that have a rule and differ only in the case of the last segment. Absent: none. */
   otherCases?(path: string): readonly string[];
   /** Names of the other policies that restrict what those in `subset` may read. Absent: none does. */
   restrictingPolicies?(subset: readonly string[]): readonly string[];
@@ -83,7 +80,7 @@ export function requireEveryCase(call: Parameters<typeof requireStoredPath>[0], 
   for (const other of call.acl?.otherCases?.(path) ?? []) requireStoredPath(call, other, fields);
 }
 
-/** For objects that have several paths: a deny rule for any of `paths` holds. @throws VaultError */
+/** For objects that have several paths: a deny rule for any of `paths` applies. @throws VaultError */
 export function requireNoneDenied(
   { acl, request }: { readonly acl: Acl | undefined; readonly request: Request },
   paths: readonly string[],

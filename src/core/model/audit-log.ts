@@ -6,12 +6,10 @@ import type { MountEntry } from "../state/mount-entry.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { CoreResponse } from "./core-response.ts";
 
-/** What is known about a request when its entry is written. */
 export interface AuditSubject {
   request: Request;
-  /** The decided operation: an update of something that does not exist is a create. */
+  /** The authorized operation: an update of something that does not exist is a create. */
   operation: Operation;
-  /** Undefined: no mount contains the path. */
   mount: MountEntry | undefined;
   token: TokenEntry | undefined;
   /** All policies of the caller, from token and identity. */
@@ -29,7 +27,6 @@ export interface AuditOutcome {
 }
 
 export interface AuditLog {
-  /** False: no device is enabled, so nothing is recorded. */
   readonly isEnabled: boolean;
   /** The leader's configuration declares a device that this node lacks, so a standby must not serve reads. */
   readonly lacksLeaderDevices?: boolean;

@@ -1,4 +1,4 @@
-// The one authorization decision. Client requests, sub-requests and the rows of summaries all pass it.
+// The only authorization decision. Client requests, sub-requests and the rows of summaries all go through it.
 
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { deniedByPolicy, PERMISSION_DENIED, permissionDenied } from "#lib/base/permission-denied.ts";
@@ -32,7 +32,6 @@ export function authorize(check: AccessCheck): void {
   if (!isAuthorized(check)) throw rejectionOf(check);
 }
 
-/** The error for a request that is not authorized. */
 export function rejectionOf(check: AccessCheck): VaultError {
   const denied = deniedPath(check);
   if (denied !== undefined) return denial(check, denied);
@@ -43,9 +42,7 @@ export function isAuthorized(check: AccessCheck): boolean {
   return deniedPath(check) === undefined && isInItsNamespace(check);
 }
 
-/**
- * The principal for the request's handler: if only grants allow the request, their givers' deny rules apply.
- */
+/** The principal for the handler. If only grants allow the request, their delegators' deny rules apply. */
 export function actingPrincipal(check: AccessCheck): Principal | undefined {
   const { principal, request } = check;
   if (!principal?.hasGrants) return principal;
@@ -87,7 +84,7 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   );
 }
 
-/** What these mounts return belongs to the caller, so the giver of a delegation could never read the same. */
+/** What these mounts return depends on the caller, so a delegator could never read the same data. */
 function dependsOnCaller(route: Route | undefined): boolean {
   if (!route) return false;
   const { kind, type } = route.mount.entry;
@@ -124,7 +121,7 @@ function isPermittedByOtherPath(
   return acl.denies?.(question.path) !== true && acl.allows({ ...question, operation: "update", path });
 }
 
-/** No policy has to allow it, but a deny rule holds, and a token stays in and below its own namespace. */
+/** No policy is needed, but deny rules apply, and a token is confined to its namespace and descendants. */
 function isSelfServiceAllowed({ acl, entry }: Principal, { path, namespacePath = "" }: Request): boolean {
   return (
     namespacePath.startsWith(entry.namespacePath ?? "") &&

@@ -1,4 +1,4 @@
-// Whoever is behind a token, for tokens and policies. `core/identity` provides it.
+// The entity behind a token, as the token and policy modules see it. `core/identity` implements it.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
@@ -10,7 +10,6 @@ import type { Transaction } from "../state/transaction.ts";
 import type { AccessGrant } from "./access-grant.ts";
 import type { LoginOrigin } from "./services.ts";
 
-/** The expression between the braces of a template such as `{{identity.entity.id}}`. */
 export type TemplateExpression =
   | { readonly of: "entity"; readonly field: "id" | "name" }
   | { readonly of: "entity"; readonly field: "metadata"; readonly key: string }
@@ -35,7 +34,6 @@ export type TemplateExpression =
       readonly key: string;
     };
 
-/** Identity of the caller, for templates. */
 export interface TemplateContext {
   /** `undefined`: the caller has no such entity, alias, group or metadata. */
   valueOf(expression: TemplateExpression): string | undefined;
@@ -53,18 +51,18 @@ export interface CallerAlias {
   readonly reassignedAtMs?: number;
 }
 
-/** An entity with the policies of its groups: the same object until one of them changes. */
+/** An entity with the policies of its groups. The object is reused until the entity or a group changes. */
 export interface CallerIdentity {
   /** Differs from the token's `entityId` when that entity was merged into this one. */
   readonly entityId: string;
   readonly isDisabled: boolean;
-  /** Of the entity and its groups, sorted. */
+  /** The policies of the entity and its groups, sorted. */
   readonly policies: readonly string[];
   readonly templates: TemplateContext;
   readonly aliases: readonly CallerAlias[];
   /** When it last logged in or renewed a token, to the day. */
   readonly seenAtMs?: number | undefined;
-  /** What others have granted for a time. Some may have ended. Absent: nothing. */
+  /** Temporary access grants, including expired ones. Absent: none. */
   readonly grants?: readonly AccessGrant[] | undefined;
   /** The records that it was computed from. Writes that it permits require them to be unchanged. */
   readonly authPreconditions: readonly { key: string; version: number }[];
@@ -78,7 +76,6 @@ export function withIdentityPolicies(own: readonly string[], identity: readonly 
 
 export type ReportedGroups = Pick<AuthGrant, "groupAliases" | "directoryGroups">;
 
-/** The user of a successful login, as the auth method reports it. */
 export interface LoginIdentity extends Pick<AuthGrant, "alias">, ReportedGroups {
   readonly namespace: string;
   readonly mount: MountEntry;
@@ -86,7 +83,6 @@ export interface LoginIdentity extends Pick<AuthGrant, "alias">, ReportedGroups 
   readonly customMetadata?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The entity of a new token. */
 export interface TokenIdentity {
   readonly entityId: string;
   readonly policies: readonly string[];
@@ -103,7 +99,7 @@ export interface FactoredLogin {
   readonly identity: TokenIdentity | undefined;
 }
 
-/** Why a login gets no token, or not yet. */
+/** Why MFA rejects or defers a login. */
 export type MissingFactor =
   /** The methods of each enforcement. One of them is enough. */
   { readonly requirement: JsonObject } | { readonly rejection: VaultError };
@@ -117,7 +113,7 @@ export interface IdentityService {
    * @throws VaultError permission_denied when the entity is disabled
    */
   logIn(transaction: Transaction, login: LoginIdentity): TokenIdentity | undefined;
-  /** `undefined`: the login needs no second factor, or has passed it. */
+  /** `undefined`: the login needs no MFA, or has passed it. */
   missingFactor(transaction: Transaction, login: FactoredLogin): MaybePromise<MissingFactor | undefined>;
   /** Updates the entity's external groups to those that a renewal reported. */
   renew(transaction: Transaction, token: TokenEntry, reported: ReportedGroups): void;

@@ -1,4 +1,4 @@
-// Another request, or the leader, is changing the same password. Others wait, and then decide anew.
+// Thrown when another request, or the leader, is changing the same password. The pipeline waits and retries.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type Patience, waitUntil } from "../state/wait-until.ts";
 
@@ -15,7 +15,7 @@ export class ChangeUnderWay extends VaultError {
     this.#patience = patience;
   }
 
-  /** @throws itself, when the client no longer waits */
+  /** @throws this error if the client stops waiting */
   async finished(): Promise<void> {
     if (!(await waitUntil(this.#isOver, this.#patience))) throw this;
   }

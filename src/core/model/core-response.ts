@@ -5,7 +5,6 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { Transaction } from "../state/transaction.ts";
 
-/** A new token, as it is returned to the client. */
 export interface MintedToken {
   clientToken: string;
   accessor: string;
@@ -19,18 +18,17 @@ export interface MintedToken {
   type: "service" | "batch";
   orphan: boolean;
   numUses: number;
-  /** There is no token yet: the login still needs a second factor. */
+  /** There is no token yet: the login still needs MFA validation. */
   mfaRequirement?: JsonObject;
   warnings?: readonly string[];
 }
 
-/** The token of a wrapped response. */
 export interface WrapInfo {
   token: string;
   accessor: string;
   ttlSeconds: number;
   createdAtMs: number;
-  /** Path of the request whose answer is wrapped. */
+  /** Path of the request whose response is wrapped. */
   creationPath: string;
   /** Accessor of the token or secret id in the response. */
   wrappedAccessor: string | undefined;
@@ -45,7 +43,7 @@ export interface GrantedLease {
   expiresAtMs: number;
 }
 
-/** Commits the outcome of an act in place of the handler, after the caller was checked again. */
+/** Runs in place of the handler after an external call, once the request has been authorized again. */
 export type CommitOutcome = (call: WriteCall, transaction: Transaction) => MaybePromise<EffectOutcome>;
 
 export interface EffectOutcome {
@@ -53,9 +51,9 @@ export interface EffectOutcome {
   lease?: GrantedLease;
 }
 
-/** An effect that has been recorded, and can now be carried out. */
+/** An effect whose intent has been recorded. */
 export interface StartedEffect {
-  /** Acts, and settles through `commit`. It never throws "not executed", since the act may have happened. */
+  /** Makes the external call, then commits its outcome. Must not report "not executed" after a change. */
   perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse>;
 }
 
@@ -66,31 +64,31 @@ export interface CoreResponse {
   response: Response | undefined;
   operation: string;
   auth?: MintedToken | undefined;
-  /** The response is in the cubbyhole of this token; `reply` and `auth` are absent. */
+  /** The response is in the cubbyhole of this token; `response` and `auth` are absent. */
   wrap?: WrapInfo;
   lease?: { id: string; seconds: number; renewable: boolean } | undefined;
   /** The lease that the request created, also if the response is wrapped. */
   newLease?: Pick<GrantedLease, "id" | "seconds"> | undefined;
   warnings: readonly string[];
-  /** In addition to those of the reply. */
+  /** In addition to the headers of `response`. */
   headers?: Readonly<Record<string, string>> | undefined;
   mountType: string;
-  /** The path's `dataAtTop`. */
   dataAtTop?: boolean;
-  /** The request's writes are committed. */
   isCommitted?: boolean;
-  /** The request acts on another server after the commit. The result replaces this answer. */
+  /** An effect to perform after the commit. Its result replaces this one. */
   begun?: StartedEffect | undefined;
-  /** Runs after the commit and before the response is sent. Its reply replaces the answer's. */
+  /** Runs after the commit and before the response is sent. Its result replaces `response`. */
   afterCommit?: (() => Promise<Response | undefined>) | undefined;
 }
 
-/** For a path below `sys/` that is answered outside of the pipeline. */
+/** For a path below `sys/` that is served outside the pipeline. */
 export function systemResponse({ id, operation }: Request, response: Response): CoreResponse {
   return { requestId: id, operation, response, warnings: [], mountType: "system" };
 }
 
-/** For an answer that nobody gets: until its stream ends, it may hold something, such as a frozen state. */
+/**
+ * Cancels the stream of a response that will not be sent, since it may hold a resource such as a snapshot.
+ */
 export function endStream({ response }: Pick<CoreResponse, "response">): void {
   const body = response?.raw?.body;
   if (body instanceof ReadableStream) body.cancel().catch(() => {});

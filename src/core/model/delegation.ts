@@ -1,5 +1,5 @@
-// Access that one caller has given to another: an access grant, or the source of a broker service. It allows
-// its scope, intersected with what the giver may do now without delegations. A deny rule of either side wins.
+// Access that one caller has delegated to another: an access grant, or the source of a broker service. It
+// allows its scope, intersected with the delegator's own current permissions. Any deny rule wins.
 import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { Check } from "#storage/consensus.ts";
@@ -11,8 +11,8 @@ export interface Delegation {
   /** Log time. Absent: it does not expire. */
   readonly untilMs?: number;
   /**
-   * The namespace in which it was granted, relative to the recipient's: "", or with a trailing slash. A giver
-   * who may write policies there may give any permission. Absent: only the giver's own permissions count.
+   * The namespace in which it was granted, relative to the recipient's: "", or with a trailing slash. A
+   * delegator who may write policies there may delegate any permission. Absent: only those that they hold.
    */
   readonly within?: string;
   /** The ID of that namespace, unless it is the recipient's. A new one at the same path does not count. */
@@ -26,13 +26,12 @@ export interface Delegate {
   readonly namespacePath: string;
 }
 
-/** How much of a delegation's scope its giver can still give. */
+/** How much of a delegation's scope its delegator can still delegate. */
 export type Reach = "all" | "part" | "none";
 
-/** What a delegation allows now. */
 export interface EffectiveAccess {
   readonly acl: DelegatedAcl;
-  /** The records behind it. A write that it allows requires them to be unchanged. */
+  /** The records that it derives from. A write that it allows requires them to be unchanged. */
   readonly authPreconditions: readonly Check[];
 }
 
@@ -101,7 +100,7 @@ export class DelegatedAcl implements Acl {
   }
 }
 
-/** Only a rule for all names matches the name `*`, and no list of allowed texts contains this one. */
+/** Only a rule for all names matches the name `*`, and no list of allowed values contains this one. */
 const ANY_POLICY: AclQuestion["parameters"] = new Map([["policy", "\u0000"]]);
 
 /**

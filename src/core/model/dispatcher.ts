@@ -8,7 +8,7 @@ import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
 import type { DelegationService, NamespaceRef, Presented } from "./services.ts";
 
-/** What a sub-request asks for. Nothing in it can change who asks, or skip authorization. */
+/** The target of a sub-request. Nothing in it can change the principal or skip authorization. */
 export interface Target {
   readonly operation: Operation;
   /** Relative to the namespace. The path of a list ends in `/`. */
@@ -21,7 +21,7 @@ export interface Target {
   readonly namespace?: Required<NamespaceRef>;
 }
 
-/** Sub-requests of a core handler, made as its caller. */
+/** Sends a core handler's sub-requests as its caller. */
 export interface Requests {
   /** Routes, authorizes, audits, runs and commits the request. @throws VaultError */
   dispatch(target: Target): Promise<CoreResponse>;
@@ -31,7 +31,7 @@ export interface Requests {
   reaches(prefix: string): boolean;
 }
 
-/** Who makes a sub-request. */
+/** The principal of a sub-request. */
 export interface Requester {
   readonly principal: Principal;
   /**

@@ -1,4 +1,4 @@
-// Drops an account on another server. An operator may have done so, or a former leader without a record.
+// Drops an account in an external system. An operator or a former leader may have dropped it already.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { type ExternalSecret, KNOWN_AFTER_MS } from "#sdk/logical/effects/leased-secret.ts";
@@ -8,15 +8,15 @@ export interface DroppedAccount {
   /** The name of the engine's secret. */
   readonly secret: string;
   readonly internal: JsonObject;
-  /** The account may never have been created, so its server is asked first. */
+  /** The account may never have been created, so its existence is checked first. */
   readonly mayBeAbsent: boolean;
-  /** Since its creation, if that succeeded. The server may hear of a new account later. */
+  /** The time since its creation, if that succeeded. A new account may not have replicated yet. */
   readonly ageMs?: number | undefined;
   /** Checked just before the drop: the account may turn out to belong to something else. */
   isOurs?(): Promise<boolean>;
 }
 
-/** @returns whether the server knew it. @throws RejectedCallError, or another error if there was no answer */
+/** @returns whether it existed @throws RejectedCallError, or another error if there was no response */
 export async function dropAccount(
   mount: OpenMount,
   dropped: DroppedAccount,
@@ -39,7 +39,7 @@ export async function dropAccount(
     const mayBeGone = error instanceof RejectedCallError && error.rejection !== "not kept";
     if (!mayBeGone || (await exists())) throw error;
   }
-  // Several servers may share an address: another one may have answered before.
+  // Several servers may share an address, so a different one may have responded to `exists`.
   return wasThere || absent();
 }
 

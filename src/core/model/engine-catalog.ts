@@ -1,10 +1,9 @@
-// The engines and auth methods that mounts can have, by their type and by the former type that existing
-// mounts may have.
+// The engines and auth methods that can be mounted, by type. Existing mounts may use a former type name.
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 
 export type EngineNames = Pick<AnyEngine, "kind" | "type" | "formerType" | "databases" | "isBuiltIn">;
 
-/** An engine whose code is loaded when a mount needs it: most servers have mounts of a few types only. */
+/** An engine that is loaded on first use, because most clusters mount only a few types. */
 export interface ListedEngine extends EngineNames {
   /** Content types of its raw bodies. */
   readonly rawBodies?: readonly string[];

@@ -1,5 +1,5 @@
-// Work on other servers, as keys: `outside/<namespace>/work/<mount>/<connection>/<time>/<kind>/<id>`. So each
-// server has a queue by time, new leaders have nothing to load, and waiting work causes no writes.
+// Background work in external systems is stored as keys, which form one time-ordered queue for each
+// connection. A new leader has nothing to load, and waiting work causes no writes.
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
@@ -14,12 +14,11 @@ const TIME_DIGITS = 14;
 export type WorkKind =
   | "lease"
   | "credential"
-  /** Work of any kind that the server has refused before. */
+  /** Retries all work that the external system has rejected. */
   | "retry";
 
 export interface ExternalWork {
   namespace: string;
-  /** Accessor of the mount. */
   accessor: string;
   connection: string;
   /** Log time. */
@@ -31,14 +30,13 @@ export interface ExternalWork {
 /** Records that only mark that their key exists. */
 export const markRecord = jsonRecord<Record<string, never>>("lease-index", 1);
 
-/** Of the records of all namespaces. */
+/** Covers all namespaces. */
 export const EXTERNAL_WORK_PREFIX = "outside/" satisfies `${KeyArea}/`;
 
 export function workPrefix(namespace: string): string {
   return storageKey("outside", namespace, "work/");
 }
 
-/** Prefix of all work for one server. */
 export function queuePrefix({
   namespace,
   accessor,
@@ -73,12 +71,12 @@ export function bumpWorkGeneration(transaction: Transaction): void {
   transaction.write(markRecord, WORK_GENERATION_KEY, {});
 }
 
-/** Retries all work for a server immediately, even if the server refused it before or did not answer. */
+/** Retries all work for a connection immediately, even after a rejection or a timeout. */
 export function retryRejected(
   transaction: Transaction,
   queue: Pick<ExternalWork, "namespace" | "accessor" | "connection">,
 ): void {
-  // First in the queue, like forced work, so it does not wait for the end of a pause.
+  // Time 0 puts it first in the queue, like forced work, and bypasses the backoff.
   const work = { ...queue, atMs: 0, kind: "retry", id: "refused" } as const;
   transaction.write(markRecord, workKey(work), {});
   bumpWorkGeneration(transaction);
@@ -86,7 +84,7 @@ export function retryRejected(
 
 const MAX_SERVERS = 10_000;
 
-/** The servers for which there is work, due or not. */
+/** The connections that have work, due or not. */
 export async function* waitingServers(
   transaction: Transaction,
   namespace: string,
@@ -100,11 +98,11 @@ export async function* waitingServers(
   }
 }
 
-/** How long one act may take. */
+/** The timeout of an external call. */
 export const EXTERNAL_CALL_MS = 30_000;
-/** After this time an act counts as abandoned: its leader would have settled it. */
+/** After this time a call counts as abandoned: a healthy leader would have committed its outcome. */
 export const ABANDONED_AFTER_MS = EXTERNAL_CALL_MS + 10_000;
-/** How long after the end of an act its statement may still reach the server, since machines can pause. */
+/** How long after a call its statement may still reach the external system, since machines can pause. */
 export const LATE_MS = 60_000;
 
 export interface ExternalCallConditions {
@@ -116,7 +114,7 @@ export interface ExternalCallConditions {
   readonly isCleanup?: boolean;
 }
 
-/** What is wrong with the request or the settings. All other errors say that this node cannot go on. */
+/** Errors in the request or the configuration. All other codes mean that this node cannot continue. */
 export const REJECTIONS: ReadonlySet<ErrorCode> = new Set([
   "invalid_request",
   "permission_denied",
@@ -125,8 +123,8 @@ export const REJECTIONS: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * Why the server or its engine has refused a task. The message contains no secret.
- * @throws `error` itself when the server has not answered, or this node cannot go on
+ * Why the external system or the engine rejected a task. The message contains no secret.
+ * @throws `error` itself if the system did not respond, or this node cannot continue
  */
 export function rejectionIn(error: unknown): string {
   const isRejected = error instanceof VaultError && REJECTIONS.has(error.code);
@@ -136,25 +134,24 @@ export function rejectionIn(error: unknown): string {
   return "internal error";
 }
 
-/** Runs work on other servers, few at a time for each. */
+/** Runs external calls, with a concurrency limit for each connection. */
 export interface ExternalCallRunner {
-  /** @throws EgressError when there was no answer in time, and whatever `work` throws */
+  /** @throws EgressError on timeout, and whatever `work` throws */
   run<T>(
     mount: OpenMount,
     where: Connection,
     work: (externalCall: ExternalCall) => Promise<T>,
     conditions?: ExternalCallConditions,
   ): Promise<T>;
-  /** Why changes on other servers are on hold. `undefined`: they are not. */
+  /** Why changes in external systems are on hold. `undefined`: they are not. */
   holdReason(): string | undefined;
 }
 
-/** Does one kind of work. */
 export interface ExternalWorker {
   readonly kind: WorkKind;
-  /** Removes the work's key, or moves it to a later time. @throws when the server has not answered */
+  /** Removes the work's key, or moves it to a later time. @throws if the system does not respond */
   perform(work: ExternalWork): Promise<void>;
-  /** Called when the server does not answer. Drops the work if an operator forced its end. */
+  /** Called when the system does not respond. Drops the work if an operator forced it. */
   abandon(work: ExternalWork, reason: string): Promise<void>;
 }
 
@@ -165,5 +162,5 @@ export type FindMountOf = (
   accessor: string,
 ) => OpenMount | undefined;
 
-/** Thrown while an act is settled, if the data it was based on has changed: the act is repeated. */
+/** Thrown while committing an outcome if the data behind the external call has changed. Repeats the call. */
 export class RetryExternalCall extends Error {}

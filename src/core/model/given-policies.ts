@@ -1,6 +1,6 @@
-// Rights that are given on: policies to a new token, or by a record to those who come later, such as an
-// application's clients; and what is read at a path. Nobody gives what they do not have, or a right to write
-// such records would be one to everything.
+// Prevents privilege escalation when a caller assigns policies to a token or a record, or delegates read
+// access to a path. Callers may assign only what they hold: otherwise writing such a record grants
+// everything.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import type { AnyPath, ReadCall } from "#sdk/logical/path.ts";
@@ -11,11 +11,13 @@ import { NO_PARAMETERS } from "./read-fields.ts";
 
 export interface PolicyAssigner {
   readonly policies: readonly string[];
-  /** Who has `sudo` on the path may give all but `root`. */
+  /** A caller with `sudo` on the path may assign any policy except `root`. */
   readonly isSudo: boolean;
 }
 
-/** Asked with the request's parameters, so that one rule's `sudo` never combines with another's allowance. */
+/**
+ * Checks with the request's parameters, so that one rule's `sudo` never combines with another's allowance.
+ */
 export function hasSudo(
   acl: Acl | undefined,
   { request, operation }: Pick<ReadCall, "request" | "operation">,
@@ -26,7 +28,7 @@ export function hasSudo(
   return acl?.allows({ ...question, needsSudo: true }) === true;
 }
 
-/** Those among `names` that the giver may not give on. */
+/** The policies among `names` that the caller may not assign. */
 export function escalatingPolicies(
   names: readonly string[],
   { policies, isSudo }: PolicyAssigner,
@@ -35,8 +37,8 @@ export function escalatingPolicies(
 }
 
 /**
- * For a record that gives policies ("own" in `givesRights` of its fields): those that are sent, else those
- * that it has. @throws VaultError permission_denied
+ * Checks a write to a record that assigns policies (`givesRights: "own"` on a field): the policies in the
+ * request or, if there are none, the stored ones. @throws VaultError permission_denied
  */
 export function checkNoEscalation(
   { fields, storedPolicies, storedSource }: AnyPath<unknown>,

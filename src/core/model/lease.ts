@@ -1,5 +1,5 @@
-// Leases end at a time, or earlier when revoked by an id that begins with the path that issued them. Tokens
-// are leases too. Leased secrets end with their token (`TokenLeaseRevoker`), with their mount and by time.
+// The lease interfaces. A lease ID begins with the path that issued it, and tokens count as leases too. A
+// leased secret is revoked on request, when it expires, with its token, or with its mount.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Effect } from "#sdk/logical/path.ts";
@@ -19,11 +19,10 @@ export interface Lease {
   renewable: boolean;
   /** Why it cannot be revoked. */
   revokeError?: string;
-  /** Name of the token that it ends with. */
+  /** Name of the token that it is revoked with. */
   token?: string;
 }
 
-/** A part of the core that manages leases of one kind. */
 export interface LeaseSource {
   find(transaction: Transaction, namespace: string, id: string): Lease | undefined;
   /**
@@ -59,14 +58,13 @@ export interface RevocationOptions {
 }
 
 export interface RevokedRange extends RevocationOptions {
-  /** With its slash. */
+  /** With a trailing slash. */
   prefix: string;
 }
 
 /** True when the work is done, or false after `timeoutMs`. @throws VaultError when it has failed */
 export type Wait = (timeoutMs: number) => Promise<boolean>;
 
-/** Revokes the leases of a token when the token is revoked or expires. */
 export interface TokenLeaseRevoker {
   /**
    * Revokes some of the token's leases, or marks them as revoked. Idempotent, bounded.
@@ -75,26 +73,26 @@ export interface TokenLeaseRevoker {
   revokeSome(transaction: Transaction, entry: TokenEntry): MaybePromise<boolean>;
 }
 
-/** The leases of a secrets engine, which end before their mount is removed or moved. */
+/** The leases of a secrets engine, which are revoked before their mount is removed or moved. */
 export interface MountLeases {
   /**
    * Revokes some leases below the mount's path. @param after where the last call stopped; "": the beginning
-   * @returns where to continue; `undefined`: none is left @throws JobPostponed while other servers revoke the
-   * last ones
+   * @returns where to continue; `undefined`: none is left
+   * @throws JobPostponed while the last ones wait for external systems
    */
   revokeOfMount(
     transaction: Transaction,
     namespace: string,
     of: { path: string; after: string },
   ): Promise<string | undefined>;
-  /** A lease below a path that has not ended yet, preferably one that its server refuses to end. */
+  /** A remaining lease below a path, preferably one whose revocation was rejected. */
   findLeft(transaction: Transaction, namespace: string, path: string): Promise<LeftLease | undefined>;
   revokeBelow(transaction: Transaction, namespace: string, range: RevokedRange): Wait;
 }
 
 export interface LeftLease {
   id: string;
-  /** What its server said. Absent: it has not refused. */
+  /** The external system's error, if it rejected the revocation. */
   rejection?: string;
 }
 
@@ -105,8 +103,8 @@ export interface MountDependents {
 }
 
 /**
- * TTL as answers show it, counted from the nearest full second like Vault's. 0 means that it never expires,
- * so the last second is shown as 1.
+ * The TTL for responses, counted from the nearest full second as in Vault. 0 means that it never expires, so
+ * the last second is shown as 1.
  */
 export function secondsLeft({ expiresAtMs }: { expiresAtMs: number }, nowMs: number): number {
   if (expiresAtMs === 0) return 0;
@@ -126,7 +124,7 @@ export class LeaseFailure extends VaultError {
 /** Most clients time out after a minute. */
 const MAX_WAIT_MS = 50_000;
 
-/** Waits for revocation jobs. @returns undefined: done; after a time limit, a reply that they continue */
+/** Waits for revocation jobs. @returns undefined when they are done, or a 202 response on timeout */
 export async function revocationWait(
   jobs: JobService,
   ids: readonly string[],
@@ -134,7 +132,6 @@ export async function revocationWait(
   return waitForAll(ids.map((id) => (timeoutMs) => jobs.finished(id, timeoutMs)));
 }
 
-/** As `revocationWait`. */
 export async function waitForAll(waits: readonly Wait[]): Promise<Response | undefined> {
   const areDone = await Promise.all(waits.map((wait) => wait(MAX_WAIT_MS)));
   if (areDone.every((isDone) => isDone)) return undefined;

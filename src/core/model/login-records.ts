@@ -1,4 +1,4 @@
-// The login behind a giver: whether it still counts, and which policies its auth method would give it now.
+// The login behind a delegator: whether it is still valid, and which policies it would get now.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import type { Delegator, DelegatorLogin } from "#sdk/logical/delegator.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
@@ -19,11 +19,11 @@ export interface AuthMounts {
 }
 
 export interface CurrentLogin {
-  /** Of the user's own record. They count without a valid token. */
+  /** The policies of the user's own record. They count without a valid token. */
   readonly ofUser: readonly string[];
   /** What the auth method would give this login now, with the groups that it last reported. */
   readonly policies: readonly string[];
-  /** Of the external identity groups with those names, even if they were created after the login. */
+  /** The policies of the external groups with those names, even of groups created after the login. */
   readonly ofExternalGroups: readonly string[];
   /** Coffer stores the account, or has recently seen it log in. */
   readonly isConfirmed: boolean;
@@ -101,7 +101,7 @@ export class LoginRecords {
     // A CEL role computes its policies at login, and version 0.1.0 did not record a login's groups.
     const isMapped = this.#recordsAt(mount).some(({ policiesOfLogin }) => policiesOfLogin);
     const isReproducible = record && !record.folder.startsWith("cel/") && (!isMapped || alias?.lastLogin);
-    // A child with fewer policies must not give what only its parent has.
+    // A child token with fewer policies must not delegate what only its parent has.
     const isWhole =
       !token.identityLimit &&
       (token === origin || own.every((one) => one === DEFAULT_POLICY || token.policies.includes(one)));
@@ -114,7 +114,7 @@ export class LoginRecords {
     };
   }
 
-  /** Those that still count: the giver's own login or, if that is unknown, one for each entity alias. */
+  /** The logins that are still valid: the delegator's own or, if that is unknown, one for each alias. */
   current(
     transaction: Transaction,
     delegator: Delegator,
@@ -169,7 +169,9 @@ export class LoginRecords {
     return name !== undefined && name.toLowerCase() !== alias.name.toLowerCase();
   }
 
-  /** An alias names its user, or its AppRole. Other roles are shared, so it names none of them. */
+  /**
+   * An alias identifies a user or an AppRole. Other roles are shared, so an alias identifies none of them.
+   */
   #loginOfAlias(mount: MountEntry, alias: CallerAlias, createdAtMs: number): Login {
     const logins = this.#recordsAt(mount).find((one) => USERS.test(one.folder) || one.storesAccounts);
     const name = logins && USERS.test(logins.folder) ? alias.name : alias.metadata?.role_name;

@@ -1,4 +1,4 @@
-// Codes of second factors, as clients send them: with the login in the header X-Vault-MFA, or afterwards.
+// Parses MFA passcodes, which clients send with the login in the X-Vault-MFA header, or in a second request.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { FactorCodes } from "./services.ts";

@@ -1,7 +1,6 @@
-// Large policies take too long to parse in one turn of the event loop. Work that can be repeated gets this
-// error instead of an ACL, wherever it asks for one: for a token, a grant or its grantor.
+// Large policies take too long to parse in one turn of the event loop. Repeatable work gets this error
+// wherever it requests an ACL that is not loaded: for a token, a grant or its delegator.
 export class PoliciesLoading extends Error {
-  /** Identifies the set of policies. */
   readonly key: string;
   /** Builds and caches the ACL in slices. @throws VaultError sealed */
   readonly load: () => Promise<void>;

@@ -1,4 +1,4 @@
-// Someone whose rights are checked: a token, an entity or a group.
+// A token, entity or group whose permissions are checked.
 import type { LiveGrant } from "./access-grant.ts";
 import type { TemplateContext } from "./caller-identity.ts";
 
@@ -7,9 +7,9 @@ export interface PolicySubject {
   readonly namespace: string;
   /** Its path, with trailing slash. Absent: the root. */
   readonly namespacePath?: string | undefined;
-  /** Of the token and its identity. */
+  /** The policies of the token and its identity. */
   readonly policies: readonly string[];
   readonly templates?: TemplateContext | undefined;
-  /** What others have granted him for a time. */
+  /** Temporary access grants. */
   readonly grants?: readonly LiveGrant[] | undefined;
 }

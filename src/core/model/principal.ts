@@ -35,7 +35,6 @@ export interface PrincipalParts {
   readonly authPreconditions: readonly Precondition[];
 }
 
-/** An ACL with the namespace that its paths are relative to. */
 interface HomeAcl {
   readonly acl: Acl;
   readonly ownAcl: Acl;
@@ -112,7 +111,7 @@ export class Principal implements PrincipalParts {
     return new Principal({
       ...this,
       kind: "delegated",
-      // The giver could not make an engine fill in the recipient's identity.
+      // The delegator could not make an engine fill in the recipient's identity.
       caller: { ...this.caller, cubbyholeId: undefined, identityValue: () => undefined },
       acl,
       ownAcl,

@@ -1,6 +1,5 @@
-// Turns parameters into a path's typed fields. Values in the URL win over parameters of the same name.
-// Unknown ones are ignored with Vault's warnings, or refused if they may restrict something. Messages hold no
-// value.
+// Converts parameters to a path's typed fields. Values in the URL override parameters of the same name.
+// Unknown ones get Vault's warnings, or are rejected if they may be restrictions. Errors contain no values.
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field.ts";
@@ -11,7 +10,6 @@ import { isEmpty, rejectBound } from "./unknown-parameter.ts";
 
 interface ReadFields {
   values: Record<string, unknown>;
-  /** There were parameters that the path does not declare, probably misspelled. */
   hasUnknown: boolean;
   warnings: string[];
 }
@@ -29,10 +27,9 @@ interface GivenFields {
   captured: ReadonlyMap<string, string>;
   /** Null deletes a value. */
   isPatch?: boolean;
-  /** Whether names are case-insensitive. */
   anyCase?: true | undefined;
   takesBounds?: boolean;
-  /** Names that follow the rule of the path if they come as parameters. */
+  /** Fields that must be printable names, also when they are sent as parameters. */
   printable?: readonly string[] | undefined;
   /** Whether the path also accepts unknown parameters. */
   keepsOthers?: ((values: Record<string, unknown>) => boolean) | undefined;
@@ -72,9 +69,8 @@ function normalizeNames(values: Record<string, unknown>, names: readonly string[
 }
 
 /**
- * Names that only lack their prefix.
- * @param others without them afterwards
- * @returns warnings. @throws VaultError invalid_request for two values of one setting
+ * Accepts parameters whose names only lack a declared field's prefix, and removes them from `others`.
+ * @returns warnings @throws VaultError invalid_request for two values of one setting
  */
 function takeShortened(
   others: Map<string, Parameter>,
@@ -108,7 +104,7 @@ function limitNames(unknown: readonly string[]): void {
     );
 }
 
-/** Those that are declared as ignored are known. */
+/** Fields that are declared as ignored do not count as unknown. */
 function rejectBounds(untaken: readonly string[], fields: Fields): void {
   const unknown = untaken.filter((name) => !Object.hasOwn(fields, name));
   if (unknown.length > MAX_UNKNOWN) throwInvalidRequest(`more than ${MAX_UNKNOWN} unknown parameters`);
@@ -143,7 +139,7 @@ function parse(fields: Fields, name: string, parameter: Parameter): unknown {
   throwInvalidRequest(`Field validation failed: error converting input for field "${name}": ${reason}`);
 }
 
-/** `[""]`: a variable of a script or of Terraform has no value. */
+/** Detects `[""]`, which usually comes from an unset script or Terraform variable. */
 function isBlankList(value: unknown, parameter: Parameter): boolean {
   if (!Array.isArray(value) || value.length > 0) return false;
   const given = jsonOf(parameter);

@@ -1,4 +1,4 @@
-// Members that a listener can omit from the answers that need no token (redact_… of its configuration).
+// Omits fields from unauthenticated responses, as the listener's `redact_*` settings require.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Redaction, Request } from "#sdk/logical/request.ts";
 
@@ -15,7 +15,7 @@ const MEMBERS: Readonly<Record<keyof Redaction, readonly string[]>> = {
   version: ["version", "build_date", "coffer_version"],
 };
 
-/** The answers about health, leader, seal and replication, without the members that the listener redacts. */
+/** For the health, leader, seal status and replication responses. */
 export function redacted(response: JsonObject, { redaction }: Pick<Request, "redaction">): JsonObject {
   if (!redaction) return response;
   const hidden = Object.entries(MEMBERS).flatMap(([kind, names]) =>

@@ -18,7 +18,6 @@ export interface OpenMount {
   instance: unknown;
 }
 
-/** The mount and the path that a request is for. */
 export interface Route {
   mount: OpenMount;
   /** The path below the mount. */
@@ -32,20 +31,20 @@ export interface Route {
 }
 
 export interface MountRecovery {
-  /** Of the caller's token. */
+  /** The accessor of the caller's token. */
   readonly accessor: string | undefined;
-  /** For subscribers, once the mount is back. */
+  /** Emitted once the mount is recovered. */
   readonly event: EventRecord;
 }
 
-/** The data and the mounts of a loaded snapshot. It has no tokens and decides nothing. */
+/** The data and mounts of a loaded snapshot. Its tokens and policies never authorize anything. */
 export interface DataSource {
   readonly id: string;
   readonly cache: StateCache;
   findRoute(namespace: string, path: string): Route | undefined;
   /** The live entry of one of its mounts, which may have moved. `undefined`: it was disabled. */
   liveEntryOf(namespace: string, entry: MountEntry): MountEntry | undefined;
-  /** Its own entry of a live mount. `undefined`: that was enabled later. */
+  /** The snapshot's entry for a live mount. `undefined`: the mount was enabled later. */
   formerEntryOf(namespace: string, live: MountEntry): MountEntry | undefined;
   /** For reading: it is never committed. */
   transaction(): Transaction;

@@ -1,4 +1,4 @@
-// Interfaces by which the pipeline uses other parts of the core. assemble.ts of the server connects them.
+// The interfaces through which the pipeline uses other modules. apps/server/request/assemble.ts wires them.
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -22,7 +22,6 @@ import type { OpenMount, Route } from "./route.ts";
 /** What decides whether a token is accepted, and what it may do. */
 export type Presented = Pick<Request, "token" | "connection" | "namespacePath">;
 
-/** The namespace of a request or token. */
 export type NamespaceRef = Pick<Request, "namespace" | "namespacePath">;
 
 export interface DelegationService {
@@ -36,7 +35,9 @@ export interface DelegationService {
   reachOf(delegation: Delegation, holder: Delegate): Reach;
   /** Adds the token that a record of version 0.1.0 does not name, if it can be found. */
   complete(delegator: Delegator): Promise<Delegator>;
-  /** `user`, who may read what the giver may. @throws VaultError permission_denied if the giver is gone */
+  /**
+   * `user` with the delegator's read access. @throws VaultError permission_denied if the delegator is gone
+   */
   readerFor(user: Principal, delegator: Delegator, at: NamespaceRef): Principal;
   originOf(principal: Principal): readonly TokenCreator[];
 }
@@ -50,11 +51,11 @@ export interface TokenService {
   /** The namespace of a token, for requests about the token itself. `undefined`: there is no such token. */
   placeOf(token: Request["token"], nowMs: number): NamespaceRef | undefined;
   /**
-   * A caller without a token, whom an engine has authenticated. @param at the
-   * namespace of its mount, whose policies a grantee gets @throws VaultError permission_denied
+   * Identifies a client without a token that an engine has authenticated.
+   * @param at the namespace of the mount, whose policies apply @throws VaultError permission_denied
    */
   identifyCredential(credential: ClientCredential, at: NamespaceRef, nowMs: number): Principal;
-  /** Takes one use of a token with a limit, before anything else is decided. @throws VaultError */
+  /** Consumes one use of a limited-use token, before authorization. @throws VaultError */
   spendUse(identified: Principal): MaybePromise<Principal>;
   /**
    * The current state of a principal whose request has been charged a use. Other requests may have used up
@@ -63,19 +64,19 @@ export interface TokenService {
   refresh(charged: Principal, at: Presented): Principal;
   /** Called after the request that took the last use. */
   retire(identified: Principal): MaybePromise<void>;
-  /** Issues a login's token in its transaction. May wait for a person to confirm it on their phone. */
+  /** Issues a login's token in its transaction. May wait for the user to approve an MFA push. */
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin>;
 }
 
-/** Codes of second factors by id or name of their method. */
+/** MFA passcodes by method ID or name. */
 export type FactorCodes = ReadonlyMap<string, string>;
 
-/** A refusal is returned after the commit, so that what it recorded, such as a wrong code, is kept. */
+/** A rejection is returned after the commit, so that what it recorded, such as a wrong code, is kept. */
 export type IssuedLogin = { readonly minted: MintedToken } | { readonly rejection: VaultError };
 
 export interface LoginOrigin {
   mount: MountEntry;
-  /** The client: the bound addresses of the new token must include it. */
+  /** The new token's bound CIDRs must include this client. */
   connection: Connection;
   requestPath: string;
   namespace: string;
@@ -85,7 +86,6 @@ export interface LoginOrigin {
   codes?: FactorCodes | undefined;
 }
 
-/** Work that needs more than one log entry. */
 export interface NewJob<S extends JsonObject = JsonObject> {
   /** There is at most one job with the same id. */
   id: string;
@@ -101,7 +101,6 @@ export interface JobService {
   finished(id: string, timeoutMs: number): Promise<boolean>;
 }
 
-/** The request that gets a lease. */
 export interface LeaseOrigin {
   mount: MountEntry;
   namespace: string;
@@ -120,7 +119,7 @@ export interface LeaseService {
   isLive(namespace: string, id: string): Promise<boolean>;
 }
 
-/** Leases of accounts on other servers. They are recorded before the accounts are created. */
+/** Leases of accounts in external systems. They are recorded before the accounts are created. */
 export interface AccountLeases extends LeaseService {
   /** @param wanted `dueAtMs`: when the account counts as abandoned @throws VaultError */
   prepare(
@@ -138,11 +137,9 @@ export interface EffectOrigin extends LeaseOrigin {
   clientWaitsMs: (() => number) | undefined;
 }
 
-/** Effects of requests on other servers. */
 export interface EffectService {
   /** Records the intent in the transaction of the request. @throws VaultError */
   begin(transaction: Transaction, effect: Effect, origin: EffectOrigin): StartedEffect;
-  /** The credentials of a mount, as a transaction sees them. */
   credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials;
 }
 
@@ -157,13 +154,10 @@ export interface LockoutService {
 
 export interface MeteredRequest {
   readonly request: Request;
-  /** Undefined: no mount contains the path. */
   readonly route: Route | undefined;
 }
 
-/** Measures requests in the pipeline. */
 export interface RequestMeter {
-  /** Measures `serve`, and returns its result or error. */
   measure<M extends MeteredRequest>(
     metered: M,
     serve: (metered: M) => MaybePromise<CoreResponse>,

@@ -18,7 +18,6 @@ import type { Requests } from "./dispatcher.ts";
 import type { Route } from "./route.ts";
 import type { NamespaceRef } from "./services.ts";
 
-/** What only handlers of the core get. */
 export interface SystemAccess {
   readonly transaction: Transaction;
   /** Undefined on paths that need no token. */
@@ -27,19 +26,18 @@ export interface SystemAccess {
   readonly acl: Acl | undefined;
   /** The same without access grants, which the caller may not pass on. */
   readonly ownAcl: Acl | undefined;
-  /** Whether the request's path requires `sudo`. */
   readonly needsSudo: boolean;
-  /** Puts a new token into the answer. */
+  /** Adds a new token to the response. */
   mint(token: NonNullable<CoreResponse["auth"]>): void;
-  /** Puts a lease into the answer. */
+  /** Adds a lease to the response. */
   showLease(lease: NonNullable<CoreResponse["lease"]>): void;
-  /** Where a path leads. @param at default: the namespace of the request */
+  /** @param at default: the namespace of the request */
   findRoute(path: string, at?: NamespaceRef): Route | undefined;
   /** How much of an access grant is in force now. */
   reachOf(grant: Delegation, holder: Delegate): Reach;
   /** Sub-requests as the caller. @throws VaultError permission_denied if there is no caller */
   readonly requests: Requests;
-  /** Runs after the commit and before the response is sent. Its reply replaces the handler's. */
+  /** Runs after the commit and before the response is sent. Its result replaces the handler's. */
   afterCommit(finish: NonNullable<CoreResponse["afterCommit"]>): void;
 }
 
@@ -62,7 +60,7 @@ export function systemWrites<F extends Fields>(
   return { ...options, writes: true, run: (_engine, call) => run(call as SystemWriteCall<F>) };
 }
 
-/** A write that may have to change another server first. */
+/** A write that may have to change an external system first. */
 export function systemEffect<F extends Fields>(
   run: (call: SystemWriteCall<F>) => MaybePromise<Effect | Response | undefined>,
   options: SystemOptions = {},
@@ -75,5 +73,4 @@ export function systemEffect<F extends Fields>(
   };
 }
 
-/** Declares a path whose handlers need no engine instance. */
 export const systemPath = definePath<unknown>();

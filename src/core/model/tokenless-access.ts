@@ -7,8 +7,8 @@
 // - a path that declares `access: "node"` or `servesNodes`, for requests of cluster members.
 // A sealed node cannot check tokens, so it serves only paths that declare `whenSealed: "serve"`
 // (pipeline.ts).
-// Every other call needs a valid token (authorize.ts). test/unit/core/model/tokenless-access.test.ts lists all open
-// paths.
+// Every other call needs a valid token (authorize.ts). test/unit/core/model/tokenless-access.test.ts
+// lists all open paths.
 import { Secret } from "#lib/base/secret.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Access, AnyPath, ListenerOpening, OperationDeclaration } from "#sdk/logical/path.ts";
@@ -17,7 +17,6 @@ import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import { accessOfPlugin } from "../state/mounted-plugin.ts";
 import type { Route } from "./route.ts";
 
-/** The openings that a listener's configuration enables. */
 type ListenerOpenings = ReadonlySet<ListenerOpening>;
 
 /** The access that the request needs. A snapshot always requires a token and a policy. */
@@ -49,13 +48,12 @@ export function withCallerToken(request: Request, route: Route | undefined): Req
   return { ...request, token: Secret.ofText(String(jsonOf(given))) };
 }
 
-/** Whether the request's token is looked at, and so must be valid. */
+/** Whether the request's token is checked, and so must be valid. */
 export function identifiesCaller(route: Route | undefined, request: Request): boolean {
   const isOffered = route?.match?.path.optionalAuth === true && request.token !== undefined;
   return isOffered || accessOf(route, request) !== "none";
 }
 
-/** Whether the listener serves the path to callers without a token. */
 export function isOpened(path: AnyPath<unknown> | undefined, openings: ListenerOpenings): boolean {
   return path?.opening !== undefined && openings.has(path.opening);
 }

@@ -4,13 +4,12 @@ import type { MountLimits } from "#sdk/logical/mount-context.ts";
 
 export interface TtlInput {
   nowMs: number;
-  /** When the token or lease was issued. */
   issuedAtMs: number;
-  /** Of the mount. */
+  /** The mount's limits. */
   limits: MountLimits;
   /** Requested by the client; 0: none. */
   requestedSeconds?: number;
-  /** Of the role or engine; 0: none. */
+  /** The role's or engine's TTL; 0: none. */
   ownTtlSeconds?: number;
   ownMaxSeconds?: number;
   /** More than 0: each renewal grants the whole period again, without an overall maximum. */
@@ -47,7 +46,7 @@ function periodic(input: TtlInput, periodSeconds: number, max: number): Ttl {
   return { kind: "granted", seconds: cap, warnings: [warning] };
 }
 
-/** Of the values above 0. */
+/** Ignores zeros. */
 function smallestOf(...seconds: readonly number[]): number {
   return Math.min(...seconds.filter((value) => value > 0));
 }

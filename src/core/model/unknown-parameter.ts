@@ -1,5 +1,5 @@
-// Unknown parameters. Vault ignores them with a warning, and clients rely on that. But ignoring a restriction
-// would grant more than intended, so parameters that may be one are refused by name.
+// Vault ignores unknown parameters with a warning, and clients rely on that. But ignoring a restriction would
+// grant more than intended, so parameters that may be one are rejected by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { distance, nearestWord } from "#lib/base/nearest-word.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

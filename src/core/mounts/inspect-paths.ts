@@ -20,7 +20,7 @@ const TABLES: Readonly<Record<string, { key: keyof MountEntry; hasStorage: boole
   storage: { key: "uuid", hasStorage: true },
 };
 
-/** @param isOn whether the configuration wants it */
+/** @param isOn the `introspection_endpoint` setting */
 export function inspectPaths(mounts: Mounts, isOn: boolean): AnyPath<unknown>[] {
   return [
     systemPath(FIELDS, {

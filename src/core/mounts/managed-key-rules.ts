@@ -22,7 +22,7 @@ export function requireAllowedManagedKeys(
   requireManagedKeysAt(call, request.path, config);
   const path = `${request.path}/tune`;
   const tuning = { acl, request: { ...request, parameters: new Map() } };
-  // A grant for the mount alone hides its giver's rules for the tune path, so it must cover that path too.
+  // A grant for only the mount hides its delegator's rules for the tune path, so it must cover that too.
   const isGranted = ownAcl !== acl && !ownAcl?.allows(questionOf(request, request.path));
   if (isGranted || acl?.allows(questionOf(tuning.request, path))) requireManagedKeysAt(tuning, path, config);
 }

@@ -81,7 +81,6 @@ function lockoutInfo({ config: { userLockout } }: MountEntry): JsonObject | unde
 /** Vault sets this header for its own mounts; the format of metrics depends on it. */
 const DEFAULT_PASSTHROUGH: Readonly<Record<string, readonly string[]>> = { system: ["Accept"] };
 
-/** Empty lists are left out. */
 function listsOf({ config, type }: MountEntry): JsonObject {
   const lists = {
     allowed_response_headers: config.allowedResponseHeaders,
@@ -96,7 +95,6 @@ function listsOf({ config, type }: MountEntry): JsonObject {
   return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
 }
 
-/** The answer of a read of <mount>/tune. */
 export function tuneInfo(entry: MountEntry, ttls: ShownTtls): JsonObject {
   const { description, options, plugin } = entry;
   return {

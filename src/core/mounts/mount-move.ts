@@ -1,6 +1,6 @@
-// Moves a mount as a durable job, so that no login or lease of the old path is left. An auth mount changes
-// its path at once and is disabled until its logins' tokens are revoked. A secrets engine keeps its path
-// until its leases are revoked; if a server refuses that or is silent, it goes on where it was.
+// Moves a mount as a durable job, so that no token or lease of the old path is left. An auth mount moves
+// immediately, and is unavailable until its tokens are revoked. A secrets engine keeps its path until its
+// leases are revoked. If an external system rejects that or does not respond, the move is canceled.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -15,7 +15,7 @@ import type { Transaction } from "../state/transaction.ts";
 import type { MountRemoval } from "./mount-removal.ts";
 import type { Mounts } from "./mounts.ts";
 
-/** A move, for clients that ask for its status. */
+/** The status of a move, which clients poll. */
 export interface Migration {
   source: string;
   target: string;
@@ -28,7 +28,7 @@ export const migrationRecord = jsonRecord<Migration>("remount", 1, { defaults: {
 export const migrationKey = (namespace: string, id: string): string =>
   storageKey("core", namespace, `remount/${id}`);
 
-/** How long a move waits for a server that does not answer. */
+/** How long a move waits for an external system that does not respond. */
 const SILENCE_MS = 60_000;
 
 export interface MoveState extends JsonObject {
@@ -39,9 +39,9 @@ export interface MoveState extends JsonObject {
 }
 
 type Move = MoveState & {
-  /** Of a secrets engine: its leases are revoked first, continuing after this one. */
+  /** For a secrets engine: its leases are revoked first, continuing after this one. */
   leasesAfter?: string;
-  /** Of a secrets engine: the new path. */
+  /** For a secrets engine: the new path. */
   to?: string;
   /** The `migration_id`. */
   id?: string;
@@ -121,7 +121,7 @@ export class MountMove implements JobKind<Move> {
     return undefined;
   }
 
-  /** @returns the next state; `undefined`: the engine goes on where it was. @throws JobPostponed */
+  /** @returns the next state; `undefined`: the move is canceled. @throws JobPostponed */
   async #wait(transaction: Transaction, state: Move, postponed: JobPostponed): Promise<Move | undefined> {
     const { namespace, path, waitsFor, waitsSinceMs = 0 } = state;
     const { id = "", rejection } = (await this.#options.leases.findLeft(transaction, namespace, path)) ?? {};

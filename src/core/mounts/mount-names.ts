@@ -7,7 +7,7 @@ const MAX_PATH_LENGTH = 500;
 /** Built-in mounts, and `audit`, which Vault reserves. */
 const RESERVED = ["sys", "auth", "cubbyhole", "identity", "audit"];
 const SEGMENT = /^[\p{L}\p{N}_.@~!$&'()+,;=:-][\p{L}\p{N}_.@~!$&'()+,;=: -]*$/u;
-/** Properties of plain objects, refused so that they cannot be confused with members of a map. */
+/** Reserved, so that a mount name cannot be confused with a property of a plain object. */
 const OBJECT_MEMBERS = ["__proto__", "constructor", "prototype", "toString", "hasOwnProperty"];
 
 /** The path with one trailing slash and no leading one. @throws VaultError invalid_request */
@@ -34,7 +34,6 @@ export function requireFreeName(path: string, verb: "mount" | "unmount" | "remou
   if (RESERVED.includes(first.toLowerCase())) throwInvalidRequest(`cannot ${verb} "${path}"`);
 }
 
-/** `path` and every folder that contains it. */
 export function pathAndAbove(path: string): string[] {
   const above: string[] = [];
   for (let end = path.indexOf("/"); end >= 0; end = path.indexOf("/", end + 1))

@@ -51,7 +51,7 @@ export interface MountPathOptions {
   upgrade: MountUpgrade;
   /** Absent: all engines are built in. */
   plugins?: PluginRegistry;
-  /** Names of members that do not know leases, and as leader could not revoke any. Default: none. */
+  /** Members whose version lacks leases, and which could not revoke any as leader. Default: none. */
   withoutLeases?: () => readonly string[];
 }
 
@@ -172,7 +172,7 @@ function typeName(fields: EnableCall["fields"]): string {
   return named ? named : throwInvalidRequest("backend type must be specified as a string");
 }
 
-/** A registered plugin comes before a built-in engine of the same name, except for `kv`, as in Vault. */
+/** A registered plugin overrides a built-in engine of the same name, except for `kv`, as in Vault. */
 async function requestedPlugin(
   { plugins }: MountPathOptions,
   kind: Kind,

@@ -27,8 +27,8 @@ type Removal = RemovalState & {
   /** Its leases are revoked first, continuing after this one. */
   leasesAfter?: string;
   /**
-   * The mount gets its data back from a snapshot, in this term of the leader. What is there goes if that is
-   * interrupted.
+   * The leader term in which the mount is being recovered from a snapshot. A later leader deletes the partial
+   * data.
    */
   returningIn?: number;
 };
@@ -41,7 +41,6 @@ export interface MountRemovalOptions {
   leases: MountLeases;
   /** Records that a mount keeps when it moves. */
   belongings: readonly MountDependents[];
-  /** The term in which this node leads. */
   leaderTerm(): number | undefined;
   /** Runs after the last lease and before the mount is gone, perhaps several times. Absent: nothing. */
   cleanUp?(entry: MountEntry): Promise<void>;
@@ -92,9 +91,9 @@ export class MountRemoval implements JobKind<Removal> {
   }
 
   /**
-   * Before the first record of a removed mount is written again.
+   * Begins the recovery of a removed mount, before its first record is written.
    * @returns the key of the job's record, which all these writes require unchanged
-   * @throws VaultError while its former data are being deleted, or it is coming back already
+   * @throws VaultError while its former data is being deleted, or a recovery is in progress
    */
   async beginReturn(transaction: Transaction, namespace: string, entry: MountEntry): Promise<string> {
     const { mounts, jobs, leaderTerm } = this.#options;
@@ -114,14 +113,14 @@ export class MountRemoval implements JobKind<Removal> {
       throw new VaultError("not_executed", "interrupted by a change of the leader: try again");
   }
 
-  /** All records are there. @throws as `requireReturning` */
+  /** Completes the recovery, once all records are written. @throws as `requireReturning` */
   async endReturn(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     this.requireReturning(transaction, entry);
     transaction.delete(jobKey(this.#idOf(entry)));
     await this.#options.mounts.putBack(transaction, namespace, entry);
   }
 
-  /** What has come back so far is deleted. */
+  /** Cancels the recovery. The job deletes what was written so far. */
   giveUpReturn(transaction: Transaction, entry: MountEntry): void {
     const key = jobKey(this.#idOf(entry));
     const job = transaction.read(jobRecord, key);

@@ -1,5 +1,5 @@
-// Parses the settings of a mount as leniently as Vault does: durations as text or number, "system" for the
-// system's default. Pure.
+// Parses the settings of a mount as leniently as Vault does: durations as a string or number, and "system"
+// for the server's default.
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -76,7 +76,7 @@ export function withSettings(config: MountConfig, settings: JsonObject): MountCo
   };
 }
 
-/** Terraform would write them again and again if they were dropped. */
+/** Stored because Terraform would see a difference on every run if they were dropped. */
 function withUnused(before: MountConfig["unused"], settings: JsonObject): Pick<MountConfig, "unused"> {
   const given = {
     delegated_auth_accessors: list(settings, "delegated_auth_accessors"),

@@ -1,5 +1,5 @@
 // The mount table: enables, tunes, moves and finds mounts. A mount is stored by path and its data by UUID, so
-// a move changes one record. It writes a guard for each path above it, which prevents overlapping mounts.
+// a move changes one record. A generation key for each parent path prevents overlapping mounts.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
@@ -29,7 +29,7 @@ import {
   writeNewMount,
 } from "./write-mount.ts";
 
-/** Records that refer to mounts by path, as the root namespace sees it, and are updated in the same write. */
+/** Records that refer to mounts by their path from the root namespace, and are updated in the same write. */
 export interface PathUsers {
   moved(transaction: Transaction, from: string, to: string): void;
   removed(transaction: Transaction, path: string): void;
@@ -38,7 +38,7 @@ export interface PathUsers {
 export interface MountsOptions {
   cache: StateCache;
   catalog: Pick<EngineCatalog, "get">;
-  /** TTLs of mounts without their own. */
+  /** The default TTLs of mounts. */
   systemLimits: MountLimits;
   pathUsers: PathUsers;
   /** Whether a key of this name can sign identity tokens. Absent: any name is accepted. */
@@ -52,7 +52,6 @@ export class Mounts {
     this.#options = options;
   }
 
-  /** The mount at exactly `path`. */
   at(namespace: string, path: string): MountEntry | undefined {
     return this.#options.cache.read(mountRecord, mountKey(namespace, path)).value;
   }
@@ -63,7 +62,7 @@ export class Mounts {
     return all.filter((entry) => entry.kind === kind);
   }
 
-  /** All mounts whose engine has something, in all namespaces. */
+  /** All mounts whose engine satisfies `has`, in all namespaces. */
   async whoseEngine(transaction: Transaction, has: (engine: AnyEngine) => boolean): Promise<MountEntry[]> {
     const all = await this.#below(transaction, MOUNTS_PREFIX);
     return all.filter((entry) => {
@@ -101,14 +100,14 @@ export class Mounts {
     return writeNewMount(transaction, namespace, requested);
   }
 
-  /** For a mount of a snapshot. @throws VaultError when something is at its path, or it is elsewhere today */
+  /** For a mount of a snapshot. @throws VaultError if its path is taken, or it exists at another path */
   async requireGone(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     await this.requireFree(transaction, { ...entry, namespace });
     const present = this.pathOfAccessor(transaction, namespace, entry.accessor);
     if (present !== undefined) throwInvalidRequest(`this mount is at ${present} today`);
   }
 
-  /** A mount that was removed, and whose data are there again. @throws as `requireGone` */
+  /** Adds a removed mount again, after its data was recovered. @throws as `requireGone` */
   async putBack(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     await this.requireGone(transaction, namespace, entry);
     writeMount(transaction, namespace, entry);
@@ -180,12 +179,10 @@ export class Mounts {
     return { defaultTtlSeconds: entry.config.defaultTtlSeconds || defaultTtlSeconds, maxTtlSeconds };
   }
 
-  /** Whether its engine issues secrets with leases. */
   hasLeases(entry: MountEntry): boolean {
     return (this.engineOfMount(entry)?.secrets?.length ?? 0) > 0;
   }
 
-  /** Whether its engine supports user lockout. */
   hasLockout(entry: MountEntry): boolean {
     return this.engineOfMount(entry)?.paths.some(({ lockoutName }) => lockoutName !== undefined) === true;
   }
@@ -195,7 +192,6 @@ export class Mounts {
     return engine !== undefined && !engine.isBuiltIn;
   }
 
-  /** Engine of a mount, built in or a plugin. */
   engineOfMount(entry: MountEntry): AnyEngine | undefined {
     return this.#options.catalog.get(engineKey(entry));
   }
@@ -233,12 +229,12 @@ export class Mounts {
     throwInvalidRequest(`key ${JSON.stringify(name)} does not exist`);
   }
 
-  /** The caller then uses the path. @throws VaultError when a mount or namespace is there, above or below */
+  /** Reserves the path for this transaction. @throws VaultError if a mount or namespace overlaps it */
   async requireFree(
     transaction: Transaction,
     { namespace, namespacePath = "", path }: Pick<NewMount, "namespacePath" | "path"> & { namespace: string },
   ): Promise<void> {
-    // Read before the keys below, which are no conditions.
+    // Must precede the listings below, which add no checks.
     transaction.requireUnchanged(generationKeyBelow(namespace, path));
     if (namespacePath !== "") transaction.requireUnchanged(namespaceKey(namespacePath));
     bumpGenerationsAbove(transaction, namespace, path);

@@ -31,15 +31,13 @@ const STATUS = { id: text("The migration_id that the move returned.") };
 const QUEUED =
   "Mount move has been queued. Progress will be reported in Vault's server log, tagged with the returned migration_id";
 
-/** How long the status of a finished move can be read. */
 const KEPT_MS = 24 * 3_600_000;
-/** Old statuses that one move looks for. */
+/** How many old statuses each move checks for cleanup. */
 const MAX_CHECKED = 500;
 
 export interface RemountPathOptions {
   mounts: Mounts;
   move: MountMove;
-  /** The place of a path that a request names. */
   placeOf(request: Request, path: string): Place;
 }
 

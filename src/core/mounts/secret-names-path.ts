@@ -29,7 +29,7 @@ type Call = SystemReadCall<typeof FIELDS>;
 
 const MAX_NAMES = 20_000;
 const MAX_DESCRIBED = 2000;
-/** Some milliseconds of work, after which the thread serves other requests. */
+/** A few milliseconds of work, after which the thread serves other requests. */
 const NAMES_A_TURN = 64;
 /** Each mount costs time, even an empty one. */
 const NAMES_A_MOUNT = 4;
@@ -75,7 +75,6 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
   return { data: { mounts: found } };
 }
 
-/** `undefined`: nobody asks for changes. */
 function periodOf({ changed_since: since, changed_before: before }: Call["fields"]): Period | undefined {
   if (since === undefined && before === undefined) return undefined;
   const [fromMs, toMs] = [since, before].map((time) => time && parseRfc3339(time));
@@ -103,7 +102,6 @@ interface Part {
   readonly toShow: number;
   readonly toCheck: number;
   readonly areOnlyNames: boolean;
-  /** Whose changes are asked for. */
   readonly changed: Period | undefined;
 }
 
@@ -180,7 +178,7 @@ class FolderAccess {
     return metadata !== undefined && this.#allows("read", metadata.readAt(name));
   }
 
-  /** The right to scan a folder includes all folders below it. */
+  /** Permission to scan a folder includes all folders below it. */
   #mayScan(folder: string): boolean {
     const known = this.#scanned.get(folder);
     if (known !== undefined) return known;

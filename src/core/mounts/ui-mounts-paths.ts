@@ -1,5 +1,5 @@
 // sys/internal/ui/mounts: the mounts that the caller may reach, and the preflight request of `vault kv`
-// commands and templates. Needs no token, but the answer depends on it.
+// commands and templates. Needs no token, but the response depends on it.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -20,7 +20,6 @@ interface ShownMount {
   readonly isReachable: boolean;
 }
 
-/** The mounts that the caller may reach, and those that are listed for everybody. */
 export async function shownMounts(
   mounts: Mounts,
   { transaction, request, acl }: SystemReadCall,

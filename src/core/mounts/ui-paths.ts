@@ -1,5 +1,5 @@
-// Paths that Vault's web UI, and programs modelled on it, read around a login. Custom messages and feature
-// flags exist only in other editions of Vault, so the answers are empty.
+// Paths that Vault's web UI and similar clients read at login. Custom messages and feature flags exist only
+// in other editions of Vault, so the responses are empty.
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";

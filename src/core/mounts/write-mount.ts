@@ -1,4 +1,4 @@
-// Writes the records of a new mount: by path, by accessor, and the guards that prevent overlaps.
+// Writes the records of a new mount: by path, by accessor, and the generation keys that prevent overlaps.
 
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -60,7 +60,7 @@ export function generationKeyBelow(namespace: string, path: string): string {
   return clusterKey("guard", `below-mount/${namespace}/${path.slice(0, -1)}`);
 }
 
-/** Only paths of which one begins with the other conflict, so that most mounts can be made side by side. */
+/** Two paths conflict only if one is a prefix of the other, so most mounts can be created concurrently. */
 export function bumpGenerationsAbove(transaction: Transaction, namespace: string, path: string): void {
   for (const above of pathAndAbove(path).slice(0, -1)) {
     // Nothing can be mounted there.
@@ -71,7 +71,7 @@ export function bumpGenerationsAbove(transaction: Transaction, namespace: string
   }
 }
 
-/** Says that the set of mounts has changed, by which earlier releases prevent overlapping mounts, too. */
+/** Marks a change to the set of mounts. Earlier releases also rely on it to prevent overlaps. */
 export function bumpMountsGeneration(transaction: Transaction): void {
   transaction.write(generationRecord, MOUNTS_GENERATION_KEY, { changedAtMs: transaction.nowMs });
 }

@@ -1,4 +1,20 @@
-// One attempt at a request: its transaction, decision and handler. After a conflict, a new one follows.
+// An Attempt is one run of a request against one state of storage. It owns a transaction, the authorization
+// decision and the handler's result. It never commits or audits: pipeline.ts does both.
+//
+// An attempt is used once, in this order. `exists` runs the path's existence check, which tells a create from
+// an update. `authorizeRequest` checks the ACL and parses the fields. `run` calls the handler, then adds the
+// login token, lease and response wrapping to the same transaction. `respond` does all three steps. `runSync`
+// is the fast path of `run`: if it returns nothing, `run` continues with its result.
+//
+// A request gets a new attempt after a write conflict, after inconsistent reads, and after waiting for a
+// password change (`retry`). It also gets one after an external call (`retryCommitOutcome`): that attempt and
+// its retries run a `CommitOutcome` instead of the handler, so a conflict does not repeat the call.
+//
+// Two invariants make retries safe:
+// - A new attempt routes the request and identifies the caller again, and must be authorized again. It
+//   inherits only what `PreviousAttempt` lists, so a retry cannot skip a check.
+// - If the transaction has writes, it also requires the mount, token and policies to be unchanged. A
+//   revocation between authorization and commit is therefore an ordinary conflict.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -44,26 +60,26 @@ export interface AttemptDependencies {
   leases: LeaseService;
   effects: EffectService;
   logger: Logger;
-  /** The log time now, in milliseconds. */
   logTimeMs(): number;
   appliedIndex(): number;
   /** Whether a DR failover may lose the newest entries, which then record the requests that wrote them. */
   hasOtherSites(): boolean;
   findRoute(namespace: string, path: string): Route | undefined;
-  /** Finds a path that every node answers by itself. */
+  /** Finds a path that each node serves locally. */
   findNodeRoute(path: string): Route | undefined;
   isSealed(): boolean;
 }
 
-/** What an attempt takes over from the previous one. */
 interface PreviousAttempt {
   readonly store: KvReader;
-  /** Runs in place of the handler, after the request has acted on another server. */
+  /** Runs in place of the handler, after the request's external call. */
   readonly commitOutcome: CommitOutcome | undefined;
-  /** Warnings of that handler. */
+  /** The warnings of the handler that began the effect. */
   readonly warnings: readonly string[];
   readonly login: LoginLockout | undefined;
-  /** Whether the target existed before the act, which may have created it. `undefined`: no act yet. */
+  /**
+   * Whether the target existed before the external call, which may have created it. Undefined: no call yet.
+   */
   readonly existed?: boolean | undefined;
 }
 
@@ -76,7 +92,6 @@ export class Attempt {
   readonly #routed: RoutedRequest;
   readonly #previous: PreviousAttempt | undefined;
   readonly #startedAt: number;
-  /** Warnings of this attempt's handler. */
   readonly #warnings: string[] = [];
   #login: LoginLockout | undefined;
   #authorized: AuthorizedRequest | undefined;
@@ -107,7 +122,7 @@ export class Attempt {
     return this.#another({ store, commitOutcome, warnings, login: this.#login, existed });
   }
 
-  /** The same request, to commit the outcome of its act on another server. @throws VaultError as `retry` */
+  /** The same request, to commit the outcome of its external call. @throws VaultError as `retry` */
   retryCommitOutcome(commitOutcome: CommitOutcome): Attempt {
     const warnings = [...(this.#previous?.warnings ?? NO_WARNINGS), ...this.#warnings];
     const existed = this.operation !== "create";
@@ -136,12 +151,11 @@ export class Attempt {
     return this.#login;
   }
 
-  /** The decided operation: an update of something that does not exist is a create. */
+  /** The authorized operation: an update of something that does not exist is a create. */
   get operation(): Operation {
     return this.#authorized?.operation ?? this.request.operation;
   }
 
-  /** Whether the operation is declared as one that writes nothing. */
   get onlyReads(): boolean {
     const { declaration, operation } = this.#authorization;
     return !declaration.writes || (declaration.writesOnlyNew === true && operation !== "create");
@@ -153,12 +167,12 @@ export class Attempt {
     return this.operation === "delete" || freesSpace || this.#givesToken;
   }
 
-  /** Its reads may come from different states: there were several, and one was applied in between. */
+  /** Whether the reads may span states: there were several, and a log entry was applied meanwhile. */
   get mayBeInconsistent(): boolean {
     return this.transaction.reads > 1 && this.#dependencies.appliedIndex() !== this.#startedAt;
   }
 
-  /** Decides, and runs the handler. @throws VaultError */
+  /** Authorizes the request and runs the handler. @throws VaultError */
   async respond(): Promise<CoreResponse> {
     this.authorizeRequest(await this.exists());
     return this.run();
@@ -190,7 +204,7 @@ export class Attempt {
     this.#login ??= new LoginLockout(lockout, { mount: authorized.route.mount.entry, name });
   }
 
-  /** Runs the handler. @returns the answer if it needs no promise, commit or follow-up. @throws VaultError */
+  /** Runs the handler. @returns the response if it needs no await, commit or follow-up @throws VaultError */
   runSync(): CoreResponse | undefined {
     if (this.#login) return undefined;
     try {
@@ -233,7 +247,7 @@ export class Attempt {
       : this.#complete(call, returned);
   }
 
-  /** The handler wants a change on another server. This commits the intent, `retryCommitOutcome` the outcome. */
+  /** The handler returned an effect. This attempt records the intent, and a later one the outcome. */
   #begin(call: HandlerCall, effect: Effect): CoreResponse {
     this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: true });
     const result = this.#newResponse(call, undefined);
@@ -246,7 +260,7 @@ export class Attempt {
     return result;
   }
 
-  /** @param made lease of the account that was created on another server */
+  /** @param created the lease of an account that the external call created */
   #complete(
     call: HandlerCall,
     returned: Response | undefined,
@@ -283,7 +297,7 @@ export class Attempt {
 
   /**
    * As in Vault, help is never wrapped, and neither are paths that a sealed node serves. Work after the
-   * commit may refuse the request, as for a wrong second factor, and has no content to wrap otherwise.
+   * commit may reject the request, as for a wrong MFA code, and has no content to wrap otherwise.
    */
   #isWrapped({ response, afterCommit }: CoreResponse): boolean {
     if (this.request.wrapTtlSeconds === undefined && response?.wrap === undefined) return false;
@@ -309,7 +323,6 @@ export class Attempt {
     return withoutDeniedDetails(response, { path, route, caller: call.subRequests(), findRoute });
   }
 
-  /** The reply as the client may see it. */
   #responseOf(returned: Response | undefined): Response | undefined {
     const { route, path, operation, hasUnknownParameters } = this.#authorization;
     const { kind, type, config } = route.mount.entry;
@@ -320,7 +333,7 @@ export class Attempt {
     return !isReadOperation(operation) && (hasUnknownParameters || hasWarned) ? {} : undefined;
   }
 
-  /** All properties are set from the start, so that every answer has the same shape for V8. */
+  /** All properties are set from the start, so that every response has the same shape for V8. */
   #newResponse(call: HandlerCall, response: Response | undefined): CoreResponse {
     const { route, path, operation } = this.#authorization;
     this.transaction.note?.handled(this.#authorization, response);

@@ -1,4 +1,4 @@
-// The audit entries of one request: the request as it was decided, then its response or error.
+// The audit entries of one request: the request as it was authorized, then its response or error.
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
 import type { CoreResponse } from "../model/core-response.ts";

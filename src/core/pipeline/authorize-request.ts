@@ -1,5 +1,4 @@
-// All decisions about a request before its handler runs: path, operation, fields, and whether the caller is
-// permitted. A retry after a conflict decides everything again.
+// Resolves a request's operation, authorizes it and parses its fields. Every attempt does all of this again.
 import { oneError, VaultError } from "#lib/base/vault-error.ts";
 import { isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import { type AnyPath, type OperationDeclaration, reads } from "#sdk/logical/path.ts";
@@ -13,14 +12,12 @@ import type { Route } from "../model/route.ts";
 import { requireReadableInSnapshot } from "../model/snapshot-reads.ts";
 import { accessOf, findDeclared } from "../model/tokenless-access.ts";
 
-/** A permitted operation, ready to run. */
 export interface AuthorizedRequest {
   route: Route;
   path: AnyPath<unknown>;
   declaration: OperationDeclaration<unknown, Record<string, never>>;
   operation: Operation;
   fields: Record<string, unknown>;
-  /** The request has parameters that the path does not declare. */
   hasUnknownParameters: boolean;
   warnings: string[];
 }

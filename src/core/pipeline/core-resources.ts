@@ -1,4 +1,4 @@
-// The resources that all parts of a request thread share: storage, barrier, cache, and the way to commit.
+// The resources that all modules of a request thread share: storage, barrier, cache and proposer.
 
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -31,7 +31,6 @@ type SharedBuffer =
   | "requestCounters"
   | "connectionSlots";
 
-/** The parts from which the resources are made. */
 export interface ThreadDependencies {
   memory: Readonly<Record<SharedBuffer, SharedArrayBuffer>>;
   store: KvStore;

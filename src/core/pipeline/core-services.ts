@@ -39,8 +39,6 @@ export interface CoreServices {
   managedKeys: ManagedKeys;
   effectServices: { readonly effects: Effects; readonly effectsOwner: EffectsOwner };
   pipeline: Pipeline;
-  /** The paths that each node serves itself. */
   nodeRoutes: NodeRoutes;
-  /** The declarations of all paths. */
   paths: DeclaredPaths;
 }

@@ -15,11 +15,9 @@ export interface DeclaredPathsOptions {
   readonly findRoute: (requested: RequestedPath) => Route | undefined;
 }
 
-/** A path as it was requested. */
 type RequestedPath = Pick<Request, "path"> & { readonly askedNamespace?: string | undefined };
 
 export class DeclaredPaths {
-  /** All paths of `sys/`. */
   readonly system: readonly AnyPath<unknown>[];
   readonly #system: PathMatcher<unknown>;
   readonly #findRoute: DeclaredPathsOptions["findRoute"];

@@ -39,7 +39,6 @@ export interface HandlerCallParts {
   readonly dispatcher: Dispatcher | undefined;
   readonly attempt: Pick<Requester, "identifyAgain">;
   readonly snapshot: DataSource | undefined;
-  /** The handler's warnings are added to it. */
   readonly warnings: string[];
 }
 
@@ -54,7 +53,7 @@ export class HandlerCall implements ReadCall, WriteCall {
   readonly cachedStorage: StorageView;
   readonly credentials: Credentials;
   readonly login: LoginAttempt | undefined;
-  // Functions and not methods, because handlers take them out of the call and pass them on.
+  // Functions, not methods, because handlers destructure them and pass them on.
   readonly warn: (warning: string) => void;
   readonly emitEvent: (type: string, details?: EventDetails) => void;
 
@@ -103,7 +102,6 @@ export class HandlerCall implements ReadCall, WriteCall {
   }
 }
 
-/** The argument of the core's own handlers. */
 export class CoreCall extends HandlerCall implements SystemAccess {
   readonly #parts: HandlerCallParts;
   readonly transaction: Transaction;

@@ -1,6 +1,5 @@
-// The lockout around a login by name. A locked name is refused before its password is checked. Unknown names
-// count too, so that answers do not reveal who exists (CVE-2025-6010). Several attempts of one request count
-// once.
+// User lockout for a login by name. A locked name is denied before its password is checked. Unknown names
+// count too, so that responses do not reveal who exists (CVE-2025-6010). Retries of one request count once.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -8,7 +7,6 @@ import type { LoginAttempt } from "#sdk/logical/path.ts";
 import type { LockoutService } from "../model/services.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 
-/** The user name of a login, and the mount it belongs to. */
 interface NamedLogin {
   mount: MountEntry;
   /** Normalized as the auth method compares names. */
@@ -16,7 +14,6 @@ interface NamedLogin {
 }
 
 export class LoginLockout {
-  /** Passed to the handlers of all attempts. */
   readonly forHandlers: LoginAttempt = {
     requireOpen: () => this.#requireOpen(),
     rejectWhen: (isDue) => {
@@ -25,7 +22,6 @@ export class LoginLockout {
   };
   readonly #lockout: LockoutService;
   readonly #login: NamedLogin;
-  /** Set once an attempt has failed. */
   #failure: { wasLocked: MaybePromise<boolean> } | undefined;
   #rejectionDue = (): MaybePromise<void> => undefined;
 
@@ -46,7 +42,7 @@ export class LoginLockout {
   }
 
   /**
-   * Counts the result of an attempt. Many guesses may run in parallel, so a correct password is refused if
+   * Counts the result of an attempt. Many guesses may run in parallel, so a correct password is denied if
    * wrong ones have locked the name in the meantime.
    */
   async counting<T>(run: () => MaybePromise<T>): Promise<T> {

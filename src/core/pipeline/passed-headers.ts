@@ -6,7 +6,6 @@ import type { MountConfig } from "../state/mount-entry.ts";
 
 const NO_HEADERS: RequestHeaders = { get: () => undefined, names: () => [] };
 
-/** The request as the engine sees it. */
 export function requestForEngine(
   request: Request,
   { passthroughRequestHeaders }: MountConfig,
@@ -25,7 +24,7 @@ function pass({ headers }: Request, names: readonly string[]): RequestHeaders {
   };
 }
 
-/** The engine's reply without the headers that the mount's settings do not allow. */
+/** The engine's response without the headers that the mount's settings do not allow. */
 export function responseOfEngine(
   response: Response | undefined,
   config: MountConfig,

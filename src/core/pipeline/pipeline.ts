@@ -1,5 +1,15 @@
-// The core's part of a request: `handle` finds the path, `#handleLater` does the rest. Handlers only collect
-// writes. After a conflict the decision and the handler run again.
+// The Pipeline serves requests, and each request thread has one. `handle` resolves the namespace, routes the
+// request and applies rate limits. `#handleLater` then takes these steps, as it does for sub-requests:
+// 1. Identify the caller, consume a use of a limited-use token, and authorize the first attempt (attempt.ts).
+// 2. Audit the request.
+// 3. Run the handler, which only buffers writes, and commit them. A conflict starts a new attempt. So do
+//    reads that may be inconsistent: that attempt reads from a storage snapshot.
+// 4. If the handler returned an effect, make the external call and commit its outcome (effects/effects.ts).
+// 5. Audit the response. If no device records it, withhold it and revoke its lease.
+//
+// A retry consumes no further token use and writes no further audit entry. Handlers can run several times, so
+// they must have no side effects outside their transaction. An unaudited read with a synchronous handler
+// skips `#handleLater` and completes without a promise (`#handleSync`).
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
@@ -31,11 +41,8 @@ interface PipelineDependencies extends AttemptDependencies, PlacingDependencies,
   proposer: Proposer;
   /** Checked before each write of a client. Absent: disk space is not checked. */
   spaceForWrites?: () => SpaceForWrites;
-  /** Absent: no rate limits. */
   rateLimits?: Pick<RateLimits, "admit" | "limitOf">;
-  /** Absent: no metrics. */
   meter?: RequestMeter;
-  /** Absent: no snapshot can be loaded. */
   snapshots?: LoadedSnapshots | undefined;
 }
 
@@ -47,18 +54,16 @@ const NOT_EXECUTED: ReadonlySet<ErrorCode> = new Set([
   "sealed",
 ]);
 
-/** A request that is being served. */
 interface PendingRequest {
   readonly request: Request;
   /** For a request to a loaded snapshot, it is replaced once the snapshot is open. */
   route: Route | undefined;
-  /** Set once the caller is identified. */
   principal: Principal | undefined;
   /** A use of the token has been committed for this request. */
   isCharged?: true;
   /** An existence check that is still running. */
   checked?: { readonly attempt: Attempt; readonly exists: Promise<boolean> };
-  /** Set if the request is already refused, because of a rate limit or its body. It is still audited. */
+  /** Set if the request is already rejected, because of a rate limit or its body. It is still audited. */
   readonly rejection: VaultError | undefined;
   readonly dispatcher: Dispatcher;
   readonly requester?: Requester | undefined;
@@ -126,9 +131,9 @@ export class Pipeline {
   }
 
   /**
-   * Serves a read on a standby whose state is as new as the leader's. @returns undefined: the leader must
-   * serve it, since it would write, use up its token, count towards a rate limit, or be refused here. @throws
-   * VaultError
+   * Serves a read on a standby whose state is as new as the leader's. @returns undefined if the leader must
+   * serve it: it would write, consume a token use, count toward a rate limit, or be rejected here.
+   * @throws VaultError
    */
   async readAsFollower(incoming: Request): Promise<CoreResponse | undefined> {
     const { isSealed, cache, findRoute, rateLimits, meter, locate } = this.#dependencies;
@@ -164,13 +169,13 @@ export class Pipeline {
     }
   }
 
-  /** The request as its namespace sees it. @throws VaultError if there is no such namespace */
+  /** Resolves the request's namespace. @throws VaultError if there is no such namespace */
   place(incoming: Request): Request {
     this.#dependencies.cache.refresh();
     return resolveNamespace(this.#dependencies, incoming);
   }
 
-  /** Records a request that is refused before its body is read. @throws VaultError, always */
+  /** Audits a request that is rejected before its body is read. @throws VaultError, always */
   async reject(incoming: Request, rejection: VaultError): Promise<never> {
     const request = this.place(incoming);
     const route = this.#dependencies.findRoute(request.namespace, request.path);
@@ -178,7 +183,6 @@ export class Pipeline {
     throw rejection;
   }
 
-  /** Most reads find their values in memory, and need no promise. All others take the steps below. */
   readonly #handleSync = (pending: PendingRequest): MaybePromise<CoreResponse> => {
     const attempt = this.#authorizeSync(pending);
     return attempt?.runSync() ?? this.#handleLater(pending, attempt);
@@ -200,7 +204,7 @@ export class Pipeline {
     return attempt;
   }
 
-  /** @param decided set if the request could already be decided */
+  /** @param decided the first attempt, if it is already authorized */
   async #handleLater(pending: PendingRequest, decided?: Attempt): Promise<CoreResponse> {
     const { audit, tokens } = this.#dependencies;
     const trail = this.#isAudited(pending) ? new AuditTrail(audit, pending) : undefined;
@@ -224,12 +228,11 @@ export class Pipeline {
 
   /** At login and renewal, since later reads may be served by standbys, which do not count clients. */
   #noteLogin({ auth }: CoreResponse, { namespace }: Request): void {
-    // Without a token, the login still waits for its second factor.
+    // Without a token, the login still awaits MFA validation.
     if (auth?.clientToken)
       this.#dependencies.clients?.note({ entityId: auth.entityId, policies: auth.tokenPolicies, namespace });
   }
 
-  /** Identifies the caller, takes a use of a token whose uses are limited, and decides. */
   async #authorizeRequest(pending: PendingRequest): Promise<Attempt> {
     if (pending.rejection) {
       pending.principal = await callerIfValid(this.#dependencies, pending);
@@ -258,7 +261,7 @@ export class Pipeline {
     return attempt;
   }
 
-  /** Runs the handler and commits its writes. Then follow changes on other servers, and work to wait for. */
+  /** Runs the handler and commits its writes, then performs its effect or its `afterCommit` work. */
   async #perform(attempt: Attempt): Promise<CoreResponse> {
     const { login } = attempt;
     const result = await (login ? login.around(() => this.#runAndCommit(attempt)) : this.#runInTurn(attempt));
@@ -270,7 +273,7 @@ export class Pipeline {
     return { ...result, response, warnings, afterCommit: undefined };
   }
 
-  /** Runs the handler again after a change that is in its way. */
+  /** Runs the handler again after a concurrent change of the same password has finished. */
   async #runInTurn(first: Attempt): Promise<CoreResponse> {
     for (let attempt = first; ; ) {
       try {
@@ -309,7 +312,7 @@ export class Pipeline {
     return commitAttempt(proposer, attempt, result);
   }
 
-  /** Decides the request again, and commits the outcome of its act on another server. */
+  /** Authorizes the request again, and commits the outcome of its external call. */
   async #commitOutcome(begun: Attempt, commitOutcome: CommitOutcome): Promise<CoreResponse> {
     const attempt = begun.retryCommitOutcome(commitOutcome);
     const result = await attempt.respond();
@@ -326,7 +329,7 @@ export class Pipeline {
   ): Promise<void> {
     const { audit, cache, isSealed } = this.#dependencies;
     const path = pending.route?.match?.path;
-    // Sealing has closed the audit devices. The request is recorded, and its answer is empty.
+    // Sealing has closed the audit devices. The request is recorded, and its response is empty.
     if (path?.seals && isSealed()) return;
     if (trail) await trail.respond(result);
     if (trail || !path?.enablesAudit) return;
@@ -393,7 +396,7 @@ async function withHeaders(
   return { ...(await responding), headers };
 }
 
-/** "Not executed" would make the request be sent again, but the token's use is gone. */
+/** After "not executed" the client would resend the request, but the token's use is already consumed. */
 function afterChargedUse(error: unknown): unknown {
   if (!(error instanceof VaultError) || !NOT_EXECUTED.has(error.code)) return error;
   const reason = `the request was not completed, but it has consumed one use of the token: ${error.message}`;

@@ -39,7 +39,7 @@ export function serveWithProofOfLeadership(
       });
 }
 
-/** Logins and the paths of `sys/` have effects beside their writes, which a deposed leader must not cause. */
+/** Logins and `sys/` paths have effects other than their writes, which a deposed leader must not cause. */
 function isWriteOfAnEngine({ operation, path }: Request): boolean {
   return WRITES.has(operation) && isEnginePath(path);
 }

@@ -1,4 +1,4 @@
-// In which namespace a request is served.
+// Resolves the namespace in which a request is served.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -8,7 +8,7 @@ import { noHandler } from "./authorize-request.ts";
 
 export interface PlacingDependencies
   extends Pick<AttemptDependencies, "tokens" | "logTimeMs" | "findNodeRoute"> {
-  /** The request as its namespace sees it. `undefined`: there is no such namespace. */
+  /** The request relative to its namespace. `undefined`: there is no such namespace. */
   locate(request: Request): Request | undefined;
   /** For sub-requests, which may enter another namespace. @throws VaultError */
   requireUnlocked?(namespacePath: string): void;
@@ -20,9 +20,7 @@ const ABOUT_ITSELF: ReadonlySet<string> = new Set([
   "auth/token/revoke-self",
 ]);
 
-/**
- * Tokenless paths of each node are served for any namespace, for clients with a fixed one. @throws VaultError
- */
+/** Unauthenticated node paths accept any namespace, for clients that always send one. @throws VaultError */
 export function resolveNamespace(dependencies: PlacingDependencies, request: Request): Request {
   const located = dependencies.locate(request);
   if (located) return withOwnToken(dependencies, located);
@@ -35,7 +33,7 @@ export function resolveNamespace(dependencies: PlacingDependencies, request: Req
   );
 }
 
-/** Clients may ask about their own token in any namespace: they often do not know its own. */
+/** Clients may manage their own token from any namespace, because they often do not know its namespace. */
 export function withOwnToken({ tokens, locate, logTimeMs }: PlacingDependencies, request: Request): Request {
   if (!ABOUT_ITSELF.has(request.path)) return request;
   const place = tokens.placeOf(request.token, logTimeMs());

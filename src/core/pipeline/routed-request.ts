@@ -15,7 +15,6 @@ import type { Transaction } from "../state/transaction.ts";
 import type { HandlerCallParts } from "./handler-call.ts";
 import { requestForEngine } from "./passed-headers.ts";
 
-/** A request with its route and its caller. */
 export interface RoutedRequest {
   readonly request: Request;
   readonly route: Route | undefined;

@@ -1,4 +1,4 @@
-// Refuses writes while the cluster's disks are nearly full, except those that operators need to free space.
+// Rejects writes while the cluster's disks are nearly full, except those that operators need to free space.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { diskSpaceOf } from "#storage/disk/disk-space.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -6,7 +6,6 @@ import type { NodeStatus } from "#storage/shared/node-status.ts";
 export interface SpaceForWrites {
   /** `short`: only deletes, logins and the cluster's own work are written. `none`: nothing is. */
   readonly level: "ample" | "short" | "none";
-  /** Names the node or nodes, for the message. */
   readonly fullDisk: string;
 }
 
@@ -25,12 +24,11 @@ interface NodeDisk {
   readonly dataDirectory: string;
 }
 
-/** The node's disk, as refusals for want of room name it. */
+/** Names the node's disk in "disk full" errors. */
 export function nameOfDisk({ record, dataDirectory }: NodeDisk): string {
   return `the disk of node ${record.nodeId} that holds ${dataDirectory}`;
 }
 
-/** The state of the disks that a write needs, from shared memory. */
 export function spaceForWrites(status: NodeStatus, disk: NodeDisk): SpaceForWrites {
   const isOwn = status.get("diskRoom") > 0;
   return {

@@ -27,7 +27,6 @@ import type { Presented } from "../model/services.ts";
 import { findDeclared } from "../model/tokenless-access.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
 
-/** The request whose handler makes sub-requests. */
 export interface ParentRequest {
   readonly dispatcher: Dispatcher;
   readonly request: Request;

@@ -7,7 +7,6 @@ import { PRINTABLE_NAME } from "../model/printable-name.ts";
 interface Segment {
   literal: string | undefined;
   capture: string | undefined;
-  /** The pattern that a captured word must match. */
   name: RegExp;
 }
 
@@ -15,7 +14,7 @@ interface CompiledPath<E> {
   path: AnyPath<E>;
   /** The segments before `:rest*`. */
   segments: readonly Segment[];
-  /** Captures the remaining segments, up to `ending`. */
+  /** Captures the remaining segments, up to `suffix`. */
   rest: Segment | undefined;
   suffix: readonly string[];
 }
@@ -147,7 +146,7 @@ function capture<E>(entry: CompiledPath<E>, words: readonly string[]): Map<strin
   return captured.set(rest.capture ?? "", remaining);
 }
 
-/** Undefined if the path has another ending, or nothing before it. */
+/** Undefined if the path has another suffix, or nothing before it. */
 function withoutSuffix(words: readonly string[], suffix: readonly string[]): readonly string[] | undefined {
   if (suffix.length === 0) return words;
   const length = words.length - suffix.length;

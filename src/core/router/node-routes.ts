@@ -1,4 +1,4 @@
-// Paths that each node serves itself, even sealed: found without the mount table, which is encrypted.
+// Paths that each node serves locally, even while sealed. They are routed without the encrypted mount table.
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { OpenMount, Route } from "../model/route.ts";
@@ -19,7 +19,6 @@ const ENTRY: MountEntry = {
   config: DEFAULT_MOUNT_CONFIG,
 };
 
-/** The engine of `sys/`, which only has paths of the core. */
 export function systemEngine(paths: readonly AnyPath<unknown>[]): Engine {
   return { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined };
 }

@@ -1,5 +1,5 @@
-// Finds the mount of a request's path and the engine that is open for it on this thread. Looks up ever longer
-// prefixes of the path. Mounts never overlap, so the first match is the right one.
+// Routes a request path to its mount, and opens the mount's engine on this thread. The router tries prefixes
+// of increasing length. Mounts never overlap, so the first match is the only one.
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { EngineCatalog } from "../model/engine-catalog.ts";
@@ -32,7 +32,6 @@ export class Router {
     this.#options = options;
   }
 
-  /** Undefined: no mount contains the path. */
   find(namespace: string, path: string): Route | undefined {
     const mount = this.findMount(namespace, path);
     if (!mount) return undefined;
@@ -41,7 +40,6 @@ export class Router {
     return { mount, relative, match: this.#matcherOf(mount.engine).match(relative) };
   }
 
-  /** The mount that contains `path`. */
   findMount(namespace: string, path: string): OpenMount | undefined {
     let end = path.indexOf("/");
     for (let count = 1; end >= 0 && count <= MAX_MOUNT_SEGMENTS; count++) {
@@ -54,7 +52,7 @@ export class Router {
     return path.endsWith("/") ? undefined : this.findMount(namespace, `${path}/`);
   }
 
-  /** The mount at exactly `path`, also while it is disabled or moved: its engine revokes its leases. */
+  /** The mount at exactly `path`, even while it is being disabled or moved, so that leases can be revoked. */
   findEnding(namespace: string, path: string): OpenMount | undefined {
     const key = mountKey(namespace, path);
     return this.#opened(key, this.#options.cache.read(mountRecord, key));
@@ -81,7 +79,6 @@ export class Router {
     if (!oldest.done) this.#close(oldest.value);
   }
 
-  /** Also for a mount that was disabled or changed. */
   #close(key: string): void {
     const open = this.#open.get(key);
     if (!open) return;

@@ -1,7 +1,7 @@
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
-/** Encrypted: name and id of the cluster. */
+/** Stored encrypted. */
 export interface ClusterIdentity {
   name: string;
   id: string;

@@ -1,25 +1,25 @@
-// What a comparison of leases with accounts has found on one server of a mount.
+// The result of comparing a mount's leases with the accounts in one external system.
 
 export interface ComparedAccounts {
-  /** Its path as the root namespace sees it. */
+  /** The mount path, relative to the root namespace. */
   readonly mount: string;
-  /** The engine's name of the server. */
+  /** The name of the connection in the engine. */
   readonly connection: string;
   /** Live leases, and how many of them were compared. */
   readonly leases: number;
   readonly compared: number;
   /** Leases whose accounts are gone. */
   readonly lost: Found;
-  /** Accounts without a lease. Absent: the server does not list accounts, or not for Coffer. */
+  /** Accounts without a lease. Absent: the system cannot list accounts, or denies it to Coffer. */
   readonly unleased?: Found;
-  /** Why not all was compared: the server's answer, or that none came. */
+  /** Why the comparison is incomplete: the system's error, or a timeout. */
   readonly problem?: string;
-  /** Nobody can ask this server for its accounts. */
+  /** The system offers no way to check whether an account exists. */
   readonly isMute?: true;
 }
 
 export interface Found {
   readonly count: number;
-  /** Enough to see what is concerned. */
+  /** A sample. */
   readonly first: readonly string[];
 }

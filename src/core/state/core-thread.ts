@@ -1,4 +1,4 @@
-// What the parts of the core on one thread share. Each takes those that it uses.
+// The dependencies that the core's modules share on one thread. Each module picks those that it uses.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -17,6 +17,5 @@ export interface CoreThread {
   readonly clock: Clock;
   readonly pause: Pause;
   monotonicMs(): number;
-  /** The present log time. */
   logTimeMs(): number;
 }

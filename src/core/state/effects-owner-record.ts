@@ -7,7 +7,7 @@ export interface OwnerRecord {
   readonly clusterId: string;
   /** Only for earlier releases, which expect it. */
   readonly versionOffset: 0;
-  /** Until this log time, statements from before the restore may still reach other servers. */
+  /** Until this log time, statements from before the restore may still reach external systems. */
   readonly lateUntilMs?: number;
   /** Log time of the last import, until the release. */
   readonly importedAtMs?: number;
@@ -22,7 +22,7 @@ const MIN_POSTPONEMENT_MS = 10_000;
 const MAX_POSTPONEMENT_MS = 900_000;
 
 /**
- * Until the release, the old server may renew what was imported from it. An expired token or lease is
+ * Until the hold is released, the source server may renew imported tokens and leases. An expired one is
  * rejected but kept, so that the next import can tell it from a revoked one.
  * @returns when to check it again; `undefined`: revoke it now
  */

@@ -13,10 +13,10 @@ import type { MountEntry } from "./mount-entry.ts";
 export interface EventRecord {
   /** Such as `kv-v2/data-write`. */
   readonly type: string;
-  /** Path of its namespace without trailing slash. Of the root: its id. */
+  /** The namespace path without a trailing slash, or the ID of the root namespace. */
   readonly namespace: string;
   readonly mount: Pick<MountEntry, "kind" | "type" | "path" | "accessor">;
-  /** The path in its namespace at which the changed data is read. */
+  /** The path at which the changed data is read, relative to the namespace. */
   readonly dataPath: string;
   readonly metadata: Readonly<Record<string, string>>;
 }
@@ -47,7 +47,7 @@ export function namespacePath(namespace: string): string {
   return namespace === ROOT_NAMESPACE ? "" : `${namespace}/`;
 }
 
-/** The data path as the root namespace sees it. Policies for this path decide who receives the event. */
+/** The data path relative to the root namespace. Policies for this path decide who receives the event. */
 export function dataPathFromRoot({
   namespace,
   dataPath,

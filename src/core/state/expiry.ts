@@ -6,7 +6,7 @@ import type { Transaction } from "./transaction.ts";
 
 const TIME_DIGITS = 14;
 
-/** `login`: a login that waits for its second factor. `lockout`: the lock of a user name. */
+/** `login`: a login that awaits MFA validation. `lockout`: a locked user. */
 const KINDS = ["token", "lease", "login", "lockout"] as const;
 type ExpiringKind = (typeof KINDS)[number];
 
@@ -34,12 +34,12 @@ export function parseExpiryKey(key: string): Expiring | undefined {
   return { key, atMs: Number(time), kind, namespace, id: id.join("/") };
 }
 
-/** Removes expired records of one kind, such as tokens. */
 export interface ExpiryHandler {
   readonly kind: ExpiringKind;
   /**
-   * Removes as many of `due` as one proposal holds, in order, and index keys whose record is gone or ends at
-   * another time. The rest is due in the next transaction. @returns how many of `due` are done, at least one
+   * Removes as many of `due` as fit in one proposal, in order. Also deletes index keys whose record is gone
+   * or has another expiry. The next transaction handles the rest.
+   * @returns how many of `due` are done, at least one
    */
   expire(transaction: Transaction, due: readonly Expiring[]): MaybePromise<number>;
 }

@@ -8,10 +8,8 @@ import type { Transaction } from "./transaction.ts";
 export interface JobEntry<S extends JsonObject = JsonObject> {
   /** The name of the JobKind that continues it. */
   kind: string;
-  /** Where the next step begins. */
   state: S;
   startedAtMs: number;
-  /** Number of committed steps. */
   steps: number;
 }
 
@@ -19,7 +17,7 @@ export const jobRecord = jsonRecord<JobEntry>("job", 1);
 
 export const JOB_PREFIX = clusterKey("job", "");
 
-/** @param id the same for the same work, so that it is not recorded twice */
+/** @param id deterministic, so that the same work is not recorded twice */
 export function jobKey(id: string): string {
   return JOB_PREFIX + id;
 }
@@ -38,15 +36,14 @@ export function recordJob(transaction: Transaction, { id, kind, state }: NewReco
   return true;
 }
 
-/** A step cannot continue yet, as when another server has not answered. Its writes are discarded. */
+/** A step must wait, for example for an external system. Its writes are discarded. */
 export class JobPostponed extends Error {}
 
-/** Continues one kind of recorded work. */
 export interface JobKind<S extends JsonObject = JsonObject> {
   readonly name: string;
   /**
-   * One bounded piece of work. Its writes and the next state are one proposal, committed once. It may run
-   * several times before, so a change on another server must be recorded in an earlier step.
+   * Does a bounded amount of work, whose writes commit together with the next state. A step may run several
+   * times but commits once, so an earlier step must record any change to an external system.
    * @returns where the next step begins; `undefined`: the job is done
    */
   step(job: JobEntry<S>, transaction: Transaction): MaybePromise<S | undefined>;

@@ -2,19 +2,18 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { CoreThread } from "./core-thread.ts";
 
-/** Runs work on this thread while its node leads. Runs never overlap, however fast leadership changes. */
+/** Runs never overlap, however fast leadership changes. */
 export class LeaderTask {
   readonly #work: (signal: AbortSignal) => Promise<void>;
   #current: AbortController | undefined;
-  /** Settles when all earlier runs have ended. */
+  /** Resolves when all earlier runs have returned. */
   #stopped: Promise<void> = Promise.resolve();
 
-  /** @param work ends soon after the signal; never rejects */
+  /** @param work must return soon after the signal aborts, and never reject */
   constructor(work: (signal: AbortSignal) => Promise<void>) {
     this.#work = work;
   }
 
-  /** Called when this node becomes the leader. */
   start(): void {
     if (this.#current) return;
     this.#current = new AbortController();
@@ -22,7 +21,7 @@ export class LeaderTask {
     this.#stopped = this.#stopped.then(() => (signal.aborted ? undefined : this.#work(signal)));
   }
 
-  /** Resolves when the work has ended. */
+  /** Resolves when the work has returned. */
   stop(): Promise<void> {
     this.#current?.abort();
     this.#current = undefined;
@@ -31,14 +30,13 @@ export class LeaderTask {
 }
 
 export interface PeriodicLeaderTaskOptions extends Pick<CoreThread, "logger" | "pause"> {
-  /** Name for the log. */
   name: string;
   everyMs: number;
   /** @param isFirst the first run since this node became the leader */
   work(isFirst: boolean, signal: AbortSignal): Promise<void>;
 }
 
-/** Repeats work while this node leads, starting at once. Failures are logged and retried. */
+/** Repeats work while this node leads, starting immediately. Failures are logged and retried. */
 export class PeriodicLeaderTask extends LeaderTask {
   constructor(options: PeriodicLeaderTaskOptions) {
     super((signal) => repeat(options, signal));

@@ -8,7 +8,6 @@ import type { KvReader } from "#storage/kv-store.ts";
 import type { MountedPlugin } from "./mounted-plugin.ts";
 import type { StateCache } from "./state-cache.ts";
 
-/** Where the core's own paths are mounted. */
 export const SYSTEM_MOUNT = "sys/";
 const AUTH_MOUNTS = "auth/";
 
@@ -41,7 +40,7 @@ export interface MountConfig {
   identityTokenKey?: string | undefined;
   /** Read with `allowedManagedKeys`. */
   allowedManagedKeys?: readonly string[] | undefined;
-  /** Settings of Vault that have no effect here, as answers show them. */
+  /** Vault settings that have no effect in Coffer, in the form in which the API returns them. */
   unused?: JsonObject;
 }
 
@@ -58,7 +57,7 @@ export const DEFAULT_MOUNT_CONFIG: MountConfig = {
   userLockout: undefined,
 };
 
-/** Names in lower case. Before they had an effect, they were among the unused settings. */
+/** The names in lowercase. Older records store them in `unused`. */
 export function allowedManagedKeys({ allowedManagedKeys: names, unused }: MountConfig): readonly string[] {
   const kept = names ?? ((unused?.allowed_managed_keys ?? []) as readonly string[]);
   return kept.map((name) => name.toLowerCase());
@@ -87,16 +86,14 @@ export interface MountEntry {
   isMoving?: boolean;
   /** The mount was disabled. It serves no requests, but keeps its path until its leases are revoked. */
   isClosing?: boolean;
-  /** It was imported with `only` or `keep`, so the last full import is no base for merging its data. */
+  /** It was imported with `only` or `keep`, so the last full import cannot serve as a merge base. */
   lacksImportBase?: boolean;
 }
 
-/** Whether the mount belongs to the core: `sys/`, `identity/` or `auth/token/`. */
 export function isCoreMount(kind: string, type: string): boolean {
   return kind === "secret" ? type === "system" || type === "identity" : type === "token";
 }
 
-/** Where its data is stored. */
 export function storedAt({ namespace = ROOT_NAMESPACE, uuid }: MountEntry): {
   namespace: string;
   uuid: string;
@@ -104,7 +101,6 @@ export function storedAt({ namespace = ROOT_NAMESPACE, uuid }: MountEntry): {
   return { namespace, uuid };
 }
 
-/** Its path as the root namespace sees it. */
 export function pathFromRoot({
   namespacePath = "",
   path,
@@ -115,17 +111,16 @@ export function pathFromRoot({
 /** The type of the engine that forwards to plugins. Its mounts have the plugin's name as their type. */
 export const PLUGIN_TYPE = "plugin";
 
-/** The name of the mount's engine in the catalog. */
 export function engineKey({ kind, type, plugin }: Pick<MountEntry, "kind" | "type" | "plugin">): string {
   return `${kind}/${plugin ? PLUGIN_TYPE : type}`;
 }
 
 export const mountRecord = jsonRecord<MountEntry>("mount", 1);
 
-/** Written with each change of the set of mounts. */
+/** The generation key that every change to the set of mounts writes. */
 export const MOUNTS_GENERATION_KEY = clusterKey("guard", "mounts");
 
-/** Of the mounts of all namespaces. */
+/** Covers all namespaces. */
 export const MOUNTS_PREFIX = "mount/" satisfies `${KeyArea}/`;
 
 export function mountKey(namespace: string, path: string): string {
@@ -135,7 +130,7 @@ export function mountKey(namespace: string, path: string): string {
 /** A limit against runaway scripts. */
 export const MAX_MOUNTS = 50_000;
 
-/** All mounts of this node's state, of all namespaces. */
+/** The mounts of all namespaces in this node's applied state. */
 export async function storedMounts(store: Pick<KvReader, "keys">, cache: StateCache): Promise<MountEntry[]> {
   const keys = await store.keys({ prefix: MOUNTS_PREFIX, limit: MAX_MOUNTS });
   cache.refresh();

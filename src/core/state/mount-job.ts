@@ -4,14 +4,13 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { recordJob } from "./job-record.ts";
 import type { Transaction } from "./transaction.ts";
 
-/** The name of their JobKind. */
 export const MOUNT_JOB = "mount-job";
 
 export interface MountJobState extends JsonObject {
   readonly namespace: string;
-  /** Finds the mount after a move too. */
+  /** Identifies the mount even after a move. */
   readonly accessor: string;
-  /** Which job of the engine it is. */
+  /** The name of the `EngineJob`. */
   readonly name: string;
   readonly state: JsonObject;
 }

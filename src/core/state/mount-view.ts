@@ -1,14 +1,12 @@
-// An engine's view of the storage: every key lies under the prefix of its mount.
+// An engine's storage view, which confines every key to the prefix of its mount.
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { ListOptions, MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StateCache } from "./state-cache.ts";
 import type { Transaction } from "./transaction.ts";
 
-/** How many names are read at a time. */
 const LIST_PAGE = 10_000;
 
-/** A view whose reads go to storage. */
 export class TransactionView implements StorageView {
   protected readonly transaction: Transaction;
   protected readonly prefix: string;
@@ -77,7 +75,7 @@ export class TransactionView implements StorageView {
   }
 }
 
-/** A view whose `read` is answered from this thread's cache. */
+/** A view that serves `read` from this thread's cache. */
 export class CachedView extends TransactionView {
   readonly #cache: StateCache;
 
@@ -99,7 +97,7 @@ export class CachedView extends TransactionView {
   }
 }
 
-/** A mount's storage in this transaction. @param cache of this thread; absent: storage has its settings */
+/** A mount's storage views in a transaction. @param cache if absent, `cachedStorage` reads the store */
 export function viewsOfMount(
   transaction: Transaction,
   { namespace, uuid }: { readonly namespace: string; readonly uuid: string },

@@ -5,16 +5,15 @@ import type { Access } from "#sdk/logical/path.ts";
 export interface SpecialPaths {
   /** Usable without a token. */
   readonly open: readonly string[];
-  /** Need `sudo`. */
   readonly sudo: readonly string[];
 }
 
 export interface MountedPlugin {
   /** The requested version; "": the pinned one, or the one registered without a version. */
   readonly version: string;
-  /** The program that was started last. */
+  /** The binary that was started last. */
   readonly running: { readonly version: string; readonly sha256: string };
-  /** As the program reported them, stored so that every node can decide without asking it. */
+  /** As the plugin reported them. They are stored so that any node can authorize without the plugin. */
   readonly paths: SpecialPaths;
   /** The UUID by which the plugin names its records; absent: the mount's. Imported mounts keep theirs. */
   readonly backendUuid?: string;

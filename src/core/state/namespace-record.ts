@@ -14,14 +14,14 @@ export interface NamespaceRecord {
   /** In storage keys. A namespace that is created again gets another id. */
   readonly id: string;
   readonly uuid: string;
-  /** As the root namespace sees it, with trailing slash. */
+  /** Relative to the root namespace, with a trailing slash. */
   readonly path: string;
   readonly customMetadata: Readonly<Record<string, string>>;
   /** Log time. Absent: it was imported, or created by version 0.1.0. */
   readonly createdAtMs?: number;
   /** Hash of the key that unlocks its API. Absent: the API is not locked. */
   readonly unlockKeyHash?: string;
-  /** Deleted: it serves only requests about its leases, and keeps its path until its content is gone. */
+  /** It is being deleted: it serves only lease requests, and keeps its path until its content is gone. */
   readonly isClosing?: true;
 }
 
@@ -30,7 +30,7 @@ export const namespaceRecord = jsonRecord<NamespaceRecord>("namespace", 1);
 /** More than a cluster can have, since each namespace has mounts. */
 const MOST = 50_000;
 
-/** Ids of all namespaces, which all have mounts. */
+/** The IDs of all namespaces. They are derived from the mount table, since every namespace has mounts. */
 export async function namespaceIds(transaction: Pick<Transaction, "children">): Promise<string[]> {
   const folders = await transaction.children(MOUNTS_PREFIX, { limit: MOST });
   return folders.map((folder) => folder.slice(0, -1));
@@ -68,7 +68,7 @@ export async function* idsFrom(...from: Parameters<typeof namespacesFrom>): Asyn
   for await (const { namespace } of namespacesFrom(...from)) yield namespace;
 }
 
-/** For a handler that reaches into another namespace than its request's. @throws VaultError */
+/** For a handler that accesses a namespace other than its request's. @throws VaultError */
 export function requireNamespaceUnlocked(transaction: Transaction, path = ""): void {
   for (let end = path.indexOf("/") + 1; end > 0; end = path.indexOf("/", end) + 1) {
     const found = transaction.read(namespaceRecord, namespaceKey(path.slice(0, end)));
@@ -90,7 +90,7 @@ export function namespaceCreatedAtMs(
   return transaction.read(namespaceRecord, namespaceKey(namespacePath))?.createdAtMs ?? 0;
 }
 
-/** How answers name the namespace of a request. */
+/** The fields that identify the request's namespace in a response. */
 export function shownNamespace({
   namespace,
   namespacePath = "",

@@ -1,4 +1,4 @@
-// Registered plugins as the catalog stores them, and how their programs are checked.
+// The records of the plugin catalog, and the interface that checks plugin binaries.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { SpecialPaths } from "./mounted-plugin.ts";
@@ -19,14 +19,12 @@ export interface RegisteredPlugin {
   readonly sha256: string;
 }
 
-/** Identifies one version of a plugin. */
 export type PluginId = Pick<RegisteredPlugin, "type" | "name" | "version">;
 
 export const pluginRecord = jsonRecord<RegisteredPlugin>("plugin", 1);
 /** The version for mounts that do not specify one. */
 export const pinRecord = jsonRecord<{ version: string }>("plugin-pin", 1);
 
-/** Of all registered plugins. */
 export const PLUGINS_PREFIX = clusterKey("plugin", "registered/");
 export const PINS_PREFIX = clusterKey("plugin", "pinned/");
 
@@ -38,18 +36,17 @@ export function pinKey({ type, name }: Pick<PluginId, "type" | "name">): string 
   return `${PINS_PREFIX}${type}/${encodeURIComponent(name)}`;
 }
 
-/** The programs of plugins on this node. */
+/** The plugin binaries on this node. */
 export interface PluginPrograms {
   /** Whether the configuration names a plugin directory. */
   readonly isEnabled: boolean;
   /**
-   * Starts the program briefly, to check that it exists, has the registered SHA-256 and is a plugin of this
+   * Starts the binary briefly, to check that it exists, has the registered SHA-256 and is a plugin of this
    * type. @throws VaultError with the reason
    */
   check(plugin: RegisteredPlugin): Promise<PluginFacts>;
 }
 
-/** What a plugin reports about itself. */
 export interface PluginFacts {
   /** "": unknown. */
   readonly version: string;

@@ -1,5 +1,5 @@
-// Commits the writes of a request: proposes them, and after a conflict runs it again on the new state. Every
-// write ends as committed, not executed (503, may be retried) or unknown (409, the state must be checked).
+// Proposes a transaction's writes, and after a conflict reruns the work on the new state. Every write has one
+// of three outcomes: committed, not executed (503, safe to retry) or unknown (409, check the state).
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Consensus, Outcome, ProposalId } from "#storage/consensus.ts";
@@ -9,13 +9,11 @@ import type { Transaction } from "./transaction.ts";
 const MAX_TRIES = 64;
 const MAX_SECONDS = 10;
 
-/** One attempt: its writes and its result. */
 export interface Try<T> {
   transaction: Transaction;
   result: T;
 }
 
-/** The committed attempt. */
 export interface Committed<T> {
   result: T;
   /** Version of everything that was written; undefined when nothing was. */
@@ -36,12 +34,12 @@ export class Proposer {
     this.#options = options;
   }
 
-  /** Makes the proposal without sending it. */
+  /** Builds the proposal without sending it. */
   warmUp(transaction: Transaction): void {
     transaction.proposal(this.#options.nextId());
   }
 
-  /** Proposes an attempt. After each conflict `retry` makes the next one. @throws VaultError */
+  /** Proposes `first`. After each conflict, `again` creates the next attempt. @throws VaultError */
   async commitTries<T>(first: Try<T>, again: () => Promise<Try<T>>): Promise<Committed<T>> {
     const id = this.#options.nextId();
     const deadlineMs = this.#options.monotonicMs() + MAX_SECONDS * 1000;

@@ -42,7 +42,6 @@ export function isRevokedByPath(
   return revocationTimes(reader, token).some((atMs) => token.createdAtMs <= atMs);
 }
 
-/** When exactly this prefix was last revoked. */
 export function revokedAtMs(reader: RecordReader, namespace: string, prefix: string): number | undefined {
   return reader.read(revokedPathRecord, keyOf(namespace, prefix))?.revokedAtMs;
 }

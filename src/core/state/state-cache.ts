@@ -1,5 +1,5 @@
-// This thread's cache of decoded records. They stay until the consensus thread announces a change. A record
-// is read and cached in one synchronous step, so it is never older than an announcement that was processed.
+// This thread's cache of decoded records. An entry stays until the consensus thread reports a change to its
+// key. A record is read and cached synchronously, so it is never older than a change that was processed.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";
 import { PAUSE_ENDED, type Pause } from "#lib/base/clock.ts";
@@ -26,7 +26,6 @@ export interface StateCacheOptions {
   status: NodeStatus;
 }
 
-/** Counts for metrics. */
 interface CacheTally {
   hits: number;
   misses: number;
@@ -53,12 +52,12 @@ export class StateCache {
     this.#listeners.push({ area: `${area}/`, changed });
   }
 
-  /** Settles when there are changes for `refresh`, or `signal` aborts. */
+  /** Resolves when there are changes for `refresh`, or `signal` aborts. */
   changed(signal: AbortSignal): Promise<void> {
     return this.#options.ring.changed(signal);
   }
 
-  /** The same, for `ms` at most. */
+  /** Like `changed`, with a timeout. */
   async changedWithin(ms: number, pause: Pause, signal: AbortSignal): Promise<void> {
     const over = new AbortController();
     const end = (): void => over.abort(PAUSE_ENDED);
@@ -71,7 +70,7 @@ export class StateCache {
   /** Drops what has changed since the last call. Called before each request is served. */
   refresh(): void {
     const generation = this.#options.status.get("generation");
-    // All entries go before the first listener is called, so that a failing one leaves none stale.
+    // Evict all entries before calling any listener, so that a listener that throws leaves none stale.
     let changed: string[] | undefined;
     const isComplete = this.#options.ring.drain((key) => {
       if (this.#records.delete(key)) this.tally.drops++;

@@ -24,7 +24,7 @@ export interface TokenEntry {
    * later token with the same custom id.
    */
   parentAccessor?: string;
-  /** For an orphan: the tokens from which it descends. Absent in logins and in tokens of version 0.1.0. */
+  /** For an orphan: its ancestors. Absent in login tokens and in tokens of version 0.1.0. */
   origin?: readonly TokenCreator[];
   /** The token is revoked once its path has another stamp (revoked-paths.ts). */
   revocationStamp?: number;
@@ -55,7 +55,7 @@ export interface TokenEntry {
   isLastUse?: boolean;
   /** Imported from another server, which may still renew it. */
   isImported?: true;
-  /** For a wrapping token: the display name of who asked for it. Missing in those of earlier releases. */
+  /** For a wrapping token: the requester's display name. Absent in tokens of earlier releases. */
   wrappedBy?: string;
   /** A job is revoking it, either with its children or leaving them as orphans. */
   revoking?: RevocationMode;
@@ -63,7 +63,7 @@ export interface TokenEntry {
 
 export const tokenRecord = jsonRecord<TokenEntry>("token", 1);
 
-/** All namespaces together, since the children of a token may belong to others than their parent. */
+/** One key space for all namespaces, since a child token may be in another namespace than its parent. */
 export function tokenKey(name: string): string {
   return clusterKey("token", name);
 }

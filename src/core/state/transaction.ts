@@ -1,5 +1,21 @@
-// The storage as one attempt sees it. Reads decrypt, writes are collected. The versions of all records that
-// were read become conditions of the proposal, so an engine forgets none. The pipeline adds what decided.
+// A Transaction is one attempt's view of storage, with optimistic concurrency control. It takes no locks and
+// holds no resources, so it needs no rollback: a transaction that is not proposed is simply dropped.
+//
+// The pipeline creates one for each attempt at a request, and `Transactor` one for each run of background
+// work. A read decrypts the record from the applied state and notes its version, which is 0 if the record is
+// absent. A write is only buffered, in plaintext. Finally, `Proposer` calls `proposal`, which encrypts the
+// writes and attaches the noted versions as checks. The leader appends the writes to the log, atomically,
+// only if every check still holds (storage/state/leader-checks.ts). Otherwise the work runs again in a new
+// transaction (docs/decisions/transactions.md).
+//
+// Callers must know these rules:
+// - `get`, `has` and `read` see the buffered writes, and otherwise add a check. `peek` does neither. A value
+//   from a cache needs an explicit `require`. Writing a key does not add a check for it.
+// - Listings see only applied state and add no check. Code that depends on a set of keys must require a
+//   generation key, which every change to the set writes.
+// - Reads do not come from a snapshot unless `store` is one. The checks catch inconsistent reads if the
+//   transaction writes. If it does not, nothing is checked, so the pipeline uses `reads` to detect them.
+// - `nowMs` and the seal epoch are fixed when the transaction is created.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -16,7 +32,7 @@ export interface TransactionOptions {
   /** The log time of this attempt. */
   nowMs: number;
   isRetry?: boolean;
-  /** Set if the log entry is to record where it came from. */
+  /** Set if the log entry must record its origin (write-note.ts). */
   writtenBy?: WriteOrigin | undefined;
 }
 
@@ -28,7 +44,7 @@ const NO_VERSION = Number.MAX_SAFE_INTEGER;
 export class Transaction {
   readonly nowMs: number;
   readonly epoch: number;
-  /** An earlier attempt had a conflict, so its records may be written very often. */
+  /** An earlier attempt had a conflict, so the records may be heavily contended. */
   readonly isRetry: boolean;
   readonly note: WriteNote | undefined;
   /** Tells the caller how to split the request if it turns out too large for one log entry. */
@@ -37,9 +53,9 @@ export class Transaction {
   readonly #store: KvReader;
   readonly #barrier: Barrier;
   readonly #versions = new Map<string, number>();
-  // Made with the first write: most requests only read.
+  // Allocated by the first write, because most requests only read.
   #writes: Map<string, Uint8Array | undefined> | undefined;
-  /** Writes that are not encrypted here: plain ones, and those under the root key. */
+  /** Writes that bypass the keyring: plaintext ones, and those under the root key. */
   #sealed: Map<string, Uint8Array> | undefined;
   #events: EventRecord[] | undefined;
   #reads = 0;
@@ -56,12 +72,11 @@ export class Transaction {
     this.note = options.writtenBy && new WriteNote(options.writtenBy);
   }
 
-  /** How many records were read. If there are several, they must come from the same applied state. */
+  /** The number of reads. A listing counts as two, since it alone can span a change of state. */
   get reads(): number {
     return this.#reads;
   }
 
-  /** The conditions so far: each record that was read, with its version. */
   get checks(): Check[] {
     const checks: Check[] = [];
     for (const [key, version] of this.#versions) checks.push({ key, version });
@@ -84,7 +99,6 @@ export class Transaction {
     return this.#writes?.has(key) === true;
   }
 
-  /** The decrypted record, including a write of this transaction. */
   get(key: string): Uint8Array | undefined {
     if (this.#writes?.has(key)) return this.#writes.get(key);
     if (key === this.#lastKey) return this.#lastValue;
@@ -97,7 +111,6 @@ export class Transaction {
     return value;
   }
 
-  /** Whether the record exists, which becomes a condition of the writes. */
   has(key: string): boolean {
     if (this.#writes?.has(key)) return this.#writes.get(key) !== undefined;
     this.#reads++;
@@ -118,19 +131,19 @@ export class Transaction {
     return stored && kind.decode(this.#barrier.decrypt(key, stored.value));
   }
 
-  /** Reads without a condition, for values that are only shown or are only a hint. */
+  /** Reads without a check, for values that are only displayed or used as a hint. */
   peek<T>(kind: RecordKind<T>, key: string): T | undefined {
     const stored = this.#store.get(key);
     return stored && kind.decode(this.#barrier.decrypt(key, stored.value));
   }
 
-  /** Adds a condition for a record that was read from a cache: `key` is at `version`. */
+  /** Adds a check for a record that was read from a cache. */
   require(key: string, version: number): void {
     this.#reads++;
     this.#depend(key, version);
   }
 
-  /** Adds a condition: `key` does not change from now on. */
+  /** Adds a check that `key` keeps its current version. */
   requireUnchanged(key: string): void {
     if (!this.#versions.has(key)) this.#versions.set(key, this.#store.get(key)?.version ?? 0);
   }
@@ -173,13 +186,11 @@ export class Transaction {
     this.#events.push(event);
   }
 
-  /** Keys under a prefix in applied state. */
   keys(prefix: string, limit: number, after?: string): Promise<string[]> {
     this.#reads += 2;
     return this.#store.keys({ prefix, limit, after });
   }
 
-  /** All keys under a prefix in applied state, page by page. */
   allKeys(prefix: string): AsyncIterable<readonly string[]> {
     return pages((after) => this.keys(prefix, PAGE, after));
   }
@@ -190,7 +201,6 @@ export class Transaction {
     return this.#store.children({ prefix, ...options });
   }
 
-  /** All names below a prefix in applied state, page by page. */
   allChildren(prefix: string): AsyncIterable<readonly string[]> {
     return pages((after) => this.children(prefix, { limit: PAGE, after }));
   }

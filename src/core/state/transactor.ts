@@ -1,5 +1,5 @@
-// Commits the server's own work: the use of a token, a step of a job, the removal of expired records. The
-// work runs in a transaction, and runs again on the new state if something that it read has changed.
+// Commits the server's own work, such as a token use, a job step or the removal of expired records. The work
+// runs in a transaction, and runs again if anything that it read has changed.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { KvReader } from "#storage/kv-store.ts";

@@ -8,7 +8,7 @@ export interface Patience {
   readonly leftMs: () => number;
 }
 
-/** Asks again and again, ever less often. @returns false: it took too long */
+/** Polls `isOver` with exponential backoff. @returns false on timeout */
 export async function waitUntil(
   isOver: () => boolean | Promise<boolean>,
   { pause, leftMs }: Patience,

@@ -6,14 +6,14 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "./token-entry.ts";
 
-/** The barrier binds what it encrypts to a name. */
+/** The path that the barrier authenticates with an encrypted note. */
 export const REQUEST_NOTE = "log/request";
 
 export interface WriteTarget {
   /** `token_accessor`, `lease_id`, or the name of a parameter. */
   readonly type: string;
   readonly id: string;
-  /** Of a token: the role that issued it. */
+  /** For a token: the role that issued it. */
   readonly role?: string;
 }
 
@@ -21,7 +21,7 @@ export interface WriteTarget {
 export interface RequestNote {
   /** Includes the namespace. "": no request path is known. */
   readonly path: string;
-  /** Of the caller's token. */
+  /** The accessor of the caller's token. */
   readonly accessor: string;
   readonly operation?: string;
   readonly namespace?: string;
@@ -99,7 +99,7 @@ export class WriteNote {
     }
   }
 
-  /** @returns `undefined` for background work, which the new primary repeats on its own */
+  /** @returns `undefined` for background work, which the new primary repeats automatically */
   of(writes: NotedWrites): RequestNote | undefined {
     const { request, accessor = "" } = this.#origin;
     if (!request) return tokenUseIn(writes);

@@ -14,7 +14,7 @@ import type { Transaction } from "../state/transaction.ts";
 import type { WrappingJwt } from "./wrapping-jwt.ts";
 import type { WrappingTokens } from "./wrapping-tokens.ts";
 
-/** An answer as HTTP sends it. */
+/** A response as it is sent over HTTP. */
 export interface WrittenResponse {
   status: number;
   contentType: string | undefined;
@@ -27,14 +27,12 @@ export interface ResponseWrappingOptions {
   write(result: CoreResponse): WrittenResponse;
 }
 
-/** Stored with the wrapped response. */
 interface Details {
   status: number;
   contentType: string;
   wrappedAccessor?: string;
 }
 
-/** The relevant parts of a request that asks for wrapping. */
 export type WrappingRequest = Pick<
   Request,
   "namespace" | "namespacePath" | "path" | "headers" | "wrapTtlSeconds"
@@ -45,7 +43,6 @@ const JSON_TYPE = "application/json";
 const RESPONSE = "response";
 const DETAILS = "details";
 
-/** Puts responses into the cubbyholes of single-use tokens. */
 export class ResponseWrapping {
   readonly #options: ResponseWrappingOptions;
 
@@ -54,9 +51,8 @@ export class ResponseWrapping {
   }
 
   /**
-   * Wraps the answer in the transaction of its request.
+   * Wraps the response in the transaction of its request. One without content is returned unchanged.
    * @param caller display name of the request's token
-   * @returns the answer for the client; an answer without content is returned unchanged
    */
   wrap(
     transaction: Transaction,
@@ -145,7 +141,6 @@ export class ResponseWrapping {
 }
 
 export interface Unwrapped {
-  /** The original response. */
   response: Response;
   wrappedAccessor: string | undefined;
 }

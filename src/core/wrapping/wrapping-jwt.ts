@@ -15,7 +15,6 @@ const ALGORITHM = "ES512";
 const LEEWAY_SECONDS = 5;
 
 export interface JwtSubject {
-  /** The wrapping token. */
   id: string;
   entry: TokenEntry;
   /** Accessor of the credential in the response, or else of the wrapping token. */
@@ -53,7 +52,6 @@ export class WrappingJwt {
     return (JSON.parse(utf8Text(payload)) as { jti: string }).jti;
   }
 
-  /** The key that verifies the JWTs. */
   async publicKey(transaction: Transaction): Promise<string> {
     return (knownKey(transaction) ?? (await newKey(transaction))).publicPem();
   }

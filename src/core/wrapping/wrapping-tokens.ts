@@ -22,7 +22,6 @@ export interface WrappingTokens {
     transaction: Transaction,
     { id, caller }: { id: string; caller: TokenEntry | undefined },
   ): TokenEntry | undefined;
-  /** Removes the token and its cubbyhole. */
   remove(transaction: Transaction, entry: TokenEntry): Promise<void>;
   /** Prefix of the storage keys of its cubbyhole, with trailing slash. */
   cubbyholeOf(entry: TokenEntry): string;

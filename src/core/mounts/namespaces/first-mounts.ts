@@ -1,4 +1,4 @@
-// The mounts that every namespace has from the beginning.
+// The built-in mounts of every namespace.
 import type { Transaction } from "../../state/transaction.ts";
 import { IDENTITY_MOUNT } from "../identity-mount.ts";
 import { type NewMount, writeNewMount } from "../write-mount.ts";

@@ -10,14 +10,12 @@ import {
 import type { StateCache } from "../../state/state-cache.ts";
 import { pathAndAbove } from "../mount-names.ts";
 
-/** What decides about the namespace of a request. */
 export type RequestedPlace = Pick<Request, "path"> & {
   readonly namespace?: string;
   readonly namespacePath?: string | undefined;
   readonly askedNamespace?: string | undefined;
 };
 
-/** A path in its namespace. */
 export interface Place {
   readonly namespace: string;
   readonly namespacePath: string;
@@ -45,13 +43,13 @@ export function locate(cache: StateCache, requested: RequestedPlace): Place | un
   };
 }
 
-/** The place of a path that is named in a request. */
+/** Resolves a path that a request names as a parameter. */
 export function placeBelow(cache: StateCache, { namespacePath = "" }: RequestedPlace, path: string): Place {
   const place = locate(cache, { path: namespacePath + path });
   return place ?? { namespace: ROOT_NAMESPACE, namespacePath: "", path };
 }
 
-/** The request as its namespace sees it. @returns undefined: there is none @throws VaultError sealed */
+/** The request relative to its namespace; `undefined`: no such namespace. @throws VaultError sealed */
 export function inItsNamespace(cache: StateCache, request: Request): Request | undefined {
   const { path, namespacePath, askedNamespace } = request;
   if (namespacePath !== undefined) return request;
@@ -65,7 +63,7 @@ export function inItsNamespace(cache: StateCache, request: Request): Request | u
   return { ...request, ...place };
 }
 
-/** Unlocks the namespace in which it is asked. */
+/** Unlocks the request's own namespace. */
 const UNLOCK = "sys/namespaces/api-lock/unlock";
 
 /** A lock also covers the namespaces below. @returns the path of the namespace whose lock covers `path` */
@@ -84,8 +82,8 @@ export function requireUnlocked(cache: StateCache, path: string): void {
 const LEASES = "sys/leases";
 
 /**
- * @param path with trailing slash @param rest the path in that namespace. While that is being deleted, it
- * only serves its leases, for which the deletion may wait
+ * A namespace that is being deleted serves only lease requests, because the deletion may wait for leases.
+ * @param path with a trailing slash @param rest the path in that namespace
  */
 function namespaceAt(cache: StateCache, path: string, rest: string): NamespaceRecord | undefined {
   const { value } = cache.read(namespaceRecord, namespaceKey(path));

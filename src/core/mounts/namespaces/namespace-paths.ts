@@ -111,7 +111,7 @@ function spellingsOf(relative = "", endpoint = "sys/namespaces"): string[] {
   return names.map((_name, at) => [...names.slice(0, at), endpoint, ...names.slice(at)].join("/"));
 }
 
-/** As the root namespace sees it, with trailing slash. */
+/** Relative to the root namespace, with a trailing slash. */
 function pathFrom({ namespacePath = "" }: Request, given = ""): string {
   const path = withoutSlashes(given);
   return path === "" ? namespacePath : `${namespacePath}${path}/`;
@@ -158,7 +158,7 @@ async function list(
   return keys.length > 0 ? { data: { keys, key_info: info } } : undefined;
 }
 
-/** A namespace that exists keeps its content. Without metadata in the request it keeps those too. */
+/** An existing namespace keeps its content, and its metadata unless the request has some. */
 async function create(options: NamespacePathOptions, call: WriteCall): Promise<Response> {
   const { transaction, request, fields } = call;
   const path = pathFrom(request, fields.path);
@@ -222,7 +222,7 @@ async function remove(options: NamespacePathOptions, call: DeleteCall): Promise<
   return { data: { status: "in-progress" }, ...left };
 }
 
-/** Says why a deleted namespace still exists: a server has refused to revoke one of its leases. */
+/** Explains why a deleted namespace still exists: one of its leases is not revoked yet. */
 async function obstacle(
   { removal }: NamespacePathOptions,
   { transaction, fields, request }: Pick<ReadCall, "transaction" | "fields" | "request">,
@@ -255,7 +255,7 @@ function lock(call: LockCall): Response {
   return { data: { unlock_key: key } };
 }
 
-/** A root token can leave out the key, so that a lost one locks nobody out. */
+/** A root token can omit the key, so that a lost key is not fatal. */
 function unlock(call: LockCall): undefined {
   const { unlockKeyHash, ...open } = lockable(call, "unlock");
   if (unlockKeyHash === undefined)

@@ -1,6 +1,5 @@
-// Deletes a namespace as a durable job. The first proposal closes it for all but requests about its leases.
-// Then its mounts are disabled, its tokens revoked, and its other records deleted. At the end its path is
-// free.
+// Deletes a namespace as a durable job. The first proposal closes it to all but lease requests. The job then
+// disables its mounts, revokes its tokens, deletes its other records, and finally frees its path.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { keysOfNamespace } from "#storage/key-areas.ts";
 import type { LeftLease, MountLeases } from "../../model/lease.ts";
@@ -45,12 +44,11 @@ export class NamespaceRemoval implements JobKind<NamespaceRemovalState> {
     this.#options.jobs.begin(transaction, { id: `${this.name}-${id}`, kind: this.name, state: { id, path } });
   }
 
-  /** Forgets leases whose servers refuse to revoke them, or do not answer, after one more attempt. */
+  /** Attempts to revoke each lease once more, and deletes it even if that fails. */
   forceLeases(transaction: Transaction, { id }: NamespaceRecord): void {
     this.#options.leases.revokeBelow(transaction, id, { prefix: "", isForced: true });
   }
 
-  /** The lease for which the deletion waits. */
   findLeft(transaction: Transaction, { id }: NamespaceRecord): Promise<LeftLease | undefined> {
     return this.#options.leases.findLeft(transaction, id, "");
   }
@@ -60,7 +58,7 @@ export class NamespaceRemoval implements JobKind<NamespaceRemovalState> {
     transaction: Transaction,
   ): Promise<NamespaceRemovalState | undefined> {
     const { id, path } = state;
-    // No mount may be made there after the last one was found.
+    // No mount may be created there after the last one was found.
     transaction.requireUnchanged(MOUNTS_GENERATION_KEY);
     if (await this.#disableMounts(transaction, id)) return state;
     if (!(await this.#options.revokeTokens(transaction, id))) return state;

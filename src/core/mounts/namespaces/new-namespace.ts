@@ -1,4 +1,4 @@
-// Writes the records of a new namespace, where its name is valid and its path free.
+// Validates the name and path of a new namespace, and writes its records.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62, randomUuid } from "#lib/crypto/random-text.ts";
@@ -9,7 +9,6 @@ import { writeFirstMounts } from "./first-mounts.ts";
 
 export interface NewNamespaceOptions {
   readonly mounts: Mounts;
-  /** Writes the first policies of a namespace. */
   seedPolicies(transaction: Transaction, namespace: string): void;
 }
 

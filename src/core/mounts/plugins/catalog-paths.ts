@@ -17,10 +17,10 @@ import type { RegisteredPlugin } from "../../state/plugin-registration.ts";
 import type { PluginRegistry } from "./plugin-registry.ts";
 import { PLUGIN_TYPES, pluginType, pluginVersion, REGISTRATION, registrationOf } from "./registration.ts";
 
-/** The version of every built-in plugin in answers, in Vault's format. */
+/** The version that responses show for every built-in plugin, in Vault's format. */
 export const BUILTIN_VERSION = "v1.21.0+builtin.vault";
 
-/** Refuses other versions, so that no client assumes that one of them runs. @throws VaultError */
+/** Rejects other versions, so that no client assumes that one of them runs. @throws VaultError */
 export function requireBuiltinVersion(
   { kind, type }: Pick<MountEntry, "kind" | "type">,
   requestedVersion?: JsonValue,
@@ -113,7 +113,7 @@ function registrationWrites(registry: PluginRegistry) {
   };
 }
 
-/** All namespaces share the catalog: no administrator of one may change which programs the cluster runs. */
+/** All namespaces share the catalog, so a namespace administrator must not change which binaries run. */
 function requireRoot({ request, caller }: WriteCall): void {
   if (request.namespace === ROOT_NAMESPACE || caller?.isRoot) return;
   throwInvalidRequest(
@@ -121,13 +121,12 @@ function requireRoot({ request, caller }: WriteCall): void {
   );
 }
 
-/** Sorted by type and name. */
 function builtInPlugins(catalog: readonly EngineNames[]): BuiltIn[] {
   return catalog
     .filter(({ isBuiltIn }) => isBuiltIn !== true)
     .flatMap(({ kind, type, formerType, databases = [] }): BuiltIn[] => [
       { type: kind, name: type },
-      // As in Vault, "oidc" is listed beside "jwt", and "generic" not beside "kv".
+      // As in Vault, "oidc" is listed in addition to "jwt", but "generic" is not listed for "kv".
       ...(kind === "auth" && formerType !== undefined ? [{ type: kind, name: formerType }] : []),
       ...databases.map((name) => ({ type: "database", name })),
     ])

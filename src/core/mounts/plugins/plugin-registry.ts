@@ -25,7 +25,6 @@ export interface PluginRegistryOptions {
   readonly programs: PluginPrograms;
 }
 
-/** A pin as the API shows it. */
 export interface Pin {
   readonly name: string;
   readonly type: string;
@@ -66,8 +65,8 @@ export class PluginRegistry {
   }
 
   /**
-   * The program for a new mount. `undefined`: no plugin of this name is registered.
-   * @param wanted the version that the client asks for; "": none
+   * The plugin for a new mount. `undefined`: no plugin of this name is registered.
+   * @param wanted the version that the client requests; "": none
    * @throws VaultError invalid_request
    */
   async forNewMount(
@@ -82,7 +81,7 @@ export class PluginRegistry {
     return { version, running: { version: plugin.version || own, sha256: plugin.sha256 }, paths };
   }
 
-  /** "": the pinned version, or the one registered without. Else the newest, which the mount then keeps. */
+  /** "" if a pinned or unversioned plugin exists. Otherwise the newest version, which the mount keeps. */
   async #preferredVersion(
     transaction: Transaction,
     type: PluginType,

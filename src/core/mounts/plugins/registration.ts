@@ -5,7 +5,7 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { PluginType, RegisteredPlugin } from "../../state/plugin-registration.ts";
 
-/** In the order of Vault's answers. */
+/** In the order of Vault's responses. */
 export const PLUGIN_TYPES: readonly PluginType[] = ["auth", "database", "secret"];
 
 export const REGISTRATION = {
@@ -45,7 +45,7 @@ export function registrationOf(given: RegistrationFields): RegisteredPlugin {
   };
 }
 
-/** Older clients send the arguments behind the command. */
+/** Older clients append the arguments to the command. */
 function commandOf({
   command = "",
   args = [],
