@@ -1,19 +1,26 @@
 // The leader's lease tasks in external systems: drops the accounts of revoked leases, and resends the expiry
 // of live ones after overlapping renewals. Each step is recorded before the server is contacted, so that any
 // leader can continue. effects/effects.ts explains the life cycle.
+
+import type { Logger } from "#lib/base/logger.ts";
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { dropAccount, knownAfterMs } from "../model/drop-account.ts";
 import {
+  bumpWorkGeneration,
   type ExternalCallRunner,
   type ExternalWork,
   type ExternalWorker,
   type FindMountOf,
   LATE_MS,
+  queuePrefix,
   rejectionIn,
+  workKey,
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import type { Committed } from "../state/proposer.ts";
 import type { Transaction } from "../state/transaction.ts";
+import type { Transactor } from "../state/transactor.ts";
 import type { LeaseEntry } from "./lease-entry.ts";
 import { changeLease, findLease, removeLease, type StoredLease } from "./lease-records.ts";
 
@@ -185,4 +192,61 @@ function withKnownExpiry({
 function rejectedExpiry(entry: LeaseEntry, nowMs: number): LeaseEntry {
   const { renewingUntilMs = nowMs } = entry;
   return { ...entry, dueAtMs: nowMs + Math.max(LATE_MS, nowMs - renewingUntilMs) };
+}
+
+const PAGE = 100;
+
+/** Retries rejected revocations, after an operator has changed the connection. */
+export class RejectedRevocations implements ExternalWorker {
+  readonly kind = "retry";
+  readonly #options: { transactor: Transactor; logger: Logger };
+
+  constructor(options: { transactor: Transactor; logger: Logger }) {
+    this.#options = options;
+  }
+
+  /** Goes through the server's queue once. After a crash the next leader starts again. */
+  async perform(work: ExternalWork): Promise<void> {
+    const { transactor, logger } = this.#options;
+    let moved = 0;
+    let after: string | undefined = workKey(work);
+    while (after !== undefined) {
+      const from: string = after;
+      const page: Committed<Moved> = await transactor.run((transaction) => moveSome(transaction, work, from));
+      moved += page.result.moved;
+      after = page.result.after;
+    }
+    await transactor.run((transaction) => transaction.delete(workKey(work)));
+    if (moved > 0) {
+      const { connection } = work;
+      logger.info("retrying revocations that an external system rejected", { connection, leases: moved });
+    }
+  }
+
+  async abandon(): Promise<void> {}
+}
+
+interface Moved {
+  moved: number;
+  after: string | undefined;
+}
+
+async function moveSome(
+  transaction: Transaction,
+  { namespace, accessor, connection }: ExternalWork,
+  after: string,
+): Promise<Moved> {
+  const queue = queuePrefix({ namespace, accessor, connection });
+  const keys = await transaction.keys(queue, PAGE, after);
+  const { nowMs } = transaction;
+  let moved = 0;
+  for (const key of keys) {
+    const [, kind, ...id] = key.slice(queue.length).split("/");
+    const entry = kind === "lease" ? findLease(transaction, namespace, id.join("/")) : undefined;
+    if (!entry?.refusals || (entry.dueAtMs ?? 0) <= nowMs) continue;
+    changeLease(transaction, { namespace, id: id.join("/"), entry }, { ...entry, dueAtMs: nowMs });
+    moved++;
+  }
+  if (moved > 0) bumpWorkGeneration(transaction);
+  return { moved, after: keys.length === PAGE ? keys.at(-1) : undefined };
 }

@@ -32,8 +32,7 @@ import { findLease, removeLease } from "./lease-records.ts";
 import { LeaseRenewal, type LeaseRenewalOptions } from "./lease-renewal.ts";
 import { LeaseRevoker, type LeaseRevokerOptions, MAX_REVOKED } from "./lease-revoker.ts";
 import { LeaseWaits, type LeaseWaitsOptions } from "./lease-waits.ts";
-import { LeaseWork } from "./lease-work.ts";
-import { RejectedRevocations } from "./rejected-revocations.ts";
+import { LeaseWork, RejectedRevocations } from "./lease-work.ts";
 
 export interface LeasesOptions
   extends LeaseRevokerOptions,
