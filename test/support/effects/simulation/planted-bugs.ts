@@ -33,7 +33,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: `${EFFECTS}/new-secret.ts`,
-        find: 'if (isRejected && error.refusal === "half done")',
+        find: 'if (isRejected && error.rejection === "half done")',
         replace: "if (isRejected)",
       },
     ],
@@ -44,7 +44,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: `${EFFECTS}/new-secret.ts`,
-        find: 'if (isRejected && error.refusal === "half done")',
+        find: 'if (isRejected && error.rejection === "half done")',
         replace: "if (isRejected === undefined)",
       },
     ],
