@@ -1,29 +1,94 @@
 // totp: codes that change with time (RFC 6238), generated like an authenticator or validated like a service.
 import { decodeBase32 } from "#lib/base/base32.ts";
-import { encodeBase64 } from "#lib/base/bytes.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import { formatDuration } from "#lib/base/duration.ts";
+import type { Random } from "#lib/base/random.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { equalSecrets } from "#lib/crypto/equal.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
-import { type Algorithm, type CodeSettings, isAlgorithm, stepAt } from "#sdk/framework/totp/one-time-code.ts";
+import { StoredFolder } from "#sdk/framework/stored-folder.ts";
+import {
+  type Algorithm,
+  type CodeSettings,
+  codeOf,
+  isAlgorithm,
+  stepAt,
+  stepsOfCode,
+  withUsed,
+} from "#sdk/framework/totp/one-time-code.ts";
 import { formatOtpauthUrl, type OtpauthUrl, parseOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
 import { qrPng } from "#sdk/framework/totp/qr-png.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";
-import {
-  currentCode,
-  requireKey,
-  secretToText,
-  storedKeys,
-  type TotpKey,
-  type TotpMount,
-  useCode,
-  writeKey,
-} from "./totp-key.ts";
+
+interface TotpKey extends CodeSettings {
+  /** In base64. */
+  secret: string;
+  issuer: string;
+  accountName: string;
+  /** How many periods before and after the current one a code may come from. */
+  skew: 0 | 1;
+  /** Periods whose codes were accepted, the latest first. */
+  usedSteps: readonly number[];
+}
+
+const storedKeys = new StoredFolder("key/", jsonRecord<TotpKey>("totp-key", 1));
+
+/** @throws VaultError invalid_request when there is none */
+function requireKey(storage: ReadStorageView, name: string): TotpKey {
+  return storedKeys.find(storage, name) ?? throwInvalidRequest("unknown key");
+}
+
+/** Replaces the key of that name. A code that was used with the same secret stays used. */
+function writeKey(storage: StorageView, name: string, key: Omit<TotpKey, "usedSteps">): void {
+  const before = storedKeys.find(storage, name);
+  const isSame = before?.periodSeconds === key.periodSeconds && equalSecrets(before.secret, key.secret);
+  storedKeys.write(storage, name, { ...key, usedSteps: isSame ? before.usedSteps : [] });
+}
+
+function secretToText(secret: Uint8Array): string {
+  return encodeBase64(secret);
+}
+
+function currentCode(key: TotpKey, timeMs: number): string {
+  return codeOf(secretOf(key), stepAt(timeMs, key), key);
+}
+
+interface CodeUse {
+  name: string;
+  code: string;
+  timeMs: number;
+}
+
+/**
+ * Accepts a valid code once. @returns whether the code is valid
+ * @throws VaultError invalid_request when the code was accepted before
+ */
+function useCode(storage: StorageView, key: TotpKey, { name, code, timeMs }: CodeUse): boolean {
+  const matching = stepsOfCode(secretOf(key), code, key, timeMs);
+  if (matching.some((step) => key.usedSteps.includes(step)))
+    throwInvalidRequest("code already used; wait until the next time period");
+  if (matching.length === 0) return false;
+  storedKeys.write(storage, name, { ...key, usedSteps: withUsed(key.usedSteps, matching) });
+  return true;
+}
+
+function secretOf({ secret }: TotpKey): Uint8Array {
+  return decodeBase64(secret) ?? throwInvalidRequest("the stored key is corrupt: write it again");
+}
+
+interface TotpMount {
+  random: Random;
+  /** Phones compute codes by the real time of day. */
+  wallMs: () => number;
+}
 
 const codeFields = { name: text("Name of the key."), code: secretText("The code to validate.") };
 

@@ -5,9 +5,11 @@
 // key-types/  what each type of key can do
 // backup/     keys in the format of Vault's backups
 import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { hashTool, randomTool } from "#sdk/framework/hash-and-random.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { withoutManagedKeys } from "#sdk/framework/managed-key-fields.ts";
 import { defineEngine, type RotatedKey } from "#sdk/logical/engine.ts";
+import { definePath, reads } from "#sdk/logical/path.ts";
 import type { MountViews } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { rotateDue } from "./keys/key-rotation.ts";
@@ -25,8 +27,25 @@ import { keyConfigPath, keyPath, keysPath } from "./paths/keys-paths.ts";
 import { cacheConfigPath, keysConfigPath } from "./paths/mount-config-paths.ts";
 import { rotationPaths } from "./paths/rotation-paths.ts";
 import { signPaths, verifyPaths } from "./paths/signature-paths.ts";
-import { hashPaths, randomPaths } from "./paths/tool-paths.ts";
 import { TransitMount } from "./transit-mount.ts";
+
+const hashPaths = hashTool.suffixes.map((suffix) =>
+  definePath<TransitMount>()(hashTool.fields, {
+    pattern: suffix,
+    summary: hashTool.summary,
+    operations: { update: reads((_mount, call) => hashTool.run(call), { summary: "Hash an input." }) },
+  }),
+);
+
+const randomPaths = randomTool.suffixes.map((suffix) =>
+  definePath<TransitMount>()(randomTool.fields, {
+    pattern: suffix,
+    summary: randomTool.summary,
+    operations: {
+      update: reads((_mount, call) => randomTool.run(call), { summary: "Generate random bytes." }),
+    },
+  }),
+);
 
 const NO_ARCHIVE = utf8("null");
 

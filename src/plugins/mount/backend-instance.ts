@@ -1,19 +1,54 @@
 // One mount in a plugin's process, from setup to cleanup.
-import type { DescMessage } from "@bufbuild/protobuf";
+import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { utf8 } from "#lib/base/bytes.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { EmptySchema, VersionReplySchema } from "#proto/plugin_pb.js";
 import * as pb from "#proto/plugin-backend_pb.js";
 import type { HostSocket } from "../program/broker.ts";
-import { type Method, PluginRejection } from "../program/plugin-client.ts";
+import { type CallOptions, type Method, PluginRejection } from "../program/plugin-client.ts";
 import type { PluginProcess } from "../program/plugin-process.ts";
-import { BackendCalls } from "./backend-calls.ts";
-import { isLeased } from "./leased.ts";
 import type { MountServices } from "./mount-services.ts";
 import type { PluginRequest, PluginResult } from "./plugin-port.ts";
+import { isLeased } from "./plugin-port.ts";
 import { RotationJobs, rotationInfo } from "./rotation-jobs.ts";
 import { hostServices, type MountParts } from "./serve-host.ts";
 import { WalEntries } from "./wal-entries.ts";
+
+const DEFAULT_TIMEOUT_MS = 60_000;
+
+class BackendCalls {
+  readonly process: PluginProcess;
+  readonly #multiplexId: string | undefined;
+  readonly #running = new Set<Promise<unknown>>();
+
+  constructor(process: PluginProcess) {
+    this.process = process;
+    this.#multiplexId = process.isMultiplexed ? randomUuid() : undefined;
+  }
+
+  async call<A extends DescMessage, B extends DescMessage>(
+    method: Method<A, B>,
+    message: MessageInitShape<A>,
+    options: Partial<CallOptions> = {},
+  ): Promise<MessageShape<B>> {
+    const callOptions = { timeoutMs: DEFAULT_TIMEOUT_MS, multiplexId: this.#multiplexId, ...options };
+    const response = this.process.client.call(method, message, callOptions);
+    this.#running.add(response);
+    try {
+      return await response;
+    } finally {
+      this.#running.delete(response);
+    }
+  }
+
+  /** Resolves when no call is in progress, or after `withinMs`. */
+  async ended(withinMs: number): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const timer = setTimeout(late.resolve, withinMs);
+    await Promise.race([Promise.allSettled(this.#running), late.promise]);
+    clearTimeout(timer);
+  }
+}
 
 export interface InstanceOptions {
   readonly name: string;

@@ -14,9 +14,9 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { toExternalCallError } from "./external-call-error.ts";
-import { isLeased } from "./leased.ts";
 import { pluginImport } from "./plugin-import.ts";
 import {
+  isLeased,
   type MountId,
   nanoseconds,
   PLUGIN_DATA,

@@ -58,3 +58,9 @@ export function secondsOf(nanoseconds = 0n): number {
 export function timestampOf(ms: number): { seconds: bigint; nanos: number } {
   return { seconds: BigInt(Math.floor(ms / 1000)), nanos: Math.floor(ms % 1000) * 1e6 };
 }
+
+/** Whether the response contains a secret with a lease. kv returns a lease duration without a lease. */
+export function isLeased(response: PluginResponse | undefined): boolean {
+  const internal = response?.secret?.internalData;
+  return internal !== undefined && internal !== "" && internal !== "null";
+}

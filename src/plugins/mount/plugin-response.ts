@@ -5,8 +5,7 @@ import type { Auth } from "#proto/plugin-backend_pb.js";
 import type { AuthGrant, SecretGrant, TokenSettings } from "#sdk/logical/grants.ts";
 import { isListOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { isLeased } from "./leased.ts";
-import { type PluginResponse, secondsOf } from "./plugin-port.ts";
+import { isLeased, type PluginResponse, secondsOf } from "./plugin-port.ts";
 
 /** Type name of the secrets that plugins create. */
 export const PLUGIN_SECRET = "plugin";

@@ -2,6 +2,7 @@
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { describeRotation, NO_ROTATION, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
@@ -15,7 +16,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { accountName } from "../accounts/account.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
 import { PLUGIN_NAMES, pluginOf, requirePlugin } from "../plugins/all.ts";
-import type { ConnectionDetails } from "../plugins/plugin.ts";
+import { type ConnectionDetails, textIn } from "../plugins/plugin.ts";
 import { isSecretDetail, programDetails } from "../plugins/program/program-details.ts";
 import type { ExternalCallTime } from "../plugins/session-pool.ts";
 import { CONFIG_FIELDS, DETAIL_FIELDS } from "./config-fields.ts";
@@ -32,7 +33,50 @@ import {
   widthOf,
   withoutPassword,
 } from "./connection-record.ts";
-import { requirePem } from "./pem-fields.ts";
+
+const AUTHORITIES = ["tls_ca", "ca_cert"];
+/** Certificate and key; MySQL has both in one field. */
+const PAIRS = [
+  ["tls_certificate", "private_key"],
+  ["tls_certificate_key", "tls_certificate_key"],
+  ["client_cert", "client_key"],
+] as const;
+
+/** @param details with those that were stored before; with a key that has no certificate. */
+export function requirePem(
+  details: ConnectionDetails,
+  sent: Readonly<Record<string, unknown>>,
+  hasOwnKey = false,
+): void {
+  for (const field of AUTHORITIES) {
+    const text = sent[field] && !isUnread(field, details) ? textIn(details, field) : "";
+    if (text !== "" && !holdsCertificates(text))
+      throwInvalidRequest(`${field}: expected certificates as PEM`);
+  }
+  for (const pair of PAIRS) {
+    const [certificate, key] = pair.map((field) => textIn(details, field)) as [string, string];
+    if (hasOwnKey || !pair.some((field) => sent[field])) continue;
+    const fault = inspectCertificatePair({
+      certificatePem: certificate,
+      keyPem: key,
+      passphrase: undefined,
+    });
+    if (typeof fault === "string")
+      throwInvalidRequest(
+        `${[...new Set(pair)].join(", ")}: expected a certificate and its key as PEM: ${fault}`,
+      );
+  }
+}
+
+/** Redis without TLS. Terraform's provider sends "0" when the field is not set. */
+function isUnread(field: string, details: ConnectionDetails): boolean {
+  const isSecure = details.tls === true || /^(?:rediss|https):/.test(addressIn(details));
+  return field === "ca_cert" && !isSecure;
+}
+
+function addressIn(details: ConnectionDetails): string {
+  return textIn(details, "connection_url") || textIn(details, "url");
+}
 
 const fields = CONFIG_FIELDS;
 type ConfigFields = typeof fields;

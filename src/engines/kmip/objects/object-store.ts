@@ -2,7 +2,7 @@
 // written at its end or not at all.
 
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
-import { encodeItem, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
+import { encodeItem, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { sha256Prefix } from "#lib/crypto/sha256.ts";
@@ -12,7 +12,52 @@ import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts"
 import { type Attribute, type Attributes, isCustom, sizeOf, withDate } from "./attributes.ts";
 import { DERIVED, searchedAttributes } from "./derived-attributes.ts";
 import { type ManagedObject, objectRecord, STATE, settled, stateOf } from "./managed-object.ts";
-import { filterOf } from "./search.ts";
+
+/** Each is compared with everything that an object stores, without yielding. */
+const MAX_COMPARED = 100;
+
+type Filter = (attributes: Attributes) => boolean;
+
+/** An object must match every criterion. @throws KmipRejection */
+function filterOf(criteria: Attributes): Filter {
+  const counts = criteria.map(({ name, value }) => (isCustom(name) ? 1 : Math.max(1, value.items.length)));
+  if (counts.reduce((sum, count) => sum + count, 0) > MAX_COMPARED)
+    rejectKmip("invalidField", `a search can compare at most ${MAX_COMPARED} attributes or attribute fields`);
+  const filters = [...Map.groupBy(criteria, ({ name }) => name)].map(([name, wanted]): Filter => {
+    const tests = testsOf(name, wanted);
+    return (attributes) => {
+      const candidates = attributes.filter((one) => one.name === name);
+      return tests.every((test) => candidates.some(test));
+    };
+  });
+  return (attributes) => filters.every((filter) => filter(attributes));
+}
+
+function testsOf(name: string, wanted: Attributes): readonly ((attribute: Attribute) => boolean)[] {
+  if (wanted.length > 1 && wanted.every(({ value }) => value.type === TYPE.dateTime)) {
+    if (wanted.length > 2) rejectKmip("invalidField", "Locate takes one date, or two for a range");
+    // Compared as BigInt: clients use the largest value for "no upper bound".
+    const [a = 0n, b = 0n] = wanted.map(secondsOf);
+    const [from, to] = a < b ? [a, b] : [b, a];
+    return [(one) => one.value.type === TYPE.dateTime && secondsOf(one) >= from && secondsOf(one) <= to];
+  }
+  return wanted.map(({ value }) => {
+    // A criterion may omit fields of a structure.
+    if (value.items.length > 0 && !isCustom(name))
+      return (one) =>
+        value.items.every((field) => {
+          const actual = one.value.items.find(({ tag }) => tag === field.tag);
+          return actual !== undefined && sameValue(actual, field);
+        });
+    if (name !== "Cryptographic Usage Mask") return (one) => sameValue(one.value, value);
+    const bits = numberIn(value);
+    return (one) => (numberIn(one.value) & bits) === bits;
+  });
+}
+
+function secondsOf({ value: { value } }: Attribute): bigint {
+  return new DataView(value.buffer, value.byteOffset, value.length).getBigInt64(0);
+}
 
 /** By what clients look for their keys. */
 const INDEXED: ReadonlySet<string> = new Set(["Name", "Object Group", "Alternative Name"]);

@@ -2,7 +2,7 @@
 import { decodeBase64, encodeBase64, sameBytes } from "#lib/base/bytes.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
-import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { plainJwk, thumbprintOf } from "#lib/crypto/jws.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -14,13 +14,15 @@ import { type CertificateRequest, readCertificateRequest } from "#lib/crypto/x50
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { issueLeaf } from "../certificates/issue-leaf.ts";
 import { asksForCa } from "../certificates/signing-request.ts";
+import { longestLife } from "../certificates/validity.ts";
 import { isSelfIssued } from "../issuers/chains.ts";
 import { certificateOf, chainOf, requireIssuer } from "../issuers/stored-issuers.ts";
 import { requireAllowedKey } from "../keys/key-shape.ts";
 import { isHostName } from "../names/host-names.ts";
 import { faultOfName } from "../names/name-rules.ts";
 import { requireAddresses } from "../names/special-names.ts";
-import { longestOrder, timesOf } from "./order-times.ts";
+import type { PkiMount } from "../pki-mount.ts";
+import type { Directory } from "./directory.ts";
 import {
   type Authorization,
   type ChallengeType,
@@ -240,4 +242,37 @@ function requireNamesOf({ identifiers }: Order, csr: CertificateRequest): void {
   const isSame = asked.size === identifiers.length && identifiers.every(({ value }) => asked.has(value));
   if (isSame && !hasOthers) return;
   throw new AcmeProblem("badCSR", "csr must contain exactly the names in the order");
+}
+
+/** The longest life of a certificate, in seconds. */
+function longestOrder({ limits }: PkiMount, { role, config }: Directory): number {
+  return Math.min(longestLife(role, limits), config.max_ttl);
+}
+
+/** @throws AcmeProblem for other times than the directory gives (RFC 8555 §7.4) */
+function timesOf(
+  { mount, directory }: AcmeCall,
+  notBefore: JsonValue,
+  notAfter: JsonValue,
+): Pick<Order, "notBefore" | "notAfter"> {
+  const nowMs = mount.wallMs();
+  const { not_before_duration: backdate } = directory.role;
+  const begin = timeOf("notBefore", notBefore);
+  if (begin.ms !== undefined && begin.ms < nowMs - backdate * 1000)
+    throw new AcmeProblem("malformed", `notBefore must not be earlier than ${backdate} s ago`);
+  const longest = longestOrder(mount, directory);
+  const end = timeOf("notAfter", notAfter);
+  if (end.ms !== undefined && end.ms > nowMs + longest * 1000)
+    throw new AcmeProblem(
+      "malformed",
+      `notAfter is too late: certificates of this directory are valid for at most ${longest} s`,
+    );
+  return { notBefore: begin.text, notAfter: end.text };
+}
+
+function timeOf(field: string, value: JsonValue): { readonly text: string; readonly ms: number | undefined } {
+  if (value === "") return { text: value, ms: undefined };
+  const ms = typeof value === "string" ? parseRfc3339(value) : undefined;
+  if (typeof value === "string" && ms !== undefined) return { text: value, ms };
+  throw new AcmeProblem("malformed", `${field} must be a time like 2030-12-31T23:59:59Z`);
 }

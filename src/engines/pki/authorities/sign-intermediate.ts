@@ -79,11 +79,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
   const format = formatOf(fields);
   const csr = requireSigningRequest(fields.csr ?? "");
   const { use_csr_values: usesCsr = false } = fields;
-  const role: Role = {
-    ...caRole(fields),
-    use_csr_common_name: !fields.common_name,
-    use_csr_sans: usesCsr,
-  };
+  const role: Role = { ...caRole(fields), use_csr_common_name: !fields.common_name, use_csr_sans: usesCsr };
   requireAllowedKey(role, csr.key);
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref || "default", "issuing-certificates");
   const signing = certificateOf(issuer);

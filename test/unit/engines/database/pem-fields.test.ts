@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { requirePem } from "#engines/database/config/pem-fields.ts";
+import { requirePem } from "#engines/database/config/config-paths.ts";
 
 test("the CA of a Redis is checked where it is used: Terraform sends 0 for none", () => {
   const none = { ca_cert: "0" };
