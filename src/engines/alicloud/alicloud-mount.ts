@@ -76,7 +76,7 @@ export class AliCloudMount {
     const client =
       (account: Account, api: typeof RAM): AliCloudClient =>
       (query) =>
-        ask(account, { api, query, signal });
+        callApi(account, { api, query, signal });
     const account = this.#accountOf(current);
     return {
       ram: client(account, ram),
@@ -101,7 +101,7 @@ interface Call {
   readonly signal: AbortSignal;
 }
 
-async function ask(account: Account, { api, query, signal }: Call): Promise<Record<string, unknown>> {
+async function callApi(account: Account, { api, query, signal }: Call): Promise<Record<string, unknown>> {
   const { action, parameters = {}, isRepeatable } = query;
   const place = `${api.version === RAM.version ? "RAM" : "STS"} at ${new URL(api.url).host}`;
   const { bytes } = await account.call((credentials) => ({

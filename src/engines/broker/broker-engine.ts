@@ -14,26 +14,26 @@ import { certificatePaths } from "./proxy/certificate-paths.ts";
 import { programPaths } from "./proxy/program-paths.ts";
 import { reportPaths } from "./proxy/report-paths.ts";
 import { servicePaths } from "./services/service-paths.ts";
-import { findLent, LENT_FOLDER } from "./use/lent-credential.ts";
+import { findLeased, LEASED_FOLDER } from "./use/leased-credential.ts";
 import { usePaths } from "./use/use-paths.ts";
 import { firstKeptUse } from "./use/used.ts";
 
 const KEYS_A_STEP = 500;
 
 /** @returns where the next step begins; `undefined`: nothing is left */
-async function forgetSome(storage: StorageView, nowMs: number, after = ""): Promise<string | undefined> {
+async function tidySome(storage: StorageView, nowMs: number, after = ""): Promise<string | undefined> {
   const keys = await storage.scan("", { after, limit: KEYS_A_STEP });
   // Uses are the last in order, and each day stands before the next.
   const firstKept = firstKeptUse(nowMs);
   const looked = keys.filter((key) => key < firstKept);
-  for (const key of looked) if (isOver(storage, key, nowMs)) storage.delete(key);
+  for (const key of looked) if (isExpired(storage, key, nowMs)) storage.delete(key);
   return looked.length === KEYS_A_STEP ? looked.at(-1) : undefined;
 }
 
-function isOver(storage: StorageView, key: string, nowMs: number): boolean {
+function isExpired(storage: StorageView, key: string, nowMs: number): boolean {
   if (key.startsWith(APPROVAL_FOLDER))
     return !findApproval(storage, key.slice(APPROVAL_FOLDER.length), nowMs);
-  return !key.startsWith(LENT_FOLDER) || !findLent(storage, key.slice(LENT_FOLDER.length), nowMs);
+  return !key.startsWith(LEASED_FOLDER) || !findLeased(storage, key.slice(LEASED_FOLDER.length), nowMs);
 }
 
 export const brokerEngine = defineEngine<BrokerMount>({
@@ -47,6 +47,6 @@ export const brokerEngine = defineEngine<BrokerMount>({
     ...approvalPaths,
     ...servicePaths,
   ],
-  periodicTask: { step: (_mount, { storage, nowMs }, after) => forgetSome(storage, nowMs, after) },
+  periodicTask: { step: (_mount, { storage, nowMs }, after) => tidySome(storage, nowMs, after) },
   open: ({ path, pause, commitPart }) => ({ path, pause, commitPart }),
 });

@@ -110,7 +110,7 @@ const token = defineExternalSecret<ConsulMount>()({
   async create(mount, { internal, plan }: { internal: TokenFacts; plan: TokenPlan }, externalCall) {
     const { role, description } = plan;
     const { accessor, namespace, partition } = internal;
-    const body = { AccessorID: accessor, Description: description, ...rightsOf(role) };
+    const body = { AccessorID: accessor, Description: description, ...grantsOf(role) };
     const path = `/v1/acl/token${placeOf(internal)}`;
     const made = (await callConsul(mount, { method: "PUT", path, body }, externalCall)) as {
       SecretID?: unknown;
@@ -198,7 +198,7 @@ function prepare(
   };
 }
 
-function rightsOf(role: RoleRecord): object {
+function grantsOf(role: RoleRecord): object {
   const named = (names: readonly string[]) => names.map((Name) => ({ Name }));
   const services = role.serviceIdentities.map((identity) => {
     const [ServiceName, places = ""] = identity.split(":");

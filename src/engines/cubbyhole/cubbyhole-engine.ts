@@ -56,10 +56,10 @@ function writeOwn(_engine: null, call: WriteCall<typeof pathFields>): undefined 
   if (parameters.size === 0) throwInvalidRequest("missing data fields");
   call.storage.write(cubbyholeRecord, path, objectOf(parameters));
   // Writes the guard record on which a revocation depends, so that it cannot miss this write.
-  call.storage.write(cubbyholeRecord, guardOf(path), NOTHING);
+  call.storage.write(cubbyholeRecord, generationKey(path), NOTHING);
 }
 
-function guardOf(path: string): string {
+function generationKey(path: string): string {
   return path.slice(0, path.indexOf("/"));
 }
 

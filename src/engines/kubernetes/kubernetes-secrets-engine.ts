@@ -12,7 +12,7 @@ import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } 
 import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { checkPath, configPath, KUBERNETES, type KubernetesMount } from "./cluster.ts";
-import { type AccountToken, madeAccount, requestToken, type TokenWish } from "./made-account.ts";
+import { type AccountToken, managedAccount, requestToken, type TokenSpec } from "./managed-account.ts";
 import {
   NAME,
   namespaceFor,
@@ -41,9 +41,9 @@ const token = defineStoredSecret<KubernetesMount>({ name: "token", revoke: () =>
 const giveToken = queriesExternal<KubernetesMount, CredsFields, AccountToken>({
   async ask(mount, call, externalCall) {
     const role = requireRole(call);
-    const wish = wishOf(mount, call, role.serviceAccount);
-    await requireNamespace(mount, role, wish.namespace, externalCall);
-    return await requestToken(mount, wish, externalCall);
+    const spec = specOf(mount, call, role.serviceAccount);
+    await requireNamespace(mount, role, spec.namespace, externalCall);
+    return await requestToken(mount, spec, externalCall);
   },
   commitOutcome: (_mount, given) => ({
     ...responseOf(given),
@@ -60,12 +60,12 @@ const giveToken = queriesExternal<KubernetesMount, CredsFields, AccountToken>({
 /** Clocks and rounding differ a little. */
 const TOLERANCE_SECONDS = 30;
 
-const makeAccount = makesSecret(madeAccount, {
+const makeAccount = makesSecret(managedAccount, {
   async prepare(mount: KubernetesMount, call: WriteCall<CredsFields>) {
     const role = requireRole(call);
     const name = await nameOf(mount, call, role);
-    const wish = wishOf(mount, call, name);
-    const { namespace, seconds: ttlSeconds } = wish;
+    const spec = specOf(mount, call, name);
+    const { namespace, seconds: ttlSeconds } = spec;
     return {
       connection: KUBERNETES,
       account: `${namespace}/${name}`,
@@ -78,11 +78,11 @@ const makeAccount = makesSecret(madeAccount, {
         binding: call.fields.cluster_role_binding ? "ClusterRoleBinding" : "RoleBinding",
         ownRole: role.rules === "" ? "" : role.roleKind,
       } as const,
-      plan: { role, token: wish },
+      plan: { role, token: spec },
     };
   },
   commitOutcome(_mount, given, { warn }) {
-    if (given.seconds < given.wish.seconds - TOLERANCE_SECONDS)
+    if (given.seconds < given.spec.seconds - TOLERANCE_SECONDS)
       warn(`the cluster expires this token after ${formatDuration(given.seconds * 1000)}, before its lease`);
     return responseOf(given);
   },
@@ -137,7 +137,7 @@ export const kubernetesSecretsEngine = defineEngine<KubernetesMount>({
   type: "kubernetes",
   kind: "secret",
   paths: [configPath, checkPath, ...rolePaths, credsPath],
-  secrets: [madeAccount, token],
+  secrets: [managedAccount, token],
   vaultImport,
   open: (context) => ({ context }),
 });
@@ -146,11 +146,11 @@ function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFie
   return storedRoles.find(cachedStorage, name) ?? throwInvalidRequest(`role '${name}' does not exist`);
 }
 
-function wishOf(
+function specOf(
   { context }: KubernetesMount,
   { fields: sent, warn, cachedStorage }: ReadCall<CredsFields>,
   account: string,
-): TokenWish {
+): TokenSpec {
   const role =
     storedRoles.find(cachedStorage, sent.name ?? "") ?? throwInvalidRequest("there is no such role");
   const { defaultTtlSeconds, maxTtlSeconds } = context.limits;
@@ -181,7 +181,7 @@ async function nameOf(
     : throwInvalidRequest("name_template: Kubernetes only allows lowercase letters, digits and hyphens");
 }
 
-function responseOf({ token: value, wish: { namespace, account } }: AccountToken): Response {
+function responseOf({ token: value, spec: { namespace, account } }: AccountToken): Response {
   return {
     data: {
       service_account_name: account,

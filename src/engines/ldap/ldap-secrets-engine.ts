@@ -18,7 +18,7 @@ import { roleFields, rolePath } from "./dynamic/role-path.ts";
 import { LdapMount, ownCredential, readConfig, take } from "./ldap-mount.ts";
 import { LIBRARIES, libraryPath, libraryRecord, statusPath } from "./library/library-paths.ts";
 import { checkInPaths, checkOutPath } from "./library/loan-paths.ts";
-import { digestOf, LENT, lentAccountRecord, lentCredential, lentKey, loan } from "./library/loans.ts";
+import { accountKey, accountRecord, digestOf, LENT, libraryCredential, loan } from "./library/loans.ts";
 import { STATIC, staticCredential, staticPaths } from "./static/static-paths.ts";
 
 const rotateRootPath = rotateBindPath(ownCredential, readConfig, {
@@ -78,7 +78,7 @@ export const ldapSecretsEngine = defineEngine<LdapMount>({
     ...checkInPaths,
   ],
   secrets: [account, loan],
-  credentials: [ownCredential, staticCredential, lentCredential],
+  credentials: [ownCredential, staticCredential, libraryCredential],
   vaultImport,
   open: (context) => new LdapMount(context),
 });
@@ -132,12 +132,12 @@ async function fillLibrary(mount: ImportedMount, name: string, record: VaultReco
     for (const { username, password, loan } of lent) {
       take(cachedStorage, { username }, LIBRARIES + name);
       credentials.put(LENT, username, { connection: DIRECTORY, value: password });
-      const isLent = loan?.is_available === false;
+      const isCheckedOut = loan?.is_available === false;
       const { borrower_entity_id: entityId = "", borrower_client_token: tokenDigest = "" } = loan ?? {};
-      cachedStorage.write(lentAccountRecord, lentKey(username), {
+      cachedStorage.write(accountRecord, accountKey(username), {
         // Nobody knows the password of an account that was returned.
-        knownDigest: isLent ? digestOf(password) : "",
-        ...(isLent && { loan: { id: OLD_LOAN, entityId, tokenDigest } }),
+        knownDigest: isCheckedOut ? digestOf(password) : "",
+        ...(isCheckedOut && { loan: { id: OLD_LOAN, entityId, tokenDigest } }),
       });
     }
   }, LIBRARIES + name);

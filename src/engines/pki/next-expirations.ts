@@ -1,11 +1,11 @@
 // The next ends in a mount, for alarms: of certificates, issuers and revocation lists. An index by time
 // answers at once, however many certificates there are.
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { listEnding } from "./certificates/stored-certificates.ts";
+import { listExpiring } from "./certificates/stored-certificates.ts";
 import { certificateOf, type Issuer, parsedIssuers } from "./issuers/stored-issuers.ts";
+import { currentContents } from "./revocation/crl-builder.ts";
 import { crlConfigOf, durationMs } from "./revocation/crl-config.ts";
-import { leadOfWall } from "./revocation/list-times.ts";
-import { currentContents } from "./revocation/revocation-lists.ts";
+import { clockSkewMs } from "./revocation/crl-times.ts";
 import { findRevocation } from "./revocation/revoked.ts";
 
 export interface NextExpirations {
@@ -50,7 +50,7 @@ async function nextCertificate(storage: ReadStorageView, wallMs: number): Promis
   let fromMs = wallMs;
   let afterSerial: string | undefined;
   for (let page = 0; page < MAX_PAGES; page++) {
-    const ending = await listEnding(storage, {
+    const ending = await listExpiring(storage, {
       fromMs,
       untilMs: Number.POSITIVE_INFINITY,
       limit: PAGE,
@@ -70,7 +70,7 @@ async function nextUpdate(views: MountViews, issuer: Issuer, wallMs: number): Pr
   const { completeMs } = await currentContents({ ...views, issuer });
   return (
     completeMs +
-    leadOfWall(wallMs, views.nowMs) +
+    clockSkewMs(wallMs, views.nowMs) +
     durationMs("expiry", crlConfigOf(views.cachedStorage).expiry)
   );
 }

@@ -16,7 +16,7 @@ import type { Waiting } from "#sdk/logical/awaited-request.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import type { FindManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { KeyWork, MountContext, MountLimits } from "#sdk/logical/mount-context.ts";
-import { ListCache } from "./revocation/list-cache.ts";
+import { ListCache } from "./revocation/crl-cache.ts";
 
 /** A serial number has 20 bytes at most, and must be positive (RFC 5280 §4.1.2.2). */
 const SERIAL_BYTES = 20;

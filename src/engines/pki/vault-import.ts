@@ -11,7 +11,7 @@ import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
 import { storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
-import { catalogueOf, writeCatalogue } from "./issuers/catalogue.ts";
+import { catalogueOf, writeCatalogue } from "./issuers/catalog.ts";
 import {
   addIssuerWithoutChain,
   allIssuers,

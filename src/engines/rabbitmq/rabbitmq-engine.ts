@@ -54,7 +54,7 @@ const user = defineExternalSecret<RabbitMqMount>()({
       throw new RejectedCallError("taken", `RabbitMQ already has a user ${JSON.stringify(username)}`);
     await call({ method: "PUT", path, body: { password, tags: role.tags } });
     await afterFirstStep(async () => {
-      for (const one of rightsOf(username, role)) await call(one);
+      for (const one of grantsOf(username, role)) await call(one);
     });
     return { username, password };
   },
@@ -146,7 +146,7 @@ async function prepare(
   };
 }
 
-function rightsOf(username: string, { vhosts, topics }: RoleRecord): ApiCall[] {
+function grantsOf(username: string, { vhosts, topics }: RoleRecord): ApiCall[] {
   const put = (kind: string, vhost: string, body: object): ApiCall => ({
     method: "PUT",
     path: `/api/${kind}/${encodeURIComponent(vhost)}/${encodeURIComponent(username)}`,

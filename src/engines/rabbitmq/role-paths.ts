@@ -9,15 +9,15 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { RabbitMqMount } from "./connection.ts";
 
 /** Regular expressions for names of queues and exchanges, or of routing keys. "" matches none. */
-type Rights = Readonly<Record<string, string>>;
+type Grants = Readonly<Record<string, string>>;
 type ByName<T> = Readonly<Record<string, T>>;
 
 export interface RoleRecord {
   /** With commas between them. */
   tags: string;
-  vhosts: ByName<Rights>;
+  vhosts: ByName<Grants>;
   /** By virtual host and exchange. */
-  topics: ByName<ByName<Rights>>;
+  topics: ByName<ByName<Grants>>;
 }
 
 export const storedRoles = new StoredFolder("role/", jsonRecord<RoleRecord>("rabbitmq-role", 1));
@@ -51,9 +51,9 @@ export const rolePaths = defineRoles<RabbitMqMount>()({
 
 /** Takes the place of the whole role, as in Vault. */
 function saveRole(_mount: RabbitMqMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
-  const vhosts = mapIn("vhosts", sent.vhosts, (rights) => rightsIn("vhosts", rights, VHOST_RIGHTS));
+  const vhosts = mapIn("vhosts", sent.vhosts, (rights) => grantsIn("vhosts", rights, VHOST_RIGHTS));
   const topics = mapIn("vhost_topics", sent.vhost_topics, (exchanges) =>
-    mapOf("vhost_topics", exchanges, (rights) => rightsIn("vhost_topics", rights, TOPIC_RIGHTS)),
+    mapOf("vhost_topics", exchanges, (rights) => grantsIn("vhost_topics", rights, TOPIC_RIGHTS)),
   );
   const { name = "", tags = "" } = sent;
   if (tags === "" && Object.keys(vhosts).length === 0)
@@ -81,7 +81,7 @@ function mapOf<T>(field: string, value: JsonValue | undefined, toValue: (value: 
 }
 
 /** A right that is missing is none. One that is misspelt is refused. */
-function rightsIn(field: string, value: JsonValue, names: readonly string[]): Rights {
+function grantsIn(field: string, value: JsonValue, names: readonly string[]): Grants {
   const none = names.map((name) => [name, ""]);
   const given = mapOf(field, value, (pattern) =>
     typeof pattern === "string"

@@ -2,11 +2,11 @@
 // noticed only when the node becomes the leader.
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import type { PluginDir } from "../program/plugin-dir.ts";
 import { openPluginFile, type PluginFile } from "../program/plugin-file.ts";
-import type { PluginFolder } from "../program/plugin-folder.ts";
 
 export interface FileWatchOptions {
-  readonly plugins: PluginFolder;
+  readonly plugins: PluginDir;
   readonly logger: Logger;
   readonly pause: Pause;
   /** `undefined`: the node is sealed, or nothing has changed since the last call. */
@@ -32,7 +32,7 @@ export async function watchFiles(options: FileWatchOptions, signal: AbortSignal)
   }
 }
 
-async function problemOf(plugins: PluginFolder, plugin: PluginFile): Promise<string | undefined> {
+async function problemOf(plugins: PluginDir, plugin: PluginFile): Promise<string | undefined> {
   try {
     const file = await openPluginFile(plugins, plugin);
     await file.close();

@@ -12,9 +12,9 @@ import { BackendInstance, type InstanceFacts } from "../mount/backend-instance.t
 import { type MountServices, NO_SERVICES } from "../mount/mount-services.ts";
 import type { MountId, PluginCall, PluginPort, PluginResult } from "../mount/plugin-port.ts";
 import { requireRolledBack, rollbackRequest } from "../mount/rollback.ts";
-import type { PluginFolder } from "../program/plugin-folder.ts";
+import type { PluginDir } from "../program/plugin-dir.ts";
 import type { PluginProgram } from "../program/plugin-process.ts";
-import { removeStaleFolders } from "../program/socket-folder.ts";
+import { removeStaleDirs } from "../program/socket-dir.ts";
 import { ProcessPool } from "./process-pool.ts";
 
 export interface HostedMount extends MountId {
@@ -38,7 +38,7 @@ export interface HostedProgram extends Omit<PluginProgram, "kind"> {
 }
 
 export interface PluginHostOptions {
-  readonly plugins: PluginFolder;
+  readonly plugins: PluginDir;
   readonly logger: Logger;
   readonly pause: Pause;
   monotonicMs(): number;
@@ -90,7 +90,7 @@ export class PluginHost implements PluginPort {
   #leading = Promise.withResolvers<void>();
 
   static async make(options: PluginHostOptions): Promise<PluginHost> {
-    await removeStaleFolders();
+    await removeStaleDirs();
     return new PluginHost(options);
   }
 

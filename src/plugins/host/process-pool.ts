@@ -3,11 +3,11 @@
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
-import type { PluginFolder } from "../program/plugin-folder.ts";
+import type { PluginDir } from "../program/plugin-dir.ts";
 import { type PluginProcess, type PluginProgram, startPlugin } from "../program/plugin-process.ts";
 
 export interface ProcessPoolOptions {
-  readonly plugins: PluginFolder;
+  readonly plugins: PluginDir;
   readonly logger: Logger;
   readonly pause: Pause;
   monotonicMs(): number;

@@ -6,7 +6,7 @@ import { join, sep } from "node:path";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
-import { faultOfFile, faultOfOwner, type PluginFolder } from "./plugin-folder.ts";
+import { faultOfFile, faultOfOwner, type PluginDir } from "./plugin-dir.ts";
 
 export interface PluginFile {
   /** A name below the plugin directory. */
@@ -19,7 +19,7 @@ const PIECE_BYTES = 1024 * 1024;
 
 /** @returns the open file, which the caller must close. @throws VaultError with the reason of a refusal */
 export async function openPluginFile(
-  plugins: PluginFolder,
+  plugins: PluginDir,
   { command, sha256 }: PluginFile,
 ): Promise<FileHandle> {
   const path = await findIn(plugins, command);
@@ -43,7 +43,7 @@ export async function openPluginFile(
 }
 
 /** Links are followed within the plugin directory. */
-async function findIn({ directory, files }: PluginFolder, command: string): Promise<string> {
+async function findIn({ directory, files }: PluginDir, command: string): Promise<string> {
   const folder = await realpath(directory).catch((error: Error) =>
     throwInvalidRequest(`cannot read the plugin directory: ${error.message}`),
   );

@@ -10,12 +10,12 @@ import { EgressError } from "#sdk/logical/egress.ts";
 import { Broker } from "./broker.ts";
 import { type Handshake, parseHandshake } from "./handshake.ts";
 import { type HostCertificate, PluginClient, PluginRejection } from "./plugin-client.ts";
+import type { PluginDir } from "./plugin-dir.ts";
 import { openPluginFile, type PluginFile } from "./plugin-file.ts";
-import type { PluginFolder } from "./plugin-folder.ts";
 import { PluginLog } from "./plugin-log.ts";
 import { environmentOf, type PluginKind } from "./plugin-settings.ts";
 import { type PluginUser, SETPRIV } from "./plugin-users.ts";
-import { makeSocketFolder, type SocketFolder } from "./socket-folder.ts";
+import { createSocketDir, type SocketDir } from "./socket-dir.ts";
 
 export interface PluginProgram extends PluginFile {
   readonly kind: PluginKind;
@@ -24,7 +24,7 @@ export interface PluginProgram extends PluginFile {
 }
 
 export interface StartOptions {
-  readonly plugins: PluginFolder;
+  readonly plugins: PluginDir;
   readonly logger: Logger;
   monotonicMs(): number;
 }
@@ -103,9 +103,9 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
   const file = await openPluginFile(plugins, program);
   const log = new PluginLog(options);
   let child: ChildProcess | undefined;
-  let folder: SocketFolder | undefined;
+  let folder: SocketDir | undefined;
   try {
-    folder = await makeSocketFolder(plugins.users);
+    folder = await createSocketDir(plugins.users);
     const { path, user, remove } = folder;
     const certificate = await makeSelfSignedCertificate({
       names: ["localhost"],
@@ -140,7 +140,7 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
 }
 
 /** On Linux, executes the open file; elsewhere a private copy. */
-async function commandOf(folder: SocketFolder, path: string): Promise<string[]> {
+async function commandOf(folder: SocketDir, path: string): Promise<string[]> {
   if (process.platform === "linux") {
     const open = `/proc/self/fd/${PROGRAM_DESCRIPTOR}`;
     return existsSync(SETPRIV) ? [SETPRIV, ...privileges(folder.user), "--", open] : [open];

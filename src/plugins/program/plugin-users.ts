@@ -86,7 +86,7 @@ export class PluginUsers {
 export function findPluginUsers(wanted: string | UserRange, logger: Logger): PluginUsers | undefined {
   const rule = ruleOf(wanted);
   if ("uid" in rule && rule.uid === process.getuid?.()) return undefined;
-  const missing = missingRights();
+  const missing = missingPrivileges();
   if (missing.length === 0) return new PluginUsers(rule, process.pid);
   logger.warn(
     "plugins run as the server's user and can read its files, because the server may not change the user",
@@ -97,7 +97,7 @@ export function findPluginUsers(wanted: string | UserRange, logger: Logger): Plu
   return undefined;
 }
 
-function missingRights(): readonly string[] {
+function missingPrivileges(): readonly string[] {
   if (!existsSync(SETPRIV)) return [SETPRIV];
   return missingCapabilities(readFileSync("/proc/self/status", "utf8"));
 }

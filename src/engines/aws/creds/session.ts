@@ -39,7 +39,7 @@ export async function openSession(
   const { sts, iam } = mount.clients(externalCall);
   const { type, role, roleArn, name, mfaCode, seconds } = request;
   const DurationSeconds = String(seconds);
-  const ask = (what: string, action: string, parameters: Record<string, string>) =>
+  const callSts = (what: string, action: string, parameters: Record<string, string>) =>
     explainedToSender(
       what,
       sts({ action, parameters: { DurationSeconds, ...parameters }, isRepeatable: true }),
@@ -47,7 +47,7 @@ export async function openSession(
   if (type === "session_token") {
     const device = { SerialNumber: role.mfaSerial, TokenCode: mfaCode };
     return credentialsIn(
-      await ask("Error generating STS keys", "GetSessionToken", device),
+      await callSts("Error generating STS keys", "GetSessionToken", device),
       mount.context.wallMs(),
     );
   }
@@ -67,11 +67,15 @@ export async function openSession(
         "must specify at least one of policy_arns or policy_document with federation_token credential_type",
       );
     }
-    xml = await ask("Error generating STS keys", "GetFederationToken", { Name: name, ...bounds });
+    xml = await callSts("Error generating STS keys", "GetFederationToken", { Name: name, ...bounds });
   } else {
     const tags = Object.entries(role.sessionTags).map(([Key, Value]) => ({ Key, Value }));
     const wanted = { RoleArn: roleArn, RoleSessionName: name, ExternalId: role.externalId };
-    xml = await ask("Error assuming role", "AssumeRole", { ...wanted, ...bounds, ...numbered("Tags", tags) });
+    xml = await callSts("Error assuming role", "AssumeRole", {
+      ...wanted,
+      ...bounds,
+      ...numbered("Tags", tags),
+    });
   }
   const made = credentialsIn(xml, mount.context.wallMs());
   const arn = type === "assumed_role" ? xmlText(xml, "Arn") : undefined;

@@ -24,7 +24,7 @@ export interface Approval {
 
 const approvalRecord = jsonRecord<Approval>("broker-approval", 1);
 export const APPROVAL_FOLDER = "approval/";
-export const QUESTION_MS = 60 * 60_000;
+export const PENDING_MS = 60 * 60_000;
 /** Programs may ask for any path, so the storage needs a limit. */
 export const MAX_APPROVALS = 1000;
 

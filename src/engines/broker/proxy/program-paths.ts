@@ -10,7 +10,7 @@ import type { EntitlingUpdate, SubRequests } from "#sdk/logical/sub-requests.ts"
 import type { BrokerMount } from "../broker-mount.ts";
 import { describeService, requireService, type Service } from "../services/service.ts";
 import { type Credential, credentialIn, isStored, requireFields } from "../use/credential.ts";
-import { lentCredential } from "../use/lent-credential.ts";
+import { leasedCredential } from "../use/leased-credential.ts";
 import { usableServices, usePathOf } from "../use/usable.ts";
 import { programOf, rememberedSeconds } from "../use/use.ts";
 import { ANY_VALUE, useFields } from "../use/use-paths.ts";
@@ -71,7 +71,7 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response
     const fields = fieldsIn(lent, service.source, await lent.read(service.source));
     return { data: { ...credentialIn(requireFields(fields), service), ttl } };
   }
-  return { data: { ...(await credentialMadeFor(program, service, { mount, call, use })), ttl } };
+  return { data: { ...(await issuedCredential(program, service, { mount, call, use })), ttl } };
 }
 
 /** An override can turn a request into any other, so the application's policies must allow them all. */
@@ -81,7 +81,7 @@ function requireUnrestricted(program: SubRequests, usePath: string, host: string
     throw rejection("the application's policies do not allow a request that overrides its method or path");
 }
 
-async function credentialMadeFor(
+async function issuedCredential(
   program: SubRequests,
   service: Service,
   { mount, call, use }: { readonly mount: BrokerMount; readonly call: Call; readonly use: EntitlingUpdate },
@@ -91,7 +91,7 @@ async function credentialMadeFor(
   const paths = await asDelegator(hasCountedUses ? await programIn(call) : program, service, use);
   const key = `${accessor}/${call.fields.name}`;
   try {
-    return await lentCredential({ mount, request: call.request, paths, key }, service);
+    return await leasedCredential({ mount, request: call.request, paths, key }, service);
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "permission_denied") throw error;
     throw rejection(

@@ -6,7 +6,7 @@ import type { Fields } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { standingOf } from "../approvals/ask.ts";
+import { approvalStatus } from "../approvals/approval-status.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { requireService } from "../services/service.ts";
 import { usableServices } from "./usable.ts";
@@ -76,11 +76,11 @@ async function decideUse(mount: BrokerMount, call: WriteCall<typeof useFields>):
     throwInvalidRequest("method must be an HTTP method of at most 32 characters");
   const wanted = requireService(cachedStorage, service);
   requireAllowedUse(wanted, use);
-  const standing = namesRequest(wanted.approve, use)
-    ? await standingOf(mount, call, { program, use, source: wanted.source })
+  const approval = namesRequest(wanted.approve, use)
+    ? await approvalStatus(mount, call, { program, use, source: wanted.source })
     : "allowed";
-  if (typeof standing === "object") return { data: { approval: standing.asked } };
+  if (typeof approval === "object") return { data: { approval: approval.asked } };
   noteUse(storage, program, use);
-  const isOnce = standing === "allowed once" || caller?.hasCountedUses;
+  const isOnce = approval === "allowed once" || caller?.hasCountedUses;
   return { data: { ttl: isOnce || !caller ? 0 : rememberedSeconds(caller, nowMs) } };
 }

@@ -34,7 +34,7 @@ const nameRecord = jsonRecord<NamespaceName>("config-namespace-name", 1);
 const keyOf = ({ application, name }: NamespaceName) => `namespace/${application}/${name}`;
 const spellingKey = ({ application, name }: NamespaceName) => `spelling/${application}/${name.toLowerCase()}`;
 const publicKey = (name: string) => `public/${name.toLowerCase()}`;
-const heirsOf = ({ application, name }: NamespaceName) => `heir/${application}/${name}/`;
+const childPrefix = ({ application, name }: NamespaceName) => `heir/${application}/${name}/`;
 
 export function findDefinition(cachedStorage: ReadStorageView, name: NamespaceName): Definition | undefined {
   return cachedStorage.read(definitionRecord, keyOf(name));
@@ -77,7 +77,7 @@ export function writeDefinition(cachedStorage: StorageView, definition: Definiti
   cachedStorage.write(nameRecord, spellingKey(definition), { application, name });
   if (definition.isPublic) cachedStorage.write(nameRecord, publicKey(name), { application, name });
   if (definition.inherits)
-    cachedStorage.write(nameRecord, heirKey(definition.inherits, definition), { application, name });
+    cachedStorage.write(nameRecord, childKey(definition.inherits, definition), { application, name });
 }
 
 export function deleteDefinition(cachedStorage: StorageView, definition: Definition): void {
@@ -88,28 +88,28 @@ export function deleteDefinition(cachedStorage: StorageView, definition: Definit
 
 function unlink(cachedStorage: StorageView, { isPublic, inherits, ...name }: Definition): void {
   if (isPublic) cachedStorage.delete(publicKey(name.name));
-  if (inherits) cachedStorage.delete(heirKey(inherits, name));
+  if (inherits) cachedStorage.delete(childKey(inherits, name));
 }
 
-function heirKey(parent: NamespaceName, { application, name }: NamespaceName): string {
-  return `${heirsOf(parent)}${application}/${name}`;
+function childKey(parent: NamespaceName, { application, name }: NamespaceName): string {
+  return `${childPrefix(parent)}${application}/${name}`;
 }
 
 /** One of the namespaces that inherit it, such as `shop/db`. */
-export async function findHeir(
+export async function findChild(
   cachedStorage: ReadStorageView,
   parent: NamespaceName,
 ): Promise<string | undefined> {
-  const [heir] = await cachedStorage.scan(heirsOf(parent), { after: "", limit: 1 });
+  const [heir] = await cachedStorage.scan(childPrefix(parent), { after: "", limit: 1 });
   return heir;
 }
 
 const HEIRS_AT_ONCE = 1000;
 
-async function heirsIn(cachedStorage: ReadStorageView, parent: NamespaceName): Promise<NamespaceName[]> {
+async function listChildren(cachedStorage: ReadStorageView, parent: NamespaceName): Promise<NamespaceName[]> {
   const heirs: string[] = [];
   for (;;) {
-    const page = await cachedStorage.scan(heirsOf(parent), {
+    const page = await cachedStorage.scan(childPrefix(parent), {
       after: heirs.at(-1) ?? "",
       limit: HEIRS_AT_ONCE,
     });
@@ -123,11 +123,11 @@ async function heirsIn(cachedStorage: ReadStorageView, parent: NamespaceName): P
 }
 
 /** How many levels of namespaces inherit this one, each the one before; at most MAX_LEVELS. */
-export async function levelsOfHeirs(cachedStorage: ReadStorageView, name: NamespaceName): Promise<number> {
+export async function levelsBelow(cachedStorage: ReadStorageView, name: NamespaceName): Promise<number> {
   let generation: readonly NamespaceName[] = [name];
   for (let levels = 0; levels < MAX_LEVELS; levels++) {
     const heirs: NamespaceName[] = [];
-    for (const parent of generation) heirs.push(...(await heirsIn(cachedStorage, parent)));
+    for (const parent of generation) heirs.push(...(await listChildren(cachedStorage, parent)));
     if (heirs.length === 0) return levels;
     generation = heirs;
   }

@@ -6,17 +6,17 @@ import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/l
 import type { Response } from "#sdk/logical/response.ts";
 import { requireApplication } from "../applications/application.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
-import { announceChange, deleteHeads, nextNotification } from "../releases/stored-release.ts";
+import { deleteHeads, emitChange, nextNotification } from "../releases/stored-release.ts";
 import { requireReadable } from "../require-readable.ts";
 import {
   DEFAULT_CLUSTER,
   type Definition,
   deleteDefinition,
+  findChild,
   findDefinition,
-  findHeir,
   findPublic,
   findSpelling,
-  levelsOfHeirs,
+  levelsBelow,
   lineageOf,
   listClusters,
   listDefinitions,
@@ -124,7 +124,7 @@ export async function changeNamespace(mount: ConfigMount, call: ChangeCall): Pro
   await requirePublicity(call, before, changed);
   writeDefinition(cachedStorage, changed);
   const place = { application: name.application, cluster: DEFAULT_CLUSTER, namespace: name.name };
-  announceChange(call, "config/namespace-write", { ...place, notification: changed.notification });
+  emitChange(call, "config/namespace-write", { ...place, notification: changed.notification });
 }
 
 async function newDefinition(
@@ -191,7 +191,7 @@ async function requireFewLevels(
   parent: NamespaceName | undefined,
 ): Promise<void> {
   if (!parent || isParentOf(before, parent)) return;
-  const levels = lineageOf(cachedStorage, parent).length + 1 + (await levelsOfHeirs(cachedStorage, before));
+  const levels = lineageOf(cachedStorage, parent).length + 1 + (await levelsBelow(cachedStorage, before));
   if (levels > MAX_LEVELS)
     throwInvalidRequest(`inherits: at most ${MAX_LEVELS} levels, with the namespaces that inherit this one`);
 }
@@ -209,14 +209,14 @@ async function requirePublicity(
   before: Definition,
   { isPublic, name, id }: Definition,
 ): Promise<void> {
-  if (before.isPublic && !isPublic) await requireNoHeirs(cachedStorage, before);
+  if (before.isPublic && !isPublic) await requireNoChild(cachedStorage, before);
   const other = isPublic ? findPublic(cachedStorage, name) : undefined;
   if (other && other.id !== id)
     throwInvalidRequest(`public: ${other.application} has a public namespace of that name`);
 }
 
-async function requireNoHeirs(cachedStorage: ReadCall["cachedStorage"], name: NamespaceName): Promise<void> {
-  const heir = await findHeir(cachedStorage, name);
+async function requireNoChild(cachedStorage: ReadCall["cachedStorage"], name: NamespaceName): Promise<void> {
+  const heir = await findChild(cachedStorage, name);
   if (heir !== undefined) throwInvalidRequest(`${heir} inherits this namespace: change that first`);
 }
 
@@ -224,7 +224,7 @@ async function removeNamespace(_mount: ConfigMount, call: WriteCall<Fields>): Pr
   const { cachedStorage, storage } = call;
   const found = findDefinition(cachedStorage, nameOf(call));
   if (!found) return;
-  await requireNoHeirs(cachedStorage, found);
+  await requireNoChild(cachedStorage, found);
   deleteDefinition(cachedStorage, found);
   await deleteHeads(cachedStorage, found.id);
   removeContent(storage, found.id);

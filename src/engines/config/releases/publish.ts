@@ -8,8 +8,8 @@ import { referencesIn } from "../effective/reference.ts";
 import { type ConfigMount, findPlace, type Place, pathOf, placeFields, requireComment } from "../place.ts";
 import {
   type ActiveRelease,
-  announceChange,
   describeRelease,
+  emitChange,
   findHead,
   findRelease,
   type Head,
@@ -82,7 +82,7 @@ export function activate(call: PublishCall, place: Place, head: Head): void {
   writeHead(call.cachedStorage, place, { ...head, notification });
   const { application, cluster, namespace } = place;
   const release = head.canary?.release ?? head.active?.release ?? 0;
-  announceChange(call, "config/release", { application, cluster, namespace, notification, release });
+  emitChange(call, "config/release", { application, cluster, namespace, notification, release });
 }
 
 /** Never the same again in a mount, also after a deletion. Apollo's clients join keys by "+". */

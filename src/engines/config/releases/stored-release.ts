@@ -155,11 +155,7 @@ interface Change extends PlaceNames {
   readonly release?: number;
 }
 
-export function announceChange(
-  { emitEvent }: Pick<WriteCall, "emitEvent">,
-  type: string,
-  change: Change,
-): void {
+export function emitChange({ emitEvent }: Pick<WriteCall, "emitEvent">, type: string, change: Change): void {
   const { application, cluster, namespace, notification, release } = change;
   emitEvent(type, {
     dataPath: `data/${pathOf(change)}`,

@@ -41,7 +41,7 @@ export function certificateOfKey(pem: string, key: AsymmetricKey): Certificate |
 }
 
 /** @param config checked `credential_config` */
-export async function makeClientCertificate(
+export async function issueClientCert(
   config: Readonly<Record<string, string>>,
   { key, commonName, untilWallMs, nowWallMs }: CertificateSpec,
 ): Promise<ClientCertificate> {

@@ -8,7 +8,7 @@ import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import type { DatabaseContext } from "../database-mount.ts";
 import type { CredentialValues } from "../plugins/plugin.ts";
 import type { CredentialSettings } from "../roles/credential-config.ts";
-import { makeClientCertificate } from "./client-certificate.ts";
+import { issueClientCert } from "./client-certificate.ts";
 
 export interface CredentialSpec {
   readonly settings: CredentialSettings;
@@ -30,7 +30,7 @@ export async function newCredential(context: DatabaseContext, spec: CredentialSp
     case "password":
       return { values: { password }, response: { password } };
     case "rsa_private_key": {
-      const { publicPem, privatePem } = await makeRsaKey(context, settings);
+      const { publicPem, privatePem } = await newRsaKey(context, settings);
       return { values: { public_key: publicPem }, response: { rsa_private_key: privatePem } };
     }
     case "client_certificate":
@@ -38,7 +38,7 @@ export async function newCredential(context: DatabaseContext, spec: CredentialSp
   }
 }
 
-export async function makeRsaKey(
+export async function newRsaKey(
   { keyWork = ownKeyWork }: DatabaseContext,
   { config }: CredentialSettings,
 ): Promise<{ publicPem: string; privatePem: string }> {
@@ -54,7 +54,7 @@ async function certificateFor(context: DatabaseContext, spec: CredentialSpec): P
   const commonName = await renderName(settings.config.common_name_template ?? "", facts, nowWallMs);
   const shape = { type: settings.config.key_type, bits: Number(settings.config.key_bits || 256) } as KeyShape;
   const key = await keyWork.make((rsa) => makeKey(shape, rsa));
-  const made = await makeClientCertificate(settings.config, { key, commonName, untilWallMs, nowWallMs });
+  const made = await issueClientCert(settings.config, { key, commonName, untilWallMs, nowWallMs });
   return {
     values: { subject: made.subject },
     response: {

@@ -13,7 +13,7 @@ import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { makeRsaKey } from "../accounts/new-credential.ts";
+import { newRsaKey } from "../accounts/new-credential.ts";
 import {
   isSelfManaged,
   readConnection,
@@ -76,7 +76,7 @@ export async function nextCredential(
   cachedStorage: ReadStorageView,
 ): Promise<Secret> {
   if (credential.type === "rsa_private_key")
-    return Secret.ofText((await makeRsaKey(context, credential)).privatePem);
+    return Secret.ofText((await newRsaKey(context, credential)).privatePem);
   const policy =
     credential.config.password_policy || readConnection(cachedStorage, connection)?.passwordPolicy;
   return Secret.ofText(context.makePassword(policy ?? ""));

@@ -22,11 +22,11 @@ import {
   type Account,
   type AccountKey,
   type AccountState,
+  type DesiredAccount,
   type Remainder,
   secretOf,
+  specOf,
   stateOf,
-  type WantedAccount,
-  wishOf,
 } from "./account-state.ts";
 
 export const accountCredential = defineCredential<GcpMount>({
@@ -36,13 +36,13 @@ export const accountCredential = defineCredential<GcpMount>({
     if (!next) return undefined;
     const google = mount.google(externalCall);
     const before = stateOf(current);
-    const wish = wishOf(next);
-    if (wish.wish === "have")
-      return secretOf(await changed({ mount, google, externalCall }, before, wish.wanted));
-    const left = wish.wish === "end" && before.account ? [wholeOf(before.account)] : [];
+    const spec = specOf(next);
+    if (spec.wish === "have")
+      return secretOf(await changed({ mount, google, externalCall }, before, spec.wanted));
+    const left = spec.wish === "end" && before.account ? [wholeOf(before.account)] : [];
     for (const remainder of [...before.remainders, ...left]) await remove(google, remainder, externalCall);
     return secretOf({
-      ...(wish.wish === "tidy" && before.account && { account: before.account }),
+      ...(spec.wish === "tidy" && before.account && { account: before.account }),
       remainders: [],
     });
   },
@@ -69,7 +69,7 @@ interface Work {
   readonly externalCall: ExternalCall;
 }
 
-async function changed(work: Work, before: AccountState, wanted: WantedAccount): Promise<AccountState> {
+async function changed(work: Work, before: AccountState, wanted: DesiredAccount): Promise<AccountState> {
   const { google, externalCall } = work;
   const { own, bindings } = wanted;
   if (own) await explained("creating a service account", createAccount(google, own, externalCall.signal));
@@ -81,7 +81,7 @@ async function changed(work: Work, before: AccountState, wanted: WantedAccount):
     const added = kept ? without(bindings, kept.bindings) : bindings;
     await explained(
       "binding roles",
-      soon(work, () => changeRights(google, { email: found.email, added }, externalCall.signal)),
+      soon(work, () => changeGrants(google, { email: found.email, added }, externalCall.signal)),
     );
     const key = wanted.needsKey
       ? await explained(
@@ -132,7 +132,7 @@ function wholeOf({ email, bindings, key, isOwn }: Account): Remainder {
 
 async function remove(google: GoogleApi, remainder: Remainder, { signal }: ExternalCall): Promise<void> {
   const { email, bindings, keyId, isWholeAccount } = remainder;
-  await explained("removing roles", changeRights(google, { email, removed: bindings }, signal));
+  await explained("removing roles", changeGrants(google, { email, removed: bindings }, signal));
   if (isWholeAccount) await explained("deleting a service account", deleteAccount(google, email, signal));
   else if (keyId !== undefined)
     await explained("deleting a key", deleteKey(google, { account: email, id: keyId }, signal));
@@ -153,7 +153,7 @@ interface Change {
 
 const ATTEMPTS = 10;
 
-async function changeRights(
+async function changeGrants(
   google: GoogleApi,
   { email, added = {}, removed = {} }: Change,
   signal: AbortSignal,

@@ -14,10 +14,10 @@ import {
   accountChange,
   accountRecord,
   changedRecord,
+  type DesiredAccount,
   findAccount,
   readAccount,
   TOKEN,
-  type WantedAccount,
 } from "./account-state.ts";
 
 export const nameFields = { name: text("Name in this mount.") };
@@ -52,7 +52,7 @@ export function savesAccount<W extends SentAccount>(
     sent: W,
     bindings: Bindings,
     account: Account | undefined,
-  ) => Omit<WantedAccount, "bindings" | "needsKey">,
+  ) => Omit<DesiredAccount, "bindings" | "needsKey">,
 ) {
   return {
     prepare(
@@ -88,7 +88,7 @@ export function savesAccount<W extends SentAccount>(
   };
 }
 
-export function endsAccount(folder: string) {
+export function accountRemoval(folder: string) {
   return {
     prepare(
       _mount: GcpMount,
@@ -115,7 +115,7 @@ export function rotationPath(
     folder,
     summary,
     wantedOf,
-  }: { folder: string; summary: string; wantedOf: (account: Account, name: string) => WantedAccount },
+  }: { folder: string; summary: string; wantedOf: (account: Account, name: string) => DesiredAccount },
 ): AnyPath<GcpMount> {
   const steps: CredentialSteps<GcpMount, NameFields> = {
     prepare(_mount, { cachedStorage, credentials, fields: { name = "" } }) {
@@ -134,7 +134,7 @@ export function rotationPath(
   });
 }
 
-export function withNewKey({ email, project, isOwn, bindings }: Account): WantedAccount {
+export function withNewKey({ email, project, isOwn, bindings }: Account): DesiredAccount {
   const own = { project, id: email.slice(0, email.indexOf("@")), displayName: "" };
   return { email, ...(isOwn && { own }), bindings, needsKey: true };
 }

@@ -10,14 +10,14 @@ import type { GcpMount } from "../gcp-mount.ts";
 import { accountCredential, requestedAccount } from "./account-credential.ts";
 import {
   accountLists,
+  accountRemoval,
   describeAccount,
-  endsAccount,
   nameFields,
   rotationPath,
   savesAccount,
   withNewKey,
 } from "./account-operations.ts";
-import { ROLESETS, STATIC_ACCOUNTS, type WantedAccount } from "./account-state.ts";
+import { type DesiredAccount, ROLESETS, STATIC_ACCOUNTS } from "./account-state.ts";
 
 const fields = {
   ...nameFields,
@@ -67,7 +67,7 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
         ),
         { summary: "Create or change a role set. New bindings replace its service account." },
       ),
-      delete: changesCredential<GcpMount, RolesetFields>(accountCredential, endsAccount(ROLESETS), {
+      delete: changesCredential<GcpMount, RolesetFields>(accountCredential, accountRemoval(ROLESETS), {
         summary: "Delete a role set, its service account and all keys of the account.",
       }),
     },
@@ -91,7 +91,7 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
 /** Google takes 30 characters. */
 const MAX_ID_LENGTH = 30;
 
-function newAccount(name: string, project: string): Pick<WantedAccount, "email" | "own"> {
+function newAccount(name: string, project: string): Pick<DesiredAccount, "email" | "own"> {
   if (!/^(?:[a-z][a-z0-9.-]*:)?[a-z][a-z0-9-]*$/.test(project))
     throwInvalidRequest("project: expected a project ID");
   const end = `-${randomUuid().slice(0, 8)}`;
@@ -150,7 +150,7 @@ export const staticAccountPaths: AnyPath<GcpMount>[] = [
         ),
         { summary: "Create or change a static account." },
       ),
-      delete: changesCredential<GcpMount, StaticFields>(accountCredential, endsAccount(STATIC_ACCOUNTS), {
+      delete: changesCredential<GcpMount, StaticFields>(accountCredential, accountRemoval(STATIC_ACCOUNTS), {
         summary:
           "Delete a static account. The roles and the key that the engine has added are removed from the service account.",
       }),

@@ -44,7 +44,7 @@ export interface AccountState {
   readonly remainders: readonly Remainder[];
 }
 
-export interface WantedAccount {
+export interface DesiredAccount {
   /** Of an account that exists, or of the one that is made. */
   readonly email: string;
   /** The account is made. */
@@ -53,12 +53,12 @@ export interface WantedAccount {
   readonly needsKey: boolean;
 }
 
-export type AccountWish = { readonly id: string } & (
-  | { readonly wish: "have"; readonly wanted: WantedAccount }
+export type AccountSpec = { readonly id: string } & (
+  | { readonly wish: "have"; readonly wanted: DesiredAccount }
   | { readonly wish: "end" | "tidy" }
 );
 
-export function secretOf(value: AccountState | AccountWish): Secret {
+export function secretOf(value: AccountState | AccountSpec): Secret {
   return Secret.ofText(JSON.stringify(value));
 }
 
@@ -67,9 +67,9 @@ export function stateOf(secret: Secret | undefined): AccountState {
 }
 
 /** @returns after a restore, the wish that the restored state holds again */
-export function wishOf(secret: Secret): AccountWish {
-  const value: JsonObject & (AccountWish | AccountState) = JSON.parse(utf8Text(secret.reveal()));
-  if ("wish" in value) return value as AccountWish;
+export function specOf(secret: Secret): AccountSpec {
+  const value: JsonObject & (AccountSpec | AccountState) = JSON.parse(utf8Text(secret.reveal()));
+  if ("wish" in value) return value as AccountSpec;
   const { account } = value as AccountState;
   if (!account) return { wish: "end", id: "" };
   const { email, project, isOwn, bindings, key } = account;
@@ -89,7 +89,7 @@ export function findAccount(credentials: ReadCredentials, name: string): Account
 export function accountChange(
   credentials: ReadCredentials,
   name: string,
-  wish: { wish: "have"; wanted: WantedAccount } | { wish: "end" },
+  spec: { wish: "have"; wanted: DesiredAccount } | { wish: "end" },
 ): CredentialChange {
   if (credentials.find(ACCOUNT, name)?.next) {
     throw new VaultError(
@@ -97,7 +97,7 @@ export function accountChange(
       "not executed: a change to this service account is in progress, try again soon",
     );
   }
-  return { name, connection: GCP, next: secretOf({ ...wish, id: randomUuid() }) };
+  return { name, connection: GCP, next: secretOf({ ...spec, id: randomUuid() }) };
 }
 
 export const TOKEN = "access_token";

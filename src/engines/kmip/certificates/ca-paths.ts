@@ -19,7 +19,7 @@ import {
   writeAuthority,
 } from "./authorities.ts";
 import { keyType, shapeFor } from "./certificate-key.ts";
-import { makeAuthority } from "./issue.ts";
+import { newAuthority } from "./issue.ts";
 
 const nameField = { name: text("Name of the CA.") };
 const generateFields = {
@@ -104,7 +104,7 @@ async function generate(
 ): Promise<Response> {
   const { name = "", key_type: type = "ec", key_bits: bits = 0, ttl = 0 } = sent;
   requireFree(readAuthority(cachedStorage, name));
-  const authority = await makeAuthority(mount, name, {
+  const authority = await newAuthority(mount, name, {
     shape: shapeFor(keyType(type), bits),
     ttlSeconds: ttl,
   });

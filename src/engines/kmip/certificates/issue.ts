@@ -38,7 +38,7 @@ export function commonName(name: string, unit?: string): Uint8Array {
 }
 
 /** @param ttlSeconds 0: ten years */
-export async function makeAuthority(
+export async function newAuthority(
   mount: KmipMount,
   name: string,
   { shape, ttlSeconds = 0 }: { readonly shape: KeyShape; readonly ttlSeconds?: number },
@@ -86,7 +86,7 @@ export async function issue({ context }: KmipMount, authority: Identity, leaf: L
 /** Reached from its own machine too, whatever the settings say. */
 const OWN_NAMES = { names: ["localhost"], addresses: ["127.0.0.1", "::1"] };
 
-export async function makeServerIdentity(
+export async function newServerIdentity(
   mount: KmipMount,
   authority: Identity,
   { names, addresses }: { readonly names: readonly string[]; readonly addresses: readonly string[] },

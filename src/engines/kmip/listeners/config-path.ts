@@ -10,7 +10,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, readAuthority, writeAuthority } from "../certificates/authorities.ts";
 import { keyType, shapeFor } from "../certificates/certificate-key.ts";
-import { type Identity, makeAuthority, makeServerIdentity } from "../certificates/issue.ts";
+import { type Identity, newAuthority, newServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { requireHostPort, serverNameFields } from "./listener-fields.ts";
 import { readListeners } from "./listener-records.ts";
@@ -116,11 +116,11 @@ async function saveConfig(
     warn(
       "the existing CA keeps its key, because clients trust it; use ca/:name/generate to create another CA",
     );
-  const authority = known ?? (await makeAuthority(mount, "Coffer KMIP", { shape }));
+  const authority = known ?? (await newAuthority(mount, "Coffer KMIP", { shape }));
   if (!known) writeAuthority(cachedStorage, OWN, authority);
   const isSameServer = before && String([before.names, before.ips]) === String([config.names, config.ips]);
   const identity = isSameServer
     ? before.identity
-    : await makeServerIdentity(mount, authority, { names: config.names, addresses: config.ips });
+    : await newServerIdentity(mount, authority, { names: config.names, addresses: config.ips });
   cachedStorage.write(configRecord, KEY, { ...config, identity });
 }

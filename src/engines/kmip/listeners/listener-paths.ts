@@ -4,7 +4,7 @@ import { namesPath } from "#sdk/framework/list-names.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { requireAuthority } from "../certificates/authorities.ts";
-import { makeServerIdentity } from "../certificates/issue.ts";
+import { newServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { readConfig } from "./config-path.ts";
 import {
@@ -72,7 +72,7 @@ async function saveListener(
   const authority = requireAuthority(cachedStorage, listener.ca);
   if (authority.key === "")
     throwInvalidRequest("ca must be a generated CA: an imported CA has no private key");
-  const identity = await makeServerIdentity(mount, authority, {
+  const identity = await newServerIdentity(mount, authority, {
     names: listener.names,
     addresses: listener.ips,
   });

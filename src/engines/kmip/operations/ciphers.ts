@@ -155,18 +155,18 @@ function callFor(payload: Item, key: ManagedObject): AesCall {
     numberValue(attributes, "Object Type") === OBJECT_TYPE.symmetricKey &&
     numberValue(attributes, "Cryptographic Algorithm") === ALGORITHM.aes;
   if (!isAes) rejectKmip("illegalOperation", "only AES keys can encrypt and decrypt");
-  const wished = parametersOf(payload, key);
-  const mode = MODES[numberOf(wished, "blockCipherMode") ?? 0];
+  const given = parametersOf(payload, key);
+  const mode = MODES[numberOf(given, "blockCipherMode") ?? 0];
   if (!mode) rejectKmip("invalidField", "Block Cipher Mode must be CBC, ECB, CFB, OFB, CTR or GCM");
-  requireImplemented(wished, mode);
-  if ((numberOf(wished, "cryptographicAlgorithm") ?? ALGORITHM.aes) !== ALGORITHM.aes)
+  requireImplemented(given, mode);
+  if ((numberOf(given, "cryptographicAlgorithm") ?? ALGORITHM.aes) !== ALGORITHM.aes)
     rejectKmip("featureNotSupported", "Cryptographic Algorithm must be AES");
   if (mode !== "gcm" && find(payload, "authenticatedEncryptionAdditionalData")?.value.length)
     rejectKmip("invalidField", "Authenticated Encryption Additional Data requires GCM");
-  const tagBytes = numberOf(wished, "tagLength") ?? TAG_BYTES;
+  const tagBytes = numberOf(given, "tagLength") ?? TAG_BYTES;
   if (tagBytes < LEAST_TAG_BYTES || tagBytes > TAG_BYTES)
     rejectKmip("invalidField", `Tag Length must be from ${LEAST_TAG_BYTES} to ${TAG_BYTES}`);
-  const padding = numberOf(wished, "paddingMethod") ?? NO_PADDING;
+  const padding = numberOf(given, "paddingMethod") ?? NO_PADDING;
   if ((mode === "cbc" || mode === "ecb") && padding !== NO_PADDING && padding !== PKCS5)
     rejectKmip("featureNotSupported", "Padding Method must be None or PKCS5");
   return {

@@ -20,9 +20,9 @@ import {
 } from "./attribute-operations.ts";
 import type { Batch, OperationHandler } from "./batch.ts";
 import { decrypt, encrypt } from "./ciphers.ts";
-import { activate, destroy, revoke } from "./life.ts";
+import { create, createKeyPair, importObject, register, rekey } from "./create-objects.ts";
+import { activate, destroy, revoke } from "./lifecycle.ts";
 import { discoverVersions, get, locate, query } from "./look-up.ts";
-import { create, createKeyPair, importObject, register, rekey } from "./make-objects.ts";
 import { requireImplemented } from "./request-fields.ts";
 
 const HANDLERS: Readonly<Record<OperationName, OperationHandler>> = {

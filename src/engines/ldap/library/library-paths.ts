@@ -15,7 +15,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, namesBelow, release, requireFree, take } from "../ldap-mount.ts";
-import { LENT, lentAccountRecord, lentKey, readLent } from "./loans.ts";
+import { accountKey, accountRecord, LENT, readAccount } from "./loans.ts";
 
 const DAY_SECONDS = 24 * 3600;
 const nameFields = { name: text("Name of the library set.") };
@@ -89,7 +89,7 @@ function showStatus(
   { cachedStorage, fields: { name = "" } }: ReadCall<typeof nameFields>,
 ): Response {
   const statuses = requireLibrary(cachedStorage, name).accounts.map((username) => {
-    const { loan } = readLent(cachedStorage, username) ?? {};
+    const { loan } = readAccount(cachedStorage, username) ?? {};
     if (!loan) return [username, { available: true }] as const;
     const { entityId, tokenDigest } = loan;
     const borrower = {
@@ -133,7 +133,7 @@ function withoutDoubles(usernames: readonly string[]): string[] {
 }
 
 function requireReturned(cachedStorage: ReadStorageView, usernames: readonly string[]): void {
-  const lent = usernames.find((username) => readLent(cachedStorage, username)?.loan);
+  const lent = usernames.find((username) => readAccount(cachedStorage, username)?.loan);
   if (lent !== undefined)
     throwInvalidRequest(`${JSON.stringify(lent)} can't be deleted because it is currently checked out`);
 }
@@ -161,7 +161,7 @@ function saveLibrary(_mount: LdapMount, _response: unknown, call: WriteCall<Libr
   for (const username of removed) forget(call, username);
   for (const username of library.accounts) take(cachedStorage, { username }, LIBRARIES + name);
   for (const username of added) {
-    cachedStorage.write(lentAccountRecord, lentKey(username), { knownDigest: "" });
+    cachedStorage.write(accountRecord, accountKey(username), { knownDigest: "" });
     credentials.put(LENT, username, { connection: DIRECTORY, value: Secret.ofText("") });
   }
 }
@@ -177,6 +177,6 @@ function deleteLibrary(_mount: LdapMount, call: WriteCall<LibraryFields>): undef
 
 function forget({ cachedStorage, credentials, fields }: WriteCall<LibraryFields>, username: string): void {
   release(cachedStorage, { username }, LIBRARIES + (fields.name ?? ""));
-  cachedStorage.delete(lentKey(username));
+  cachedStorage.delete(accountKey(username));
   credentials.delete(LENT, username);
 }

@@ -13,14 +13,14 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { LdapMount } from "../ldap-mount.ts";
 import { type LibraryRecord, requireLibrary } from "./library-paths.ts";
 import {
+  accountKey,
+  accountRecord,
   type Borrower,
   digestOf,
   LENT,
-  lentAccountRecord,
-  lentCredential,
-  lentKey,
+  libraryCredential,
   loan,
-  readLent,
+  readAccount,
 } from "./loans.ts";
 
 const nameFields = { name: text("Name of the library set.") };
@@ -42,7 +42,7 @@ export const checkOutPath = definePath<LdapMount>()(checkOutFields, {
       isExternal: true,
       run(mount, call: CheckOutCall) {
         const username = freeAccount(call);
-        const change = changesCredential<LdapMount, typeof checkOutFields>(lentCredential, {
+        const change = changesCredential<LdapMount, typeof checkOutFields>(libraryCredential, {
           prepare: (_mount, { cachedStorage }) => ({
             name: username,
             connection: DIRECTORY,
@@ -59,7 +59,7 @@ export const checkOutPath = definePath<LdapMount>()(checkOutFields, {
 /** An account whose password is being changed comes last: whoever gets it has to wait for that. */
 function freeAccount({ cachedStorage, credentials, fields: { name = "" } }: CheckOutCall): string {
   const free = requireLibrary(cachedStorage, name).accounts.filter(
-    (username) => !readLent(cachedStorage, username)?.loan,
+    (username) => !readAccount(cachedStorage, username)?.loan,
   );
   const isIdle = (username: string) => credentials.find(LENT, username)?.next === undefined;
   return free.find(isIdle) ?? free[0] ?? throwInvalidRequest("No service accounts available for check-out.");
@@ -69,14 +69,14 @@ function lend(username: string, call: CheckOutCall): Response {
   const { cachedStorage, credentials, fields } = call;
   const { accounts, ttlSeconds, maxTtlSeconds } = requireLibrary(cachedStorage, fields.name ?? "");
   const password = credentials.find(LENT, username)?.current;
-  if (!password || !accounts.includes(username) || readLent(cachedStorage, username)?.loan)
+  if (!password || !accounts.includes(username) || readAccount(cachedStorage, username)?.loan)
     throw new VaultError(
       "not_executed",
       "not executed: another request checked out the account first, try again",
     );
   const id = randomUuid();
   const knownDigest = digestOf(password);
-  cachedStorage.write(lentAccountRecord, lentKey(username), {
+  cachedStorage.write(accountRecord, accountKey(username), {
     knownDigest,
     loan: { id, ...borrowerOf(call) },
   });
@@ -123,11 +123,11 @@ function checkIn(isForAll: boolean): OperationDeclaration<LdapMount, CheckInFiel
       const [first] = returned;
       const response: Response = { data: { check_ins: returned } };
       if (first === undefined) return response;
-      const change = changesCredential<LdapMount, CheckInFields>(lentCredential, {
+      const change = changesCredential<LdapMount, CheckInFields>(libraryCredential, {
         prepare(_mount, { cachedStorage, credentials }) {
           for (const username of returned) {
-            const { knownDigest = "" } = readLent(cachedStorage, username) ?? {};
-            cachedStorage.write(lentAccountRecord, lentKey(username), { knownDigest });
+            const { knownDigest = "" } = readAccount(cachedStorage, username) ?? {};
+            cachedStorage.write(accountRecord, accountKey(username), { knownDigest });
             if (username !== first) credentials.reschedule(LENT, username);
           }
           return {
@@ -151,13 +151,15 @@ function returnedAccounts(call: WriteCall<CheckInFields>, isForAll: boolean): st
   for (const username of named) {
     if (!library.accounts.includes(username))
       throwInvalidRequest(`the library has no account ${JSON.stringify(username)}`);
-    if (isLent(cachedStorage, username) && !mayReturn(username))
+    if (isCheckedOut(cachedStorage, username) && !mayReturn(username))
       throwInvalidRequest(
         `${JSON.stringify(username)} can't be checked in because it wasn't checked out by the caller`,
       );
   }
-  if (named.length > 0) return named.filter((username) => isLent(cachedStorage, username));
-  const own = library.accounts.filter((username) => isLent(cachedStorage, username) && mayReturn(username));
+  if (named.length > 0) return named.filter((username) => isCheckedOut(cachedStorage, username));
+  const own = library.accounts.filter(
+    (username) => isCheckedOut(cachedStorage, username) && mayReturn(username),
+  );
   if (own.length > 1) {
     throwInvalidRequest(
       'when multiple service accounts are checked out, the "service_account_names" to check in must be provided',
@@ -166,12 +168,12 @@ function returnedAccounts(call: WriteCall<CheckInFields>, isForAll: boolean): st
   return own;
 }
 
-function isLent(cachedStorage: WriteCall["cachedStorage"], username: string): boolean {
-  return readLent(cachedStorage, username)?.loan !== undefined;
+function isCheckedOut(cachedStorage: WriteCall["cachedStorage"], username: string): boolean {
+  return readAccount(cachedStorage, username)?.loan !== undefined;
 }
 
 function mayCheckIn({ isOpen }: LibraryRecord, username: string, call: WriteCall<CheckInFields>): boolean {
-  const borrower = readLent(call.cachedStorage, username)?.loan;
+  const borrower = readAccount(call.cachedStorage, username)?.loan;
   if (isOpen || !borrower) return isOpen;
   const { entityId, tokenDigest } = borrowerOf(call);
   if (entityId !== "") return borrower.entityId === entityId;

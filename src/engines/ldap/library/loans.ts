@@ -17,29 +17,29 @@ export interface Borrower {
   readonly tokenDigest: string;
 }
 
-export interface LentAccountRecord {
+export interface LibraryAccount {
   /** Of the password that the last borrower got; "": of the one that the account had before. */
   knownDigest: string;
   /** Absent: nobody has it. */
   loan?: Borrower & { readonly id: string };
 }
 
-export const lentAccountRecord = jsonRecord<LentAccountRecord>("ldap-lent-account", 1);
+export const accountRecord = jsonRecord<LibraryAccount>("ldap-lent-account", 1);
 export const LENT = "lent";
 
-export function lentKey(username: string): string {
+export function accountKey(username: string): string {
   return `lent-account/${encodeURIComponent(username)}`;
 }
 
-export function readLent(cachedStorage: ReadStorageView, username: string): LentAccountRecord | undefined {
-  return cachedStorage.read(lentAccountRecord, lentKey(username));
+export function readAccount(cachedStorage: ReadStorageView, username: string): LibraryAccount | undefined {
+  return cachedStorage.read(accountRecord, accountKey(username));
 }
 
 export function digestOf(value: Secret): string {
   return sha256Text(value.reveal());
 }
 
-export const lentCredential = defineCredential<LdapMount>({
+export const libraryCredential = defineCredential<LdapMount>({
   name: LENT,
   isLeased: true,
   async apply(mount, username, { next }, externalCall) {
@@ -58,7 +58,7 @@ export const lentCredential = defineCredential<LdapMount>({
   makeNext: (mount, _username, { cachedStorage }) => Secret.ofText(mount.newPassword(cachedStorage)),
   /** At once, while somebody knows the password who has no right to it any more. */
   nextChange(_mount, username, { cachedStorage, current }) {
-    const account = readLent(cachedStorage, username);
+    const account = readAccount(cachedStorage, username);
     if (!account || account.loan) return undefined;
     const isKnown =
       account.knownDigest === "" ? isUnset(current) : current && digestOf(current) === account.knownDigest;
@@ -73,10 +73,10 @@ function isUnset(current: Secret | undefined): boolean {
 export const loan = defineStoredSecret<LdapMount>({
   name: "loan",
   revoke(_mount, { username, id }, { cachedStorage, credentials }) {
-    const account = readLent(cachedStorage, String(username));
+    const account = readAccount(cachedStorage, String(username));
     // It may have been returned, and lent to somebody else.
     if (account?.loan?.id !== id || !account) return;
-    cachedStorage.write(lentAccountRecord, lentKey(String(username)), { knownDigest: account.knownDigest });
+    cachedStorage.write(accountRecord, accountKey(String(username)), { knownDigest: account.knownDigest });
     credentials.reschedule(LENT, String(username));
   },
 });

@@ -15,7 +15,7 @@ import {
   newAccount,
   revokeByClient,
 } from "./account-handlers.ts";
-import { answerChallenge, showAuthorization } from "./authorization-handlers.ts";
+import { postChallenge, showAuthorization } from "./authorization-handlers.ts";
 import { type Directory, directoryFields, directoryOf, PREFIXES } from "./directory.ts";
 import { newNonce } from "./nonces.ts";
 import { finalizeOrder, newOrder, showCertificate, showOrder } from "./order-handlers.ts";
@@ -33,7 +33,7 @@ const HANDLERS: readonly (readonly [path: string, summary: string, handler: Acme
   ["order/:order_id/finalize", "Finalize an order with a CSR.", finalizeOrder],
   ["order/:order_id/cert", "The certificate of an order.", showCertificate],
   ["authorization/:auth_id", "An authorization of an order.", showAuthorization],
-  ["challenge/:auth_id/:challenge_type", "Ask the server to validate a challenge.", answerChallenge],
+  ["challenge/:auth_id/:challenge_type", "Ask the server to validate a challenge.", postChallenge],
   ["revoke-cert", "Revoke a certificate.", revokeByClient],
 ];
 

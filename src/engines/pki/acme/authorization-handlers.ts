@@ -44,7 +44,7 @@ export async function showAuthorization(call: AcmeCall): Promise<AcmeResponse> {
   return { body: described(call, after), headers: laterThan(after) };
 }
 
-export async function answerChallenge(call: AcmeCall): Promise<AcmeResponse> {
+export async function postChallenge(call: AcmeCall): Promise<AcmeResponse> {
   const { signed, names, storage } = call;
   const before = ownAuthorization(call);
   const wanted = before.challenges.find(({ type }) => type === names.challenge_type);

@@ -12,8 +12,8 @@ import { addressBytes, addressText } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
 import { type CertificateRequest, readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { requestsCa } from "../certificates/csr.ts";
 import { issueLeaf } from "../certificates/issue-leaf.ts";
-import { asksForCa } from "../certificates/signing-request.ts";
 import { longestLife } from "../certificates/validity.ts";
 import { isSelfIssued } from "../issuers/chains.ts";
 import { certificateOf, chainOf, requireIssuer } from "../issuers/stored-issuers.ts";
@@ -201,7 +201,7 @@ async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise
     ...(order.notAfter && { not_after: order.notAfter }),
   };
   try {
-    if (asksForCa(csr)) throw new AcmeProblem("badCSR", "csr asks for a CA");
+    if (requestsCa(csr)) throw new AcmeProblem("badCSR", "csr asks for a CA");
     requireAllowedKey(role, csr.key);
     requireIssuer(cachedStorage, issuer.id, "issuing-certificates");
     const requestedBy = `acme ${account.contact.join(" ") || account.id}`;

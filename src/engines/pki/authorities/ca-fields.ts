@@ -8,7 +8,7 @@ import { managedKeyFields } from "#sdk/framework/managed-key-fields.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
-import type { CaConstraints } from "../certificates/make-certificate.ts";
+import type { CaConstraints } from "../certificates/build-certificate.ts";
 import { formatFields } from "../certificates/response.ts";
 import { subjectFields } from "../certificates/subject.ts";
 import { validityFields } from "../certificates/validity.ts";

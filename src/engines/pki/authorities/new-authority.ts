@@ -18,13 +18,13 @@ import { boolean } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { newCertificate } from "../certificates/make-certificate.ts";
+import { newCertificate } from "../certificates/build-certificate.ts";
 import { certificateText, formatOf, privateKeyText, type ResponseFormat } from "../certificates/response.ts";
-import { holderFor, serialWithColons, storeCertificate } from "../certificates/stored-certificates.ts";
+import { requesterFor, serialWithColons, storeCertificate } from "../certificates/stored-certificates.ts";
 import { subjectOf } from "../certificates/subject.ts";
 import { validityFor } from "../certificates/validity.ts";
 import { hasUrls, NO_URLS, NO_URLS_WARNING, type UrlSettings, urlsFor } from "../issuers/authority-urls.ts";
-import { catalogueOf, NEXT_REFERENCE, resolve } from "../issuers/catalogue.ts";
+import { catalogueOf, NEXT_REFERENCE, resolve } from "../issuers/catalog.ts";
 import { addIssuer } from "../issuers/stored-issuers.ts";
 import { newKeyShape, signatureChoice } from "../keys/key-shape.ts";
 import { addKey, loadKeys, openKey, requireKey } from "../keys/stored-keys.ts";
@@ -55,7 +55,7 @@ export const newRootPaths = [
     takesBounds: true,
     summary: "Create a root CA.",
     operations: {
-      update: writes((mount, call) => makeRoot(mount, call, nameFor(pattern, call)), {
+      update: writes((mount, call) => generateRoot(mount, call, nameFor(pattern, call)), {
         summary: "Create a self-signed CA. The first issuer becomes the default.",
       }),
     },
@@ -68,7 +68,7 @@ function nameFor(pattern: string, { cachedStorage, fields }: RootCall): string {
   return resolve(catalogueOf(cachedStorage).issuers, "", NEXT_REFERENCE) === undefined ? NEXT_REFERENCE : "";
 }
 
-async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Promise<Response> {
+async function generateRoot(mount: PkiMount, call: RootCall, issuerName: string): Promise<Response> {
   const { cachedStorage, storage, fields, caller, warn } = call;
   const format = formatOf(fields);
   const role = caRole(fields);
@@ -99,7 +99,7 @@ async function makeRoot(mount: PkiMount, call: RootCall, issuerName: string): Pr
   await loadKeys(cachedStorage);
   const key = addKey(cachedStorage, caKey.key, fields.key_name ?? "");
   const { issuer } = await addIssuer(cachedStorage, { name: issuerName, keyId: key.id, der });
-  const holder = holderFor(caller, { commonName: requested.commonName, role: "" });
+  const holder = requesterFor(caller, { commonName: requested.commonName, role: "" });
   storeCertificate(storage, { serial, notAfterMs: validity.notAfterMs, holder, issuerId: issuer.id, der });
   if (ca.maxPathLength === 0) warn(NO_PATH_WARNING);
   const text = certificateText(der, format);
@@ -149,7 +149,7 @@ export const newIntermediatePaths = [
     summary: "Generate a CSR for an intermediate CA.",
     operations: {
       update: writes(
-        (mount, call) => makeRequest(mount, pattern.endsWith("cross-sign") ? withExistingKey(call) : call),
+        (mount, call) => generateCsr(mount, pattern.endsWith("cross-sign") ? withExistingKey(call) : call),
         { summary: "Generate a CSR with a new or existing key, to be signed by another CA." },
       ),
     },
@@ -161,7 +161,7 @@ function withExistingKey(call: IntermediateCall): IntermediateCall {
   return { ...call, fields: { ...call.fields, exported: "existing" } };
 }
 
-async function makeRequest(mount: PkiMount, call: IntermediateCall): Promise<Response> {
+async function generateCsr(mount: PkiMount, call: IntermediateCall): Promise<Response> {
   const { cachedStorage, fields, caller } = call;
   const format = formatOf(fields);
   const role = caRole(fields);

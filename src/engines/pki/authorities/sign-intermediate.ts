@@ -9,11 +9,11 @@ import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { type CaConstraints, makeCertificate, newCertificate } from "../certificates/make-certificate.ts";
+import { buildCertificate, type CaConstraints, newCertificate } from "../certificates/build-certificate.ts";
+import { copiedExtensions, requireSigningRequest } from "../certificates/csr.ts";
 import { formatOf, issuedResponse } from "../certificates/response.ts";
-import { copiedExtensions, requireSigningRequest } from "../certificates/signing-request.ts";
 import {
-  holderFor,
+  requesterFor,
   serialBytes,
   serialWithColons,
   storeCertificate,
@@ -114,13 +114,9 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
     subjectKeyId: keyIdFrom(fields.skid ?? ""),
     ...(usesCsr && { further: copiedExtensions(csr.extensions, FROM_PARAMETERS) }),
   };
-  const choice = signatureChoice(role);
-  const { der, serial } = await newCertificate(
-    mount,
-    plan,
-    authorityOf(mount, cachedStorage, issuer, choice),
-  );
-  const holder = holderFor(caller, { commonName: requested.commonName, role: "" });
+  const authority = authorityOf(mount, cachedStorage, issuer, signatureChoice(role));
+  const { der, serial } = await newCertificate(mount, plan, authority);
+  const holder = requesterFor(caller, { commonName: requested.commonName, role: "" });
   storeCertificate(storage, { serial, notAfterMs: validity.notAfterMs, holder, issuerId: issuer.id, der });
   const chain = [der, ...chainOf(cachedStorage, issuer).map((one) => certificateOf(one).der)];
   return {
@@ -180,7 +176,7 @@ async function signSelfIssued(mount: PkiMount, { cachedStorage, fields }: SelfIs
   const typeOf = ({ native }: Certificate) => shapeOf(AsymmetricKey.ofCertificate(native))?.type;
   if (fields.require_matching_certificate_algorithms && typeOf(root) !== typeOf(signing))
     throwInvalidRequest("certificate: its key type differs from the issuer's");
-  const der = await makeCertificate(
+  const der = await buildCertificate(
     {
       serialNumber: serialBytes(root.serialNumber),
       subject: sequence(root.subject),

@@ -5,7 +5,7 @@ import { extension, KEY_USAGES, type KeyUsage, type Policy } from "#lib/crypto/x
 import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
 import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
 import type { MessageTypes } from "#sdk/framework/cel/message-types.ts";
-import type { CaConstraints } from "../certificates/make-certificate.ts";
+import type { CaConstraints } from "../certificates/build-certificate.ts";
 import { requireFewNames } from "../names/requested-names.ts";
 import { extendedUsagesOf, purposeNamed } from "../roles/key-usages.ts";
 

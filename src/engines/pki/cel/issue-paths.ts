@@ -10,11 +10,11 @@ import { boolean, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { constraintsBelow } from "../authorities/sign-intermediate.ts";
+import { newCertificate } from "../certificates/build-certificate.ts";
+import { requireSigningRequest } from "../certificates/csr.ts";
 import { leafResponse } from "../certificates/issue-paths.ts";
 import { requireNamesOfIssuer } from "../certificates/issuer-limits.ts";
-import { newCertificate } from "../certificates/make-certificate.ts";
-import { requireSigningRequest } from "../certificates/signing-request.ts";
-import { holderFor, storeCertificate } from "../certificates/stored-certificates.ts";
+import { requesterFor, storeCertificate } from "../certificates/stored-certificates.ts";
 import { type Validity, validityFor } from "../certificates/validity.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { authorityOf } from "../issuers/issuer-signer.ts";
@@ -156,7 +156,7 @@ function store(
   { serial, notAfterMs, der }: Validity & { readonly serial: string; readonly der: Uint8Array },
 ): void {
   const commonName = Subject?.CommonName ?? DNSNames?.[0] ?? "";
-  const holder = holderFor(caller, { commonName, role: `cel/${role}` });
+  const holder = requesterFor(caller, { commonName, role: `cel/${role}` });
   storeCertificate(storage, { serial, notAfterMs, holder, issuerId, der });
 }
 

@@ -10,7 +10,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { catalogueOf } from "../issuers/catalogue.ts";
+import { catalogueOf } from "../issuers/catalog.ts";
 import {
   certificateOf,
   chainOf,

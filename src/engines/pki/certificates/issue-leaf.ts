@@ -16,9 +16,9 @@ import { type NameValues, type RequestedNames, requestedNames } from "../names/r
 import type { PkiMount } from "../pki-mount.ts";
 import { usagesOfRole } from "../roles/key-usages.ts";
 import { policiesOf, type Role } from "../roles/role.ts";
+import { newCertificate } from "./build-certificate.ts";
+import { verbatimExtensions } from "./csr.ts";
 import { requireNamesOfIssuer } from "./issuer-limits.ts";
-import { newCertificate } from "./make-certificate.ts";
-import { verbatimExtensions } from "./signing-request.ts";
 import { storeCertificate } from "./stored-certificates.ts";
 import { subjectOf } from "./subject.ts";
 import { type Validity, type validityFields, validityFor } from "./validity.ts";

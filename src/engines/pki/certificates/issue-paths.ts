@@ -15,9 +15,9 @@ import type { PkiMount } from "../pki-mount.ts";
 import { certificateSecret } from "../revocation/revoke-paths.ts";
 import { warnOfUnknownUsages } from "../roles/key-usages.ts";
 import { FREE_ROLE, type Role, requireRole } from "../roles/role.ts";
+import { requestsCa, requireSigningRequest } from "./csr.ts";
 import { issueLeaf, type Leaf, type LeafRequest } from "./issue-leaf.ts";
 import { formatFields, formatOf, issuedResponse, type ResponseFormat } from "./response.ts";
-import { asksForCa, requireSigningRequest } from "./signing-request.ts";
 import { keyIdWithColons, serialWithColons } from "./stored-certificates.ts";
 import { validityFields } from "./validity.ts";
 
@@ -111,7 +111,7 @@ function sign(mount: PkiMount, call: WriteCall<typeof signFields>, issuerRef?: s
   const { cachedStorage, fields, warn } = call;
   const role = requireRole(cachedStorage, fields.role ?? "");
   const csr = requireSigningRequest(fields.csr ?? "");
-  if (asksForCa(csr))
+  if (requestsCa(csr))
     throwInvalidRequest("csr asks for a CA, which a role does not allow: use sign-intermediate");
   requireAllowedKey(role, csr.key);
   if (role.use_csr_common_name && fields.common_name) {
@@ -130,7 +130,7 @@ function signVerbatim(
 ): Promise<Response> {
   const { cachedStorage, fields, warn } = call;
   const csr = requireSigningRequest(fields.csr ?? "");
-  if (asksForCa(csr)) throwInvalidRequest("csr asks for a CA: use sign-intermediate");
+  if (requestsCa(csr)) throwInvalidRequest("csr asks for a CA: use sign-intermediate");
   warnOfUnknownUsages(fields, warn);
   const role = verbatimRole(fields.role ? requireRole(cachedStorage, fields.role) : undefined, fields);
   requireAllowedKey(role, csr.key);

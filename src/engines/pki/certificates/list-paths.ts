@@ -15,10 +15,10 @@ import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import {
   findCertificate,
-  holderOf,
   listCertificates,
-  listEnding,
+  listExpiring,
   plainSerial,
+  requesterOf,
   serialOfKey,
   serialWithColons,
 } from "./stored-certificates.ts";
@@ -27,7 +27,7 @@ const MONTH_SECONDS = 30 * 86_400;
 const USUAL_PAGE = 1000;
 const SHOWN_NAMES = 5;
 
-const endingFields = {
+const expiryFields = {
   within: seconds("Return certificates that expire within this time; default 30 days."),
   after: text("Return certificates after this serial number, the last one of the previous page."),
   limit: integer(`Maximum number; default ${USUAL_PAGE}.`),
@@ -50,11 +50,11 @@ const detailedPath = definePath<PkiMount>()(listFields, {
 });
 
 const expiringPath = (pattern: string, summary: string) =>
-  definePath<PkiMount>()(endingFields, {
+  definePath<PkiMount>()(expiryFields, {
     pattern,
     summary,
     itemPaths,
-    operations: { list: reads(listSoonEnding) },
+    operations: { list: reads(showExpiring) },
   });
 
 export const listPaths = [
@@ -99,13 +99,13 @@ function describe(der: Uint8Array): JsonObject | undefined {
   };
 }
 
-async function listSoonEnding(mount: PkiMount, call: ReadCall<typeof endingFields>): Promise<Response> {
+async function showExpiring(mount: PkiMount, call: ReadCall<typeof expiryFields>): Promise<Response> {
   const { storage, fields } = call;
   const { within = MONTH_SECONDS, limit = 0, after = "" } = fields;
   const fromMs = mount.wallMs();
   const last = after === "" ? undefined : plainSerial(after);
   const lastEnd = last === undefined ? undefined : readCertificate(findCertificate(storage, last)?.der ?? "");
-  const ending = await listEnding(storage, {
+  const ending = await listExpiring(storage, {
     fromMs: lastEnd?.notAfterMs ?? fromMs,
     untilMs: fromMs + within * 1000,
     limit: limit > 0 ? limit : USUAL_PAGE,
@@ -114,7 +114,7 @@ async function listSoonEnding(mount: PkiMount, call: ReadCall<typeof endingField
   const infos = ending.map((one) => [
     serialWithColons(one.serial),
     {
-      ...holderOf(storage, one),
+      ...requesterOf(storage, one),
       not_after: formatRfc3339(one.notAfterMs),
       is_revoked: findRevocation(storage, one.serial) !== undefined,
     },

@@ -11,7 +11,7 @@ export interface StoredCertificate {
 }
 
 /** The facts that the list of soon ending certificates shows beside their times. */
-export interface Holder {
+export interface Requester {
   readonly common_name: string;
   readonly role: string;
   /** Display name of the token, or the ACME account. */
@@ -30,7 +30,7 @@ const certificateRecord = bytesCodec<StoredCertificate>("pki-certificate", 1, {
     der: content.subarray(ID_BYTES),
   }),
 });
-const holderRecord = jsonRecord<Holder>("pki-holder", 1);
+const requesterRecord = jsonRecord<Requester>("pki-holder", 1);
 
 /** @param serial hexadecimal, here as in all functions below */
 export function findCertificate(storage: ReadStorageView, serial: string): StoredCertificate | undefined {
@@ -38,10 +38,10 @@ export function findCertificate(storage: ReadStorageView, serial: string): Store
 }
 
 /** @param role "" for the certificate of a CA, which has none */
-export function holderFor(
+export function requesterFor(
   caller: Caller | undefined,
   { commonName, role }: { readonly commonName: string; readonly role: string },
-): Holder {
+): Requester {
   return {
     common_name: commonName,
     role,
@@ -53,13 +53,13 @@ export function holderFor(
 export interface NewCertificate extends StoredCertificate {
   readonly serial: string;
   readonly notAfterMs: number;
-  readonly holder: Holder;
+  readonly holder: Requester;
 }
 
 export function storeCertificate(storage: StorageView, certificate: NewCertificate): void {
   const { serial, notAfterMs, holder, issuerId, der } = certificate;
   storage.write(certificateRecord, CERTIFICATES + serialKey(serial), { issuerId, der });
-  storage.write(holderRecord, ENDS + endKey(notAfterMs, serial), holder);
+  storage.write(requesterRecord, ENDS + endKey(notAfterMs, serial), holder);
 }
 
 export function deleteCertificate(storage: StorageView, serial: string, notAfterMs: number): void {
@@ -80,13 +80,13 @@ function endKey(notAfterMs: number, serial = ""): string {
   return `${seconds}-${serial.replace(/^0+/, "")}`;
 }
 
-export interface EndingCertificate {
+export interface ExpiryEntry {
   readonly key: string;
   readonly serial: string;
   readonly notAfterMs: number;
 }
 
-export interface EndingRange {
+export interface ExpiryRange {
   readonly fromMs: number;
   readonly untilMs: number;
   readonly limit: number;
@@ -95,7 +95,7 @@ export interface EndingRange {
 }
 
 /** Certificates that end within a period, the first to end first. */
-export async function listEnding(storage: ReadStorageView, range: EndingRange): Promise<EndingCertificate[]> {
+export async function listExpiring(storage: ReadStorageView, range: ExpiryRange): Promise<ExpiryEntry[]> {
   const { fromMs, untilMs, limit, afterSerial } = range;
   const keys = await storage.list(ENDS, { after: endKey(fromMs, afterSerial), limit });
   return keys
@@ -107,8 +107,8 @@ export async function listEnding(storage: ReadStorageView, range: EndingRange): 
     .filter(({ notAfterMs }) => notAfterMs <= untilMs);
 }
 
-export function holderOf(storage: ReadStorageView, { key }: EndingCertificate): Holder | undefined {
-  return storage.read(holderRecord, ENDS + key);
+export function requesterOf(storage: ReadStorageView, { key }: ExpiryEntry): Requester | undefined {
+  return storage.read(requesterRecord, ENDS + key);
 }
 
 /**

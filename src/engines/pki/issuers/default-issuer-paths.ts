@@ -5,7 +5,7 @@ import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts"
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { PkiMount } from "../pki-mount.ts";
-import { catalogueOf, NEXT_REFERENCE, writeCatalogue } from "./catalogue.ts";
+import { catalogueOf, NEXT_REFERENCE, writeCatalogue } from "./catalog.ts";
 import { requireIssuer } from "./stored-issuers.ts";
 
 const defaultFields = {

@@ -12,7 +12,7 @@ import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { addKey, entryOfKey, loadKeys, readPrivateKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { hasUrls, NO_URLS_WARNING, urlsOf } from "./authority-urls.ts";
-import { catalogueOf, writeCatalogue } from "./catalogue.ts";
+import { catalogueOf, writeCatalogue } from "./catalog.ts";
 import {
   addIssuerWithoutChain,
   allIssuers,

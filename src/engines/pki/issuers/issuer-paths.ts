@@ -16,7 +16,7 @@ import type { PkiMount } from "../pki-mount.ts";
 import { rotateAfterChange } from "../revocation/crl-config.ts";
 import { storedRoles } from "../roles/role.ts";
 import { changedUrls, hasUrls, NO_URLS, urlFields } from "./authority-urls.ts";
-import { catalogueOf, pageOfEntries, writeCatalogue } from "./catalogue.ts";
+import { catalogueOf, pageOfEntries, writeCatalogue } from "./catalog.ts";
 import { revocationAlgorithms } from "./issuer-signer.ts";
 import {
   certificateOf,

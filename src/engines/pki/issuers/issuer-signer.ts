@@ -5,7 +5,7 @@ import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { keyIdOfCa, type SignatureBits, type SignatureChoice, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import type { Authority } from "../certificates/make-certificate.ts";
+import type { Authority } from "../certificates/build-certificate.ts";
 import { keyById, openKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { certificateOf, type Issuer } from "./stored-issuers.ts";

@@ -16,7 +16,7 @@ import {
   requireFreeName,
   resolve,
   writeCatalogue,
-} from "./catalogue.ts";
+} from "./catalog.ts";
 import { chainsOf } from "./chains.ts";
 
 export const USAGES = ["read-only", "issuing-certificates", "crl-signing", "ocsp-signing"] as const;

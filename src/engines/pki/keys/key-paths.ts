@@ -10,7 +10,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { privateKeyText } from "../certificates/response.ts";
 import { serialWithColons } from "../certificates/stored-certificates.ts";
-import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../issuers/catalogue.ts";
+import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../issuers/catalog.ts";
 import { bundleBlocks, connectKeys, importKey } from "../issuers/import-paths.ts";
 import { allIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";

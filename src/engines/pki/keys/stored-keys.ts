@@ -8,7 +8,7 @@ import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
-import { catalogueOf, type Named, requireFreeName, resolve, writeCatalogue } from "../issuers/catalogue.ts";
+import { catalogueOf, type Named, requireFreeName, resolve, writeCatalogue } from "../issuers/catalog.ts";
 
 export interface StoredKey {
   readonly id: string;

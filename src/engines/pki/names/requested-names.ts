@@ -13,7 +13,7 @@ import {
   parseOtherNames,
   requireAddresses,
   requireOtherNames,
-  requireTexts,
+  requireStrings,
   requireUris,
 } from "./special-names.ts";
 
@@ -68,11 +68,11 @@ export function requestedNames(request: NameRequest): RequestedNames {
   requireOtherNames(request, names.others);
   const ofCsr = role.serial_number_source === "json" ? [] : (csr?.subjectAttributes ?? []);
   const serialNumber = fields.serial_number || valuesOf(ofCsr, "serial_number")[0] || "";
-  if (serialNumber !== "") requireTexts(request, "allowed_serial_numbers", [serialNumber]);
+  if (serialNumber !== "") requireStrings(request, "allowed_serial_numbers", [serialNumber]);
   const userIds = fields.user_ids?.length
     ? fields.user_ids
     : valuesOf(csr?.subjectAttributes ?? [], "user_ids");
-  requireTexts(request, "allowed_user_ids", userIds);
+  requireStrings(request, "allowed_user_ids", userIds);
   return { commonName, serialNumber, userIds, names };
 }
 

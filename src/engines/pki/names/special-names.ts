@@ -52,7 +52,7 @@ export function requireOtherNames(request: NameRules, names: readonly OtherName[
 }
 
 /** Attributes of the subject that a list of patterns allows. */
-export function requireTexts(
+export function requireStrings(
   request: NameRules,
   rule: "allowed_serial_numbers" | "allowed_user_ids",
   values: readonly string[],

@@ -14,7 +14,7 @@ import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { rawResponse } from "../certificates/fetch-paths.ts";
-import { DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
+import { DEFAULT_REFERENCE } from "../issuers/catalog.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, findIssuer, type Issuer, parsedIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";

@@ -13,8 +13,8 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { pageFrom } from "../certificates/list-paths.ts";
 import {
   findCertificate,
-  holderFor,
   plainSerial,
+  requesterFor,
   serialOfKey,
   serialWithColons,
   storeCertificate,
@@ -151,7 +151,7 @@ export function revokeCertificate(
   const revokedAtMs = mount.wallMs();
   if (notAfterMs < revokedAtMs && !crlConfigOf(cachedStorage).allow_expired_cert_revocation) return undefined;
   if (!stored) {
-    const holder = holderFor(undefined, { commonName: certificate.commonName, role: "" });
+    const holder = requesterFor(undefined, { commonName: certificate.commonName, role: "" });
     storeCertificate(storage, { serial, notAfterMs, holder, issuerId, der });
   }
   const caId = issuer ? caIdOf(certificateOf(issuer)) : absentCaIdOf(certificate);

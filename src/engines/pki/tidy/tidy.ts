@@ -8,8 +8,8 @@ import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/stor
 import { accountById, deleteAccount, listAccounts } from "../acme/accounts.ts";
 import { forgetNonces } from "../acme/nonces.ts";
 import { deleteOrder, findOrder, forgetIssued, listOrders } from "../acme/orders.ts";
-import { deleteCertificate, listEnding, plainSerial } from "../certificates/stored-certificates.ts";
-import { catalogueOf } from "../issuers/catalogue.ts";
+import { deleteCertificate, listExpiring, plainSerial } from "../certificates/stored-certificates.ts";
+import { catalogueOf } from "../issuers/catalog.ts";
 import { certificateOf, deleteIssuer, parsedIssuers, renewChains } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation, forgetRevocation, listRevoked } from "../revocation/revoked.ts";
@@ -113,7 +113,7 @@ async function tidyCertificates(
   status: TidyStatus,
 ): Promise<TidyStatus> {
   const untilMs = mount.wallMs() - status.options.safety_buffer * 1000;
-  const ended = await listEnding(storage, { fromMs: 0, untilMs, limit: PART });
+  const ended = await listExpiring(storage, { fromMs: 0, untilMs, limit: PART });
   for (const { serial, notAfterMs } of ended) {
     deleteCertificate(storage, serial, notAfterMs);
     forgetIssued(storage, serial);

@@ -55,7 +55,7 @@ function signingKey(call: NamedCall): TransitKey {
   return key;
 }
 
-function askedVersion({ cachedStorage, fields }: NamedCall, key: TransitKey, failure: string): KeyVersion {
+function selectVersion({ cachedStorage, fields }: NamedCall, key: TransitKey, failure: string): KeyVersion {
   if (fields.version === undefined) return newestOf(key);
   const isUsable = fields.version >= key.settings.minDecryption;
   const version = isUsable ? findVersion(cachedStorage, key, fields.version) : undefined;
@@ -65,7 +65,7 @@ function askedVersion({ cachedStorage, fields }: NamedCall, key: TransitKey, fai
 async function makeCsr({ work }: TransitMount, call: ReadCall<typeof csrFields>): Promise<Response> {
   const key = signingKey(call);
   const failure = "could not create the csr";
-  const version = askedVersion(call, key, failure);
+  const version = selectVersion(call, key, failure);
   if (!isPrivate(version))
     throwInvalidRequest(`${failure}: private key not imported for key version selected`);
   const template = call.fields.csr || undefined;
@@ -91,7 +91,7 @@ const FAULTS: Readonly<Record<ChainFault, string>> = {
 
 function setCertificate(_mount: TransitMount, call: WriteCall<typeof certificateFields>): Response {
   const key = signingKey(call);
-  const version = askedVersion(call, key, "failed to persist certificate chain");
+  const version = selectVersion(call, key, "failed to persist certificate chain");
   const given = call.fields.certificate_chain ?? "";
   if (given.length > MAX_CHAIN_LENGTH)
     throwInvalidRequest(`certificate_chain is longer than ${MAX_CHAIN_LENGTH} characters`);

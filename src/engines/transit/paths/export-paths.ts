@@ -79,7 +79,7 @@ function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): R
   if (!key) return undefined;
   requireExportable(key, kind);
   const keys: JsonObject = Object.fromEntries(
-    askedVersions(call.cachedStorage, key, asked).map((version) => [
+    selectVersions(call.cachedStorage, key, asked).map((version) => [
       version.number,
       kind.show(key.type, version),
     ]),
@@ -96,7 +96,7 @@ function requireExportable(key: TransitKey, kind: ExportKind): void {
 }
 
 /** Parses the version at the end of a path: a number, "latest", or none for all usable versions. */
-export function askedVersions(
+export function selectVersions(
   cachedStorage: ReadStorageView,
   key: TransitKey,
   asked: string | undefined,
@@ -150,7 +150,7 @@ function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall
   requireUsable(source);
   const hash = hashOf(fields.hash);
   const keys: JsonObject = Object.fromEntries(
-    askedVersions(cachedStorage, source, fields.version).map((version) => {
+    selectVersions(cachedStorage, source, fields.version).map((version) => {
       if (version.secret.length === 0) throwInvalidRequest("a version has no private part to export");
       const material = source.type.material.toImport(version);
       return [version.number, encodeBase64(wrapForExport(keyOf(newestOf(wrapping)), material, hash))];

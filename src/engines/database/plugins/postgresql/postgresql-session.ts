@@ -180,7 +180,7 @@ export class PostgresqlSession implements Session {
     } catch {
       return false;
     }
-    const rights = await rightsOf(this.#client, username);
+    const rights = await grantsOf(this.#client, username);
     // For sessions that are open. One of them may be the cause of the refusal.
     await this.#run({ field: "", statements: rights, values: {} }, remainingMs).catch(() => {});
     return true;
@@ -299,11 +299,11 @@ const REMOVALS = `
  * row of its object even if it has no effect, and then conflicts with other changes of that row.
  */
 async function removalOf(client: Client, username: string): Promise<string[]> {
-  return [...(await rightsOf(client, username)), `DROP ROLE IF EXISTS ${quoted(username)}`];
+  return [...(await grantsOf(client, username)), `DROP ROLE IF EXISTS ${quoted(username)}`];
 }
 
 /** The statements that revoke a role's privileges, as far as they are visible from this database. */
-async function rightsOf(client: Client, username: string): Promise<string[]> {
+async function grantsOf(client: Client, username: string): Promise<string[]> {
   const { rows } = await client.query<{ statement: string }>(REMOVALS, [username]);
   return rows.map(({ statement }) => statement);
 }

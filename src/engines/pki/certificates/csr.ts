@@ -17,7 +17,7 @@ export function requireSigningRequest(pem: string): CertificateRequest {
 }
 
 /** Whether the client wants a CA, which only those may make who may sign intermediates. */
-export function asksForCa({ extensions }: CertificateRequest): boolean {
+export function requestsCa({ extensions }: CertificateRequest): boolean {
   const constraints = extensionValue(extensions, "basicConstraints");
   if (!constraints) return false;
   try {

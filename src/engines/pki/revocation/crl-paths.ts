@@ -6,12 +6,12 @@ import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { CONDITIONAL_HEADERS, rawResponse, unlessNotModified } from "../certificates/fetch-paths.ts";
-import { catalogueOf } from "../issuers/catalogue.ts";
+import { catalogueOf } from "../issuers/catalog.ts";
 import { findIssuer, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
+import { currentContents, currentList, LATE_MS } from "./crl-builder.ts";
 import { crlConfigOf, type ListKind, rotateLists } from "./crl-config.ts";
-import { leadOfWall } from "./list-times.ts";
-import { currentContents, currentList, LATE_MS } from "./revocation-lists.ts";
+import { clockSkewMs } from "./crl-times.ts";
 
 type Form = "der" | "pem" | "certificate" | "crl";
 
@@ -107,7 +107,7 @@ async function showList(
   const contents = await currentContents(request);
   const { completeMs, deltaMs = completeMs } = contents;
   const { changedMs } = catalogueOf(cachedStorage);
-  const leadMs = leadOfWall(mount.wallMs(), nowMs);
+  const leadMs = clockSkewMs(mount.wallMs(), nowMs);
   const modifiedMs = changedMs && leadMs + (kind === "delta" ? deltaMs : completeMs);
   const now = { request: asked, nowMs: nowMs + leadMs };
   return unlessNotModified(now, { modifiedMs, lateMs: LATE_MS }, async () =>

@@ -8,7 +8,7 @@ import type { PluginUser, PluginUsers } from "./plugin-users.ts";
 const NAME = /^cp-(\d+)-/;
 
 /** Accessible only for the server and the plugin's user. */
-export interface SocketFolder {
+export interface SocketDir {
   readonly path: string;
   /** `undefined`: the server's user. */
   readonly user: PluginUser | undefined;
@@ -17,7 +17,7 @@ export interface SocketFolder {
 }
 
 /** With a short path, since socket paths are limited to 107 bytes. */
-export async function makeSocketFolder(users?: PluginUsers): Promise<SocketFolder> {
+export async function createSocketDir(users?: PluginUsers): Promise<SocketDir> {
   const user = users?.take();
   const path = await mkdtemp(join(tmpdir(), `cp-${process.pid}-`));
   const remove = async (): Promise<void> => {
@@ -34,7 +34,7 @@ export async function makeSocketFolder(users?: PluginUsers): Promise<SocketFolde
 }
 
 /** To be called before the first directory is created, so that those with this process ID are stale too. */
-export async function removeStaleFolders(): Promise<void> {
+export async function removeStaleDirs(): Promise<void> {
   const names = await readdir(tmpdir()).catch(() => []);
   for (const name of names) {
     const pid = Number(NAME.exec(name)?.[1]);

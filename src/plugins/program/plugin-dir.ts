@@ -2,7 +2,7 @@
 import type { Stats } from "node:fs";
 import type { PluginUsers } from "./plugin-users.ts";
 
-export interface PluginFolder {
+export interface PluginDir {
   readonly directory: string;
   /** `undefined`: the server's own user. */
   readonly users?: PluginUsers | undefined;
@@ -26,7 +26,7 @@ const GROUP_OR_OTHERS_WRITE = 0o022;
 const PERMISSIONS = 0o777;
 
 /** @returns the reason why the file must not run, with a fix */
-export function faultOfFile(facts: Facts, { users, files }: PluginFolder): string | undefined {
+export function faultOfFile(facts: Facts, { users, files }: PluginDir): string | undefined {
   if ((facts.mode & ANYBODY_EXECUTES) === 0) return "it is not executable: run chmod 755";
   if ((facts.mode & OTHERS_WRITE) !== 0) return "all users can write to it: run chmod 755";
   if (users && !users.mayExecute(facts)) return "the user that runs plugins cannot execute it: run chmod 755";

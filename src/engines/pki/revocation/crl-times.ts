@@ -44,7 +44,7 @@ const MINUTE_MS = 60_000;
  * By which the time of day, by which clients judge, is ahead of log time, such as after the sleep of a
  * machine. In whole minutes, so that all nodes write the same times into their lists.
  */
-export function leadOfWall(wallMs: number, logMs: number): number {
+export function clockSkewMs(wallMs: number, logMs: number): number {
   return Math.round((wallMs - logMs) / MINUTE_MS) * MINUTE_MS;
 }
 

@@ -9,7 +9,7 @@ import {
   deleteApproval,
   findApproval,
   MAX_APPROVALS,
-  QUESTION_MS,
+  PENDING_MS,
   writeApproval,
 } from "./approval.ts";
 
@@ -19,7 +19,7 @@ const MAX_PENDING = 100;
 type Standing = "allowed" | "allowed once" | { readonly asked: string };
 
 /** @throws VaultError permission_denied if an approver denied it */
-export async function standingOf(
+export async function approvalStatus(
   { commitPart }: Pick<BrokerMount, "commitPart">,
   { storage, nowMs, emitEvent, request }: Pick<WriteCall, "storage" | "nowMs" | "emitEvent" | "request">,
   { program, use, source }: { readonly program: Program; readonly use: Use; readonly source: string },
@@ -37,7 +37,7 @@ export async function standingOf(
     });
     if (pending.length >= MAX_PENDING)
       throwInvalidRequest(`the application already has ${MAX_PENDING} pending approval requests`);
-    writeApproval(storage, id, { program, use, askedMs: nowMs, untilMs: nowMs + QUESTION_MS });
+    writeApproval(storage, id, { program, use, askedMs: nowMs, untilMs: nowMs + PENDING_MS });
     emitEvent("broker/approval-asked", { dataPath: `approvals/${id}`, metadata: { service: use.service } });
   }
   if (!known?.decision) return { asked: id };

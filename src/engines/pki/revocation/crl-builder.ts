@@ -7,13 +7,13 @@ import { signRevocationList, writeRevokedEntry } from "#lib/crypto/x509/sign-rev
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { serialBytes } from "../certificates/stored-certificates.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
-import { catalogueOf, DEFAULT_REFERENCE } from "../issuers/catalogue.ts";
+import { catalogueOf, DEFAULT_REFERENCE } from "../issuers/catalog.ts";
 import { revocationAuthorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, findIssuer, type Issuer, parsedIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
+import type { Entries, RecentPage, Settled } from "./crl-cache.ts";
 import { type CrlConfig, crlConfigOf, durationMs, type ListKind, lastRotated } from "./crl-config.ts";
-import type { Entries, RecentPage, Settled } from "./list-cache.ts";
-import { type ListTimes, leadOfWall, listTimes } from "./list-times.ts";
+import { clockSkewMs, type ListTimes, listTimes } from "./crl-times.ts";
 import {
   caIdOf,
   caIdsOf,
@@ -84,12 +84,12 @@ export function currentList(
   if (kind === "delta" && contents.deltaMs === undefined) return undefined;
   const shown = config.auto_rebuild ? { ...contents, change: "" } : contents;
   const points = deltaPoints(request);
-  const leadMs = leadOfWall(mount.wallMs(), nowMs);
+  const leadMs = clockSkewMs(mount.wallMs(), nowMs);
   const state = JSON.stringify([shown, config, issuer.keyId, issuer.revocationAlgorithm, points, leadMs]);
   const place = `${issuer.id}/${kind}`;
   const known = mount.revocation.lists.get(place);
   if (known?.state === state) return known.der;
-  const der = makeList(mount, request, contents);
+  const der = buildCrl(mount, request, contents);
   mount.revocation.lists.set(place, { state, der });
   der.catch(() => mount.revocation.lists.delete(place));
   return der;
@@ -106,7 +106,7 @@ function deltaPoints({ cachedStorage, issuer, kind }: ListRequest): readonly str
   }
 }
 
-async function makeList(
+async function buildCrl(
   mount: PkiMount,
   request: ListRequest,
   { caIds, completeMs, deltaMs = completeMs }: ListContents,
@@ -129,7 +129,7 @@ async function makeList(
   }
   requireFewer(entries, config);
   const wallMs = mount.wallMs();
-  const thisUpdateMs = Math.min(untilMs + leadOfWall(wallMs, nowMs), wallMs);
+  const thisUpdateMs = Math.min(untilMs + clockSkewMs(wallMs, nowMs), wallMs);
   const freshest = crlPointsExtension(deltaPoints(request), "delta");
   return signRevocationList(
     {

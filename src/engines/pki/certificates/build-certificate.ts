@@ -64,7 +64,7 @@ const CRL_POINTS = "2.5.29.31";
 const FRESHEST_CRL = "2.5.29.46";
 
 /** @returns DER */
-export function makeCertificate(plan: CertificatePlan, authority: Authority): Promise<Uint8Array> {
+export function buildCertificate(plan: CertificatePlan, authority: Authority): Promise<Uint8Array> {
   const { serialNumber, subject, notBeforeMs, notAfterMs, publicKey } = plan;
   const own = new Map(ownExtensions(plan, authority).flatMap(([oid, der]) => (der ? [[oid, der]] : [])));
   return signCertificate(
@@ -88,7 +88,7 @@ export async function newCertificate(
   authority: Authority,
 ): Promise<{ readonly der: Uint8Array; readonly serial: string }> {
   const serialNumber = mount.newSerialNumber();
-  const der = await makeCertificate({ ...plan, serialNumber }, authority);
+  const der = await buildCertificate({ ...plan, serialNumber }, authority);
   return { der, serial: encodeHex(serialNumber) };
 }
 

@@ -25,13 +25,13 @@ interface AccountFacts extends JsonObject {
 
 interface AccountPlan {
   readonly role: RoleRecord;
-  readonly token: TokenWish;
+  readonly token: TokenSpec;
 }
 
 const MARK = { "app.kubernetes.io/managed-by": "Coffer" };
 const RBAC = "rbac.authorization.k8s.io";
 
-export const madeAccount = defineExternalSecret<KubernetesMount>()({
+export const managedAccount = defineExternalSecret<KubernetesMount>()({
   name: "account",
   async create(
     mount,
@@ -119,7 +119,7 @@ function asTaken(error: unknown): never {
 
 // Tokens of service accounts. The cluster ends them by itself, and nobody can end one earlier but with its
 // account (https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1/).
-export interface TokenWish {
+export interface TokenSpec {
   readonly namespace: string;
   readonly account: string;
   readonly seconds: number;
@@ -128,7 +128,7 @@ export interface TokenWish {
 }
 
 export interface AccountToken {
-  readonly wish: TokenWish;
+  readonly spec: TokenSpec;
   readonly token: string;
   /** Fewer than wanted where the cluster has a limit. */
   readonly seconds: number;
@@ -136,10 +136,10 @@ export interface AccountToken {
 
 export async function requestToken(
   mount: KubernetesMount,
-  wish: TokenWish,
+  spec: TokenSpec,
   externalCall: ExternalCall,
 ): Promise<AccountToken> {
-  const { namespace, account, seconds: expirationSeconds, audiences } = wish;
+  const { namespace, account, seconds: expirationSeconds, audiences } = spec;
   const body = {
     apiVersion: "authentication.k8s.io/v1",
     kind: "TokenRequest",
@@ -154,5 +154,5 @@ export async function requestToken(
   const leftSeconds = Math.round((endsAtMs - mount.context.wallMs()) / 1000);
   // A time beyond these bounds comes from clocks that differ.
   const isPlausible = leftSeconds > 0 && leftSeconds < expirationSeconds;
-  return { wish, token, seconds: isPlausible ? leftSeconds : expirationSeconds };
+  return { spec, token, seconds: isPlausible ? leftSeconds : expirationSeconds };
 }

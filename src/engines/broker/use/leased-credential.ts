@@ -12,7 +12,7 @@ import type { BrokerMount } from "../broker-mount.ts";
 import type { Service } from "../services/service.ts";
 import { type Credential, credentialIn, requireFields } from "./credential.ts";
 
-interface Lent {
+interface Leased {
   /** Of the service: a credential of another source is made anew. */
   readonly source: string;
   readonly sourceField: string;
@@ -22,11 +22,11 @@ interface Lent {
   readonly made?: { readonly credential: Credential; readonly leaseId: string };
 }
 
-const lentRecord = jsonRecord<Lent>("broker-lent", 1);
-export const LENT_FOLDER = "lent/";
+const leasedRecord = jsonRecord<Leased>("broker-lent", 1);
+export const LEASED_FOLDER = "lent/";
 
-export function findLent(storage: ReadStorageView, key: string, nowMs: number): Lent | undefined {
-  const found = storage.read(lentRecord, LENT_FOLDER + key);
+export function findLeased(storage: ReadStorageView, key: string, nowMs: number): Leased | undefined {
+  const found = storage.read(leasedRecord, LEASED_FOLDER + key);
   return found && found.untilMs > nowMs ? found : undefined;
 }
 
@@ -44,7 +44,7 @@ export interface Borrower {
 }
 
 /** @throws VaultError */
-export async function lentCredential(borrower: Borrower, service: Service): Promise<Credential> {
+export async function leasedCredential(borrower: Borrower, service: Service): Promise<Credential> {
   const { mount, paths, request } = borrower;
   for (let ended: string | undefined; ; ) {
     const found = await claim(borrower, service, ended);
@@ -65,14 +65,14 @@ async function claim(
   { mount, key }: Borrower,
   { source, sourceField }: Service,
   ended: string | undefined,
-): Promise<Lent | undefined> {
-  let found: Lent | undefined;
+): Promise<Leased | undefined> {
+  let found: Leased | undefined;
   await mount.commitPart(({ storage, nowMs }) => {
-    const there = findLent(storage, key, nowMs);
+    const there = findLeased(storage, key, nowMs);
     const isSame = there?.source === source && there.sourceField === sourceField;
     found = isSame && there.made?.leaseId !== (ended ?? "") ? there : undefined;
     if (!found)
-      storage.write(lentRecord, LENT_FOLDER + key, { source, sourceField, untilMs: nowMs + CLAIM_MS });
+      storage.write(leasedRecord, LEASED_FOLDER + key, { source, sourceField, untilMs: nowMs + CLAIM_MS });
   });
   return found;
 }
@@ -81,7 +81,7 @@ async function make({ mount, key, paths }: Borrower, service: Service): Promise<
   const { source, sourceField } = service;
   const change = (work: (storage: StorageView, nowMs: number) => void) =>
     mount.commitPart(({ storage, nowMs }) => work(storage, nowMs));
-  const withdraw = () => change((storage) => storage.delete(LENT_FOLDER + key));
+  const withdraw = () => change((storage) => storage.delete(LEASED_FOLDER + key));
   let obtained: Obtained;
   let credential: Credential;
   try {
@@ -97,7 +97,7 @@ async function make({ mount, key, paths }: Borrower, service: Service): Promise<
     await change((storage, nowMs) => {
       const untilMs = nowMs + lease.seconds * 1000 * USED_PART;
       const made = { credential, leaseId: lease.id };
-      storage.write(lentRecord, LENT_FOLDER + key, { source, sourceField, untilMs, made });
+      storage.write(leasedRecord, LEASED_FOLDER + key, { source, sourceField, untilMs, made });
     });
   return credential;
 }
