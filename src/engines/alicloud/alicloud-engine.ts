@@ -1,4 +1,4 @@
-// alicloud: users and sessions of Alibaba Cloud that end by themselves, and access keys that are rotated.
+// alicloud: dynamic RAM users, STS sessions and rotated access keys for Alibaba Cloud.
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { staticUserPaths } from "#integrations/clouds/access-keys/static-user-paths.ts";
@@ -44,13 +44,11 @@ interface Session {
   readonly seconds: number;
 }
 
-/** Of Alibaba Cloud's AssumeRole (alibabacloud.com/help/en/ram). */
+/** AssumeRole limits (alibabacloud.com/help/en/ram). */
 const SHORTEST_SECONDS = 900;
 const USUAL_SECONDS = 3600;
 
-/**
- * Roles from a Vault may have longer times than their RAM roles allow: only shorter ones than usual are sent.
- */
+/** Imported TTLs may exceed the RAM role's limit, so only those below the default are sent. */
 function durationOf({ ttlSeconds, maxTtlSeconds }: RoleRecord): { DurationSeconds?: string } {
   const wanted = Math.min(ttlSeconds || USUAL_SECONDS, maxTtlSeconds || USUAL_SECONDS);
   return wanted < USUAL_SECONDS ? { DurationSeconds: String(Math.max(wanted, SHORTEST_SECONDS)) } : {};
@@ -110,7 +108,7 @@ function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFie
 
 const RANDOM_LENGTH = 12;
 
-/** Names at Alibaba Cloud have these letters only. */
+/** Drops characters that Alibaba Cloud does not allow in names. */
 function nameOf({ fields: { name = "" }, caller }: ReadCall<CredsFields>, maxLength: number): string {
   const words = `${caller?.displayName ?? ""}-${name}`.replace(/[^\w.-]/g, "_");
   return `${words.slice(0, maxLength - RANDOM_LENGTH - 1)}-${randomBase62(RANDOM_LENGTH)}`;

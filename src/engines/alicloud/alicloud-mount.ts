@@ -1,4 +1,4 @@
-// alicloud/config, and calls of RAM and STS with its keys.
+// alicloud/config, and the RAM and STS clients.
 
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -39,17 +39,17 @@ interface Views {
 export interface AliCloudQuery {
   readonly action: string;
   readonly parameters?: Readonly<Record<string, string>>;
-  /** Sent twice, it changes nothing more than once. */
+  /** The call is idempotent. */
   readonly isRepeatable: boolean;
 }
 
-/** @returns the answer's JSON. @throws ServiceRejection, EgressError */
+/** @returns the response's JSON. @throws ServiceRejection, EgressError */
 export type AliCloudClient = (query: AliCloudQuery) => Promise<Record<string, unknown>>;
 
 export interface AliCloudClients {
   readonly ram: AliCloudClient;
   readonly sts: AliCloudClient;
-  /** STS with another key than the mount's own. */
+  /** An STS client that uses the given key. */
   readonly stsWith: (key: AccessKey) => AliCloudClient;
 }
 
@@ -90,7 +90,7 @@ export class AliCloudMount {
     const keys = { id: value(id), secret: value(secret), securityToken: undefined };
     const settings = { keys, oidc: undefined, metadataAddress: undefined, stsEndpoint: STS.url };
     const source = aliCloudCredentialSource(settings, this.context);
-    // There are no others to try.
+    // There are no fallback credentials.
     return new CloudAccount({ ...source, isAboutCredentials: () => false }, this.context);
   }
 }
@@ -120,7 +120,7 @@ export function isAbsent(error: unknown): boolean {
   return error instanceof ServiceRejection && /^EntityNotExist\b/.test(error.code);
 }
 
-/** A member of an answer that is an object itself. */
+/** A nested object of a response. */
 export function part(result: Record<string, unknown>, name: string): Record<string, unknown> {
   const value = result[name];
   return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
@@ -136,7 +136,7 @@ export function itemsOf(
   return Array.isArray(items) ? items : [];
 }
 
-/** The name of the queue for calls of Alibaba Cloud. */
+/** Egress queue name. */
 export const ALICLOUD = "alicloud";
 export const CONFIG = "config";
 
@@ -162,7 +162,7 @@ const fields = {
 type ConfigFields = typeof fields;
 
 interface ConfigRecord extends SettingsOf<ConfigFields> {
-  /** When the engine's own key is replaced by itself. */
+  /** For the root access key. */
   rotation: RotationSchedule;
 }
 

@@ -1,4 +1,4 @@
-// The access key with which the engine works, and those of static roles.
+// The access keys of the engine and of static roles.
 
 import { rootKeyCredential, staticUserCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import type { AccessKey } from "#integrations/clouds/access-keys/key-ring.ts";

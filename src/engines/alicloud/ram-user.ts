@@ -1,4 +1,4 @@
-// A user of RAM who lives as long as his lease.
+// A leased RAM user.
 
 import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
@@ -14,9 +14,9 @@ import { type RoleRecord, storedRoles } from "./role-paths.ts";
 interface UserFacts extends JsonObject {
   readonly username: string;
   readonly roleName: string;
-  /** How many policies were made for him alone. */
+  /** Number of policies created for this user. */
   readonly ownPolicies: number;
-  /** Their names, where another server has made them. */
+  /** Set for imported leases. */
   readonly policyNames?: readonly string[];
 }
 
@@ -60,7 +60,7 @@ async function createUser(ram: AliCloudClient, UserName: string): Promise<void> 
   }
 }
 
-/** RAM has no policies within users. So each of them gets his own. */
+/** RAM has no inline policies, so each user gets dedicated ones. */
 const ownPolicy = (username: string, at: number): string => `${username}-${at + 1}`;
 
 async function grant(
@@ -92,7 +92,7 @@ async function deleteUser(
     try {
       return await ram({ action, parameters, isRepeatable: true });
     } catch (error) {
-      // An earlier attempt has got so far.
+      // An earlier attempt already deleted it.
       if (isAbsent(error)) return undefined;
       throw error;
     }

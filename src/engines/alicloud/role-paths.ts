@@ -83,7 +83,7 @@ function documentsIn(sent: unknown): JsonObject[] {
   return throwInvalidRequest("inline_policies: expected a list of policy documents");
 }
 
-/** The hash names a document, so that Terraform knows it again. */
+/** Terraform identifies a document by its hash. */
 function described(policy_document: JsonObject): JsonObject {
   const hash = sha256(utf8(JSON.stringify(policy_document)));
   return { hash: hash.toHex().slice(0, 32), policy_document };

@@ -1,7 +1,4 @@
-// aws: users and sessions of AWS that live as long as their leases, and access keys that are rotated.
-//
-// config/  how AWS is reached, and the keys with which the engine works
-// roles/   what new credentials may do; creds/ makes them
+// aws: dynamic IAM users, STS sessions and rotated access keys.
 
 import {
   rootKeyCredential,
@@ -95,12 +92,12 @@ export const awsEngine = defineEngine<AwsMount>({
 
 function roleParameters(role: VaultRecord) {
   const types = listOf(role.credential_types);
-  // Made by a version that had one kind of role for users and sessions.
+  // A legacy role, used for both users and sessions.
   if (types.length > 1) return { policy: role.policy_document };
   return { credential_type: types[0], ...parametersOf(roleFields, role) };
 }
 
-/** Not by the API, which would make another access key at once. */
+/** Bypasses the API, which would immediately create another access key. */
 async function fillStatic(mount: ImportedMount, name: string, role: VaultRecord): Promise<void> {
   const { username } = role;
   const periodSeconds = secondsOf(role.rotation_period);

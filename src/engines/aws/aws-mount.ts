@@ -1,4 +1,4 @@
-// A mount of the aws engine on one thread: calls of IAM and STS with the keys of config/root.
+// Per-thread mount state: IAM and STS clients that use config/root.
 
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -31,7 +31,7 @@ const NO_KEYS = "config/root has no access_key and secret_key";
 
 export class AwsMount {
   readonly context: MountContext;
-  /** It has learned how far the clock of AWS is away. */
+  /** Cached because it tracks the clock skew to AWS. */
   readonly #account = new CachedByKey<Account>();
 
   constructor(context: MountContext) {

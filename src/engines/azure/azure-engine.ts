@@ -1,4 +1,4 @@
-// azure: service principals that live as long as their leases, and passwords of existing applications.
+// azure: dynamic service principals, and passwords for existing applications.
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -65,7 +65,7 @@ const vaultImport: VaultImport = {
     const config = mount.data.json("config");
     if (config) await mount.write("config", parametersOf(configFields, config));
     for await (const [name, record] of mount.data.records("roles/")) {
-      // The API would ask Azure for what they name.
+      // Bypasses the API, which would look up the role's references in Azure.
       await mount.change(({ cachedStorage }) => storedRoles.write(cachedStorage, name, roleOf(record)), name);
       mount.came("Azure roles");
     }
@@ -120,7 +120,7 @@ function newCredential(mount: AzureMount, call: ReadCall<CredsFields>) {
   return { role, terms, facts: { role: call.fields.role ?? "", displayName, ...lifetimeOf(mount, role) } };
 }
 
-/** An application that a Vault has kept for a role is one that exists already. */
+/** An application that Vault persisted for a role is imported as an existing one. */
 function roleOf(record: VaultRecord): RoleRecord {
   return {
     roles: (record.azure_roles ?? []).map(({ role_name, role_id, scope }: AzureRole) => ({

@@ -1,4 +1,4 @@
-// azure/config, and calls of Microsoft Graph and Azure Resource Manager as its application.
+// azure/config, and the Microsoft Graph and Azure Resource Manager clients.
 
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -31,7 +31,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
-/** The name of the queue for calls of Azure. */
+/** Egress queue name. */
 export const AZURE = "azure";
 
 const HALF_YEAR_SECONDS = 4380 * 3600;
@@ -64,11 +64,11 @@ export const configFields = {
 };
 type ConfigFields = typeof configFields;
 
-/** The application's secret is a credential of its own, so that it can be replaced safely. */
+/** The client secret is a separate credential, so it can be rotated safely. */
 interface ConfigRecord extends SettingsOf<ConfigFields> {
-  /** When the secret is replaced by itself. */
+  /** For the client secret. */
   rotation: RotationSchedule;
-  /** The application trusts identity tokens. Absent: a secret, or the server's own identity. */
+  /** Workload identity federation. Absent: a secret, or the server's identity. */
   identity?: IdentityTokenRequest | undefined;
 }
 
@@ -94,7 +94,7 @@ interface Accounts {
 
 export class AzureMount {
   readonly context: MountContext;
-  /** They keep tokens of the application. */
+  /** Cached because they hold access tokens. */
   readonly #accounts = new CachedByKey<Accounts>();
 
   constructor(context: MountContext) {
@@ -143,7 +143,7 @@ export const configPath = definePath<AzureMount>()(configFields, {
   },
 });
 
-/** Without a configuration the members are empty, as in Vault. */
+/** Returns empty fields if unconfigured, as Vault does. */
 function showConfig(_mount: AzureMount, { cachedStorage }: ReadCall<ConfigFields>): Response {
   const config = readConfig(cachedStorage) ?? { ...NEW_CONFIG, secretLifeSeconds: 0 };
   const { disable_automated_rotation, ...own } = configSettings.describe(config);

@@ -1,4 +1,4 @@
-// New credentials, which live as long as their lease: a service principal, or a password of an application.
+// Leased credentials: a service principal, or an application password.
 
 import { addPassword, passwordsOf, removePassword } from "#integrations/clouds/azure/application.ts";
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
@@ -16,14 +16,14 @@ import { type RoleRecord, storedRoles } from "./role-paths.ts";
 /** Stored with the lease. */
 export interface PrincipalFacts extends JsonObject {
   readonly role: string;
-  /** Of the application. Azure chooses its id, so it is found by this name. */
+  /** Azure assigns the application's ID, so it is looked up by this name. */
   readonly displayName: string;
-  /** Its id, if a Vault has made it. */
+  /** Application ID, for imported leases. */
   readonly application?: string;
-  /** Paths of the assignments of Azure's roles, whose ids are chosen here. */
+  /** Paths of the role assignments, whose IDs Coffer chooses. */
   readonly assignments: readonly string[];
   readonly isDeletedForGood: boolean;
-  /** Absent: long ago. */
+  /** Absent: treated as old. */
   readonly madeAtMs?: number;
   readonly endsAtMs?: number;
 }
@@ -33,7 +33,7 @@ export interface PrincipalPlan {
   readonly endsAtMs: number;
 }
 
-/** Names of applications and passwords begin with it. */
+/** Prefix of application and password names. */
 export const MARK = "coffer-";
 const AUTHORIZATION_VERSION = "api-version=2022-04-01";
 
@@ -114,7 +114,7 @@ export const servicePrincipal = defineExternalSecret<AzureMount>()({
       const call = { method: "DELETE", path: `${path}?${AUTHORIZATION_VERSION}` } as const;
       await explained("removing a role assignment", unlessAbsent(manager(call)));
     }
-    // Its service principal ends with it.
+    // Deleting an application also deletes its service principal.
     const ids = await explained("finding the application", idsIn(graph, "/applications", facts));
     let wasThere = false;
     for (const id of ids) {
@@ -149,7 +149,6 @@ const NOT_YET_KNOWN =
   /not ?found|not exist|could not find|valid application|local tenant|propagation|try again/i;
 const DELETED = "/directory/deletedItems/microsoft.graph.application";
 
-/** Of one that the folder lists. */
 function pathOf(folder: string, id: string): string {
   return `${folder === DELETED ? "/directory/deletedItems" : folder}/${id}`;
 }
@@ -173,9 +172,9 @@ interface PasswordFacts extends JsonObject {
   readonly role: string;
   readonly application: string;
   readonly displayName: string;
-  /** Its id, if a Vault has made it. */
+  /** Set for imported leases. */
   readonly keyId?: string;
-  /** Absent: long ago. */
+  /** Absent: treated as old. */
   readonly madeAtMs?: number;
   readonly endsAtMs?: number;
 }
@@ -217,10 +216,7 @@ export const applicationPassword = defineExternalSecret<AzureMount>()({
   },
 });
 
-/**
- * How long the credentials of a role live: their lease, and the password, which Azure ends by itself. Of a
- * password, by the clock on the wall.
- */
+/** Wall-clock validity of a password, which Azure expires independently of the lease. */
 interface Lifetime {
   readonly madeAtMs: number;
   readonly endsAtMs: number;
@@ -228,7 +224,7 @@ interface Lifetime {
 
 const DAY_MS = 24 * 3600_000;
 
-/** Later than any lease can end, unless the role has a limit for both. */
+/** The password outlasts any lease, unless `explicit_max_ttl` limits both. */
 export function lifetimeOf({ context }: AzureMount, role: RoleRecord): Lifetime {
   const { maxTtlSeconds, explicitMaxTtlSeconds } = role;
   const madeAtMs = context.wallMs();
@@ -236,7 +232,7 @@ export function lifetimeOf({ context }: AzureMount, role: RoleRecord): Lifetime 
   return { madeAtMs, endsAtMs: madeAtMs + (explicitMaxTtlSeconds * 1000 || lifeMs) };
 }
 
-/** The role may have been changed since the password was made. @param made absent: long ago */
+/** The role may have changed since the password was created. */
 export function leaseTerms(role: RoleRecord, { madeAtMs = 0, endsAtMs }: Partial<Lifetime> = {}): LeaseTerms {
   const lifeSeconds = endsAtMs === undefined ? 0 : Math.floor((endsAtMs - madeAtMs) / 1000);
   const limits = [role.maxTtlSeconds, role.explicitMaxTtlSeconds, lifeSeconds].filter((limit) => limit > 0);

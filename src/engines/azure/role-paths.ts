@@ -16,10 +16,10 @@ import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { AzureClients, AzureMount } from "./azure-mount.ts";
 
-/** With the names that answers give them. */
+/** Uses the API's field names. */
 export interface AzureRole extends JsonObject {
   readonly role_name: string;
-  /** Of its definition: `/subscriptions/…/providers/Microsoft.Authorization/roleDefinitions/…` */
+  /** Role definition: `/subscriptions/…/providers/Microsoft.Authorization/roleDefinitions/…` */
   readonly role_id: string;
   readonly scope: string;
 }
@@ -61,7 +61,7 @@ const fields = {
   tags: setting("tags", textList("Tags of the applications.")),
   ttl: setting("ttlSeconds", seconds("Lifetime of the credentials, unless the lease is renewed.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lifetime of the credentials."))),
-  // Of leases and of the passwords themselves. 0: passwords last longer than any lease.
+  // Limits both leases and passwords. 0: passwords outlast any lease.
   explicit_max_ttl: setting(
     "explicitMaxTtlSeconds",
     narrowing(seconds("Maximum lifetime of the credentials, enforced by Azure.")),
@@ -70,7 +70,7 @@ const fields = {
 type RoleFields = typeof fields;
 
 export interface RoleRecord extends SettingsOf<RoleFields> {
-  /** Of `application`. */
+  /** Client ID of `application`. */
   clientId: string;
 }
 
@@ -128,7 +128,7 @@ function requireOrder({ ttlSeconds, maxTtlSeconds, explicitMaxTtlSeconds: longes
     throwInvalidRequest("max_ttl cannot be greater than explicit_max_ttl");
 }
 
-/** Clients send JSON, or JSON as a text. */
+/** Accepts JSON or a JSON-encoded string. */
 function listIn<T extends JsonObject>(
   field: string,
   sent: RawJson,

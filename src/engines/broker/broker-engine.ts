@@ -1,10 +1,4 @@
-// broker: programs use secrets that they never see. They hold placeholders, and a proxy puts the credentials
-// into their requests.
-//
-// services/   where requests may go, and where the credentials are
-// use/        whether a program may send a request, its credential, and who used what
-// approvals/  requests that wait for a person
-// proxy/      what the proxy asks for, with its own token and the program's
+// broker: applications hold placeholders, and a proxy injects the real credentials into their requests.
 import { defineEngine } from "#sdk/logical/engine.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import { APPROVAL_FOLDER, findApproval } from "./approvals/approval.ts";
@@ -20,10 +14,10 @@ import { firstKeptUse } from "./use/used.ts";
 
 const KEYS_A_STEP = 500;
 
-/** @returns where the next step begins; `undefined`: nothing is left */
+/** @returns the next step's cursor; `undefined` when done */
 async function tidySome(storage: StorageView, nowMs: number, after = ""): Promise<string | undefined> {
   const keys = await storage.scan("", { after, limit: KEYS_A_STEP });
-  // Uses are the last in order, and each day stands before the next.
+  // Usage records sort last, by day.
   const firstKept = firstKeptUse(nowMs);
   const looked = keys.filter((key) => key < firstKept);
   for (const key of looked) if (isExpired(storage, key, nowMs)) storage.delete(key);

@@ -1,4 +1,3 @@
-// What the paths of a mount share.
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 
 export type BrokerMount = Pick<MountContext, "path" | "pause" | "commitPart">;

@@ -1,11 +1,4 @@
-// config: settings of applications.
-//
-// applications/  applications, and the access keys of their clients
-// namespaces/    sets of settings: format, who may inherit them, what they inherit
-// drafts/        settings as people edit them
-// releases/      what readers get: publish, compare, roll back, a part of the instances first
-// apollo/        the protocol of Apollo's clients, and its open API for scripts
-// effective/     a read: releases of several levels as one, with secrets in place of references
+// config: application settings with drafts, releases and inheritance, also served to Apollo clients.
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { notificationPath, servicesPath } from "./apollo/notification-path.ts";
 import { openItemPaths, openReleasePaths } from "./apollo/open-api/content-paths.ts";

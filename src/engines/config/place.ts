@@ -1,4 +1,4 @@
-// Where content lies: a namespace in a cluster of its application.
+// The location of content: application, cluster and namespace.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -46,11 +46,11 @@ export function pathOf({ application, cluster, namespace }: PlaceNames): string 
 
 export type ConfigMount = Pick<MountContext, "path" | "namespacePath" | "random" | "wallMs">;
 
-// Limits of texts that people write. What is longer is refused by the name of its field.
+// Longer strings are rejected by field name.
 const MAX_NAME_LETTERS = 128;
 const MAX_COMMENT_LETTERS = 1000;
 
-/** As names in paths are. */
+/** Same syntax as names in paths. */
 const NAME = /^\w[\w.@-]*$/;
 
 export function requireName(field: string, name: string): string {

@@ -1,4 +1,4 @@
-// consul/config/access, and calls of Consul's API (developer.hashicorp.com/consul/api-docs/acl/tokens).
+// consul/config/access, and the API client (developer.hashicorp.com/consul/api-docs/acl/tokens).
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
@@ -19,12 +19,12 @@ export interface ConsulMount {
   readonly context: MountContext;
 }
 
-/** The name of the queue for calls of the server. */
+/** Egress queue name. */
 export const CONSUL = "consul";
 
 const accessRecord = jsonRecord<ServerAccess>("consul-access", 1);
 const KEY = "config/access";
-/** What Consul says, with status 500, before it makes a token. */
+/** Consul returns these with status 500 without creating a token. */
 const WRONG_RIGHTS = /^(?:No such ACL |Service identity |Node identity )/;
 
 const fields = {
@@ -79,7 +79,7 @@ function requireAccess(cachedStorage: ReadStorageView): ServerAccess {
   );
 }
 
-/** @returns the answer's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
+/** @returns the response's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export function callConsul(
   { context }: ConsulMount,
   call: ApiCall,

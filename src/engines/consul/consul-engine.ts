@@ -1,4 +1,4 @@
-// consul: ACL tokens of Consul that live as long as their leases.
+// consul: dynamic Consul ACL tokens, and their roles.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -70,7 +70,7 @@ const rolePaths = defineRoles<ConsulMount>()({
   update: writes(saveRole, { summary: "Create or replace a role." }),
 });
 
-/** Takes the place of the whole role, as in Vault. */
+/** Replaces the whole role, as in Vault. */
 function saveRole(_mount: ConsulMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
   if (sent.policy) throwInvalidRequest(OLD_TOKENS);
   const role = roleSettings.after(roleSettings.first, sent);
@@ -87,7 +87,7 @@ function saveRole(_mount: ConsulMount, { cachedStorage, fields: sent }: WriteCal
 
 /** Stored with the lease. */
 interface TokenFacts extends JsonObject {
-  /** Chosen here, so that a token whose creation got no answer is found. */
+  /** Chosen by Coffer, so the token can be found if the create response is lost. */
   readonly accessor: string;
   readonly role: string;
   readonly namespace: string;
@@ -99,7 +99,7 @@ interface TokenPlan {
   readonly description: string;
 }
 
-/** Descriptions of tokens begin with it. */
+/** Prefix of token descriptions. */
 const MARK = "Coffer ";
 
 const nameFields = { name: text("Name of the role.") };
@@ -128,7 +128,7 @@ const token = defineExternalSecret<ConsulMount>()({
         .map(({ AccessorID }) => AccessorID);
     },
   },
-  /** Consul says yes where there is none. */
+  /** Consul reports success for a missing token. */
   async revoke(mount, facts, externalCall) {
     await callConsul(mount, { method: "DELETE", path: pathOf(facts) }, externalCall);
   },
@@ -158,7 +158,7 @@ const vaultImport: VaultImport = {
       mount.came("Consul roles");
     }
   },
-  /** `token` is the accessor's id, unless the token is of an old kind. */
+  /** `token` is the accessor ID, except for legacy tokens. */
   lease(type, { token: accessor, role, version }, { data }) {
     if (type !== "token" || !accessor || !version) return undefined;
     const place = { namespace: data?.consul_namespace ?? "", partition: data?.partition ?? "" };
@@ -212,7 +212,7 @@ function grantsOf(role: RoleRecord): object {
     Policies: named(role.policies),
     Roles: named(role.roles),
     ServiceIdentities: services,
-    // Old versions refuse members that they do not know.
+    // Old versions reject unknown fields.
     ...(nodes.length > 0 && { NodeIdentities: nodes }),
     Local: role.isLocal,
   };
@@ -229,9 +229,7 @@ function pathOf(facts: TokenFacts): string {
   return `/v1/acl/token/${facts.accessor}${placeOf(facts)}`;
 }
 
-/**
- * Versions before 1.12 answer 403 for a token that does not exist, as when Coffer's own is not good any more.
- */
+/** Before 1.12, Consul returns 403 both for a missing token and when Coffer's token is invalid. */
 async function hasToken(mount: ConsulMount, facts: TokenFacts, externalCall: ExternalCall): Promise<boolean> {
   try {
     return await isFound(callConsul(mount, { method: "GET", path: pathOf(facts) }, externalCall));

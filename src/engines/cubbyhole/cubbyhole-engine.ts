@@ -55,7 +55,7 @@ function writeOwn(_engine: null, call: WriteCall<typeof pathFields>): undefined 
   const { parameters } = call.request;
   if (parameters.size === 0) throwInvalidRequest("missing data fields");
   call.storage.write(cubbyholeRecord, path, objectOf(parameters));
-  // Writes the guard record on which a revocation depends, so that it cannot miss this write.
+  // A revocation depends on the generation key, so it cannot miss this write.
   call.storage.write(cubbyholeRecord, generationKey(path), NOTHING);
 }
 

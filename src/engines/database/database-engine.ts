@@ -1,10 +1,4 @@
-// database: accounts that exist until their leases end, and existing ones whose passwords are rotated.
-//
-// config/      connections to databases
-// roles/       what new accounts may do; accounts/ makes them and drops them
-// static/      accounts that exist already, whose passwords change
-// plugins/     the kinds of databases
-// statements/  puts names and passwords into the statements of roles
+// database: dynamic accounts, and password rotation for existing ones.
 import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { changeOfVault, rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
@@ -22,8 +16,8 @@ import { rolePaths } from "./roles/role.ts";
 import { STATIC, staticCredential, staticCredsPath, staticRoles } from "./static/static-credential.ts";
 import { staticRolePaths } from "./static/static-role-paths.ts";
 
-// Imports a Vault's database connections, roles and accounts. Passwords are not changed: as long as the old
-// server may still change them, the cluster does not act on other servers.
+// Imports Vault's connections, roles and accounts. Passwords are not rotated: the cluster makes no external
+// calls while the source may still change them.
 const vaultImport: VaultImport = {
   async fill(mount) {
     for await (const [name, record] of mount.data.records("config/"))
@@ -60,7 +54,7 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
   });
   const isWritten = await mount.change(({ cachedStorage }) => {
     const written = readConnection(cachedStorage, name);
-    // Only the import does not log in.
+    // The import itself skips verification.
     const verifiesConnection = record.verify_connection ?? true;
     if (written) storeConnection(cachedStorage, name, { ...written, verifiesConnection });
     return written !== undefined;

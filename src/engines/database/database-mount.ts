@@ -1,4 +1,4 @@
-// A mount of the database engine on one thread: its sessions with servers, and new names and passwords.
+// Per-thread mount state: database sessions, and name and password generation.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { parseDurationMs } from "#lib/base/duration.ts";
 import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
@@ -35,7 +35,7 @@ export class DatabaseMount {
     this.context = context;
   }
 
-  /** With a stored connection, or a deleted one. @throws RejectedCallError, EgressError, VaultError */
+  /** Also works for a deleted connection. @throws RejectedCallError, EgressError, VaultError */
   withDatabase<T>(
     name: string,
     externalCall: ExternalCallTime & Views,
@@ -47,7 +47,7 @@ export class DatabaseMount {
     return server.pool.use(externalCall, (session) => work(session, connection));
   }
 
-  /** Logs in once, with settings that are not stored as they are. */
+  /** Logs in once, with unsaved settings. */
   async useOnce(
     { connection, passwords }: { connection: ConnectionRecord; passwords: readonly string[] },
     time: ExternalCallTime,
@@ -61,7 +61,7 @@ export class DatabaseMount {
     }
   }
 
-  /** Ends the sessions of this thread; other threads notice the new generation. */
+  /** Closes this thread's sessions; other threads notice the new generation. */
   forget(name: string): void {
     this.#servers.get(name)?.pool.close();
     this.#servers.delete(name);

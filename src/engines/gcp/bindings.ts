@@ -1,4 +1,4 @@
-// Which roles a service account has on which resources, as people write it: HCL or JSON, also in base64.
+// Parses a service account's IAM bindings: HCL or JSON, optionally in base64.
 import { HclError, type HclPosition } from "#lib/base/hcl/ast.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
@@ -58,7 +58,7 @@ function requireKnown(reader: HclReader): void {
   if (unknown) rejectAt(unknown.keys[0].position);
 }
 
-/** Without the text there, which may be anything. */
+/** Omits the input, which may be sensitive. */
 function rejectAt({ line, column }: HclPosition): never {
   throwInvalidRequest(
     `unable to parse bindings: line ${line}, column ${column}: expected resource "NAME" { roles = ["ROLE"] }`,

@@ -1,4 +1,4 @@
-// gcp: keys that live as long as their leases, and tokens, of service accounts, made here or not.
+// gcp: leased service account keys, and access tokens.
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
@@ -60,7 +60,7 @@ const fields = {
 };
 type KeyFields = typeof fields;
 
-/** Keys of service accounts. Google chooses their ids, so a lease is recorded with the answer. */
+/** Google assigns key IDs, so the lease is recorded with the response. */
 const accountKey = defineExternalSecret<GcpMount>()({
   name: KEY,
   terms: (_mount, _facts: KeyFacts, cachedStorage) => readConfig(cachedStorage),
@@ -82,7 +82,7 @@ const keyPaths: AnyPath<GcpMount>[] = [
   keyPath(`${STATIC_ACCOUNTS}:name/key`, STATIC_ACCOUNTS),
 ];
 
-/** Google Cloud is not asked: the old server has made everything there already. */
+/** Makes no calls to Google Cloud: the source has already created everything. */
 const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
@@ -120,7 +120,7 @@ const vaultImport: VaultImport = {
 
 interface StoredAccount {
   readonly record: VaultRecord;
-  /** Has its address and project. */
+  /** Holds the account's email and project. */
   readonly place: VaultRecord;
   readonly isOwn: boolean;
 }
@@ -151,7 +151,7 @@ function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
         const { key_algorithm: algorithm, key_type: type } = call.fields;
         const make = () =>
           createKey(mount.google(externalCall), account, { algorithm, type, signal: externalCall.signal });
-        // A new account is known after some seconds.
+        // A new account takes seconds to propagate.
         const isEarly = ({ status }: { status: number }) => status === 404;
         const making = eventually({ context: mount.context, externalCall, isEarly }, make);
         const key = await explainedToSender("creating a key", making);
@@ -212,7 +212,7 @@ async function endKey(
   try {
     return (await deleteKey(mount.google(externalCall), key, externalCall.signal)) ? undefined : "absent";
   } catch (error) {
-    // Google says that also of accounts that do not exist any more, with all their keys.
+    // Google also returns 403 for deleted accounts, whose keys are gone too.
     const isForbidden = error instanceof ServiceRejection && error.status === 403;
     if (isForbidden && findAccount(externalCall.credentials, owner)?.email !== account) return undefined;
     return await explained("deleting a key", Promise.reject(error));

@@ -1,4 +1,4 @@
-// gcp/config, and calls of Google Cloud as its service account.
+// gcp/config, and the Google Cloud client.
 
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -28,19 +28,19 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
-/** The name of the queue for calls of Google Cloud. */
+/** Egress queue name. */
 export const GCP = "gcp";
 
 export class GcpMount {
   readonly context: MountContext;
-  /** It keeps a token of the account. */
+  /** Cached because it holds an access token. */
   readonly #google = new CachedByKey<GoogleApi>();
 
   constructor(context: MountContext) {
     this.context = context;
   }
 
-  /** @throws VaultError invalid_request when the server cannot give what is needed */
+  /** @throws VaultError invalid_request if the server cannot supply credentials */
   google({ credentials, cachedStorage }: Pick<ExternalCall, "credentials" | "cachedStorage">): GoogleApi {
     const keyFile = ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? "";
     const used = { keyFile, federated: readConfig(cachedStorage).federated };
@@ -60,7 +60,7 @@ const fields = {
 type ConfigFields = typeof fields;
 
 export interface ConfigRecord extends SettingsOf<ConfigFields> {
-  /** When the key of `config` is replaced by itself. */
+  /** For the key in `config`. */
   rotation: RotationSchedule;
   /** The service account that trusts identity tokens. Absent: a key, or the server's own identity. */
   federated?: FederatedAccount | undefined;

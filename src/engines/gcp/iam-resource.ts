@@ -1,5 +1,5 @@
-// The calls that read and write who may do what with a resource, for each service of Google Cloud
-// (https://cloud.google.com/iam/docs/reference/rest and the discovery documents of the services).
+// The calls that get and set a resource's IAM policy, for each Google Cloud service
+// (https://cloud.google.com/iam/docs/reference/rest and the services' discovery documents).
 
 import type { GoogleCall } from "#integrations/clouds/gcp/google-api.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -30,7 +30,7 @@ const VERSIONS: Readonly<Record<string, string>> = {
   notebooks: "v2",
   run: "v2",
 };
-/** The service of a name that tells none, by its last collection. */
+/** Infers the service from a name's last collection. */
 const SERVICES: Readonly<Record<string, string>> = {
   projects: "cloudresourcemanager",
   folders: "cloudresourcemanager",
@@ -45,13 +45,10 @@ const SERVICES: Readonly<Record<string, string>> = {
   buckets: "storage",
 };
 
-/** Conditions of others are only told to who knows this version. */
+/** Only this version returns conditional bindings. */
 const POLICY_VERSION = 3;
 
-/**
- * @param resource `//service.googleapis.com/…`, a link of the resource to itself, or its path where it tells
- * the service
- */
+/** @param resource `//service.googleapis.com/…`, a self link, or a path that implies the service */
 export function callsOf(resource: string): PolicyCalls {
   const { service, path } = placeOf(resource);
   const base = `https://${service}.googleapis.com`;
@@ -93,7 +90,7 @@ function placeOf(resource: string): { service: string; path: string } {
   const [first = "", ...more] = rest.split("/");
   const service = host === "www" ? first : host;
   const below = host === "www" ? more.join("/") : rest;
-  // A link to itself tells the version too.
+  // A self link includes the version.
   const path = withoutLastSlashes(below.replace(/^(?:[a-z]+\/)?v\d\w*\//, ""));
   const known = service || SERVICES[path.split("/").at(-2) ?? ""];
   if (isSafe && known && path !== "" && !path.startsWith("/") && !path.includes("//"))

@@ -1,4 +1,4 @@
-// Access tokens of role sets and static accounts. Google ends them after an hour; nobody can end them before.
+// Access tokens of role sets and static accounts. They expire after an hour and cannot be revoked.
 
 import type { Granted } from "#integrations/clouds/cloud-account.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
@@ -28,7 +28,7 @@ function tokenPath(pattern: string, folder: string): AnyPath<GcpMount> {
         const accountKey = { kind: "value", secret: Secret.ofText(file) } as const;
         const { context } = mount;
         const source = gcpTokenSource({ accountKey, metadataAddress: undefined }, scopes.join(" "), context);
-        // A new key is known after some seconds.
+        // A new key takes seconds to propagate.
         const isEarly = ({ code }: { code: string }) => code === "invalid_grant";
         const granted = explainedToSender(
           "creating a token",

@@ -1,5 +1,4 @@
-// Finds out who a client is by the certificate that it has shown. The listener has checked that the client
-// has its key, that one of the mount's authorities has issued it, and that it is valid today.
+// Identifies a client by its certificate. The listener has verified key possession, issuer and validity.
 import type { Connection } from "#lib/base/connection.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { attributesIn, valuesOf } from "#lib/crypto/x509/name.ts";
@@ -15,7 +14,7 @@ import { credentialOf } from "./scopes/credentials.ts";
 import { isRevoked } from "./scopes/revocation.ts";
 import type { RoleName } from "./scopes/role.ts";
 
-/** Looked up for each message, so that a revocation counts at once. `undefined`: nobody who may come in. */
+/** Runs for each message, so a revocation applies immediately. `undefined`: denied. */
 export async function clientOf(
   cachedStorage: ReadStorageView,
   { clientCertificate, clientIntermediates = [] }: Connection,
@@ -36,7 +35,7 @@ export async function importedClientOf(
   intermediates: readonly Certificate[],
   nowMs: number,
 ): Promise<RoleName | undefined> {
-  // Log time may be behind the time of day by which the certificate was issued.
+  // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   for (const name of await listAuthorities(cachedStorage)) {
     const authority = readAuthority(cachedStorage, name);
@@ -57,7 +56,7 @@ const ATTRIBUTES = {
   UID: "user_ids",
 } as const satisfies Record<SubjectField, string>;
 
-/** "": the certificate does not say it, and nothing is called so. */
+/** "": the certificate lacks the field; no name matches that. */
 function nameFrom(source: NameSource, { subject }: Certificate): string {
   if ("name" in source) return source.name;
   return valuesOf(attributesIn(subject), ATTRIBUTES[source.field])[0] ?? "";

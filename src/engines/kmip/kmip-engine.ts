@@ -1,11 +1,4 @@
-// kmip: keys for disk arrays, hypervisors, backup programs and databases, which fetch them by the Key
-// Management Interoperability Protocol (OASIS KMIP 1.0 to 1.4).
-//
-// listeners/      where the nodes listen, and with which certificates
-// certificates/   the authorities of servers and clients
-// scopes/         who may do what: scopes, roles, credentials
-// objects/        keys and secrets with their attributes, as they are stored
-// operations/     one file for each operation of the protocol, or for a few that belong together
+// kmip: serves keys to storage systems, hypervisors and databases over OASIS KMIP 1.0 to 1.4.
 
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";

@@ -1,4 +1,3 @@
-// What an open mount of the engine has.
 import type { KeyWork, MountContext } from "#sdk/logical/mount-context.ts";
 
 export interface KmipMount {

@@ -1,4 +1,4 @@
-// kubernetes/config and check: how the cluster is reached, and the calls of its API.
+// kubernetes/config and check, and the API client.
 import { pemFault } from "#lib/base/pem.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
@@ -18,7 +18,7 @@ export interface KubernetesMount {
   readonly context: MountContext;
 }
 
-/** The name of the queue for calls of the API. */
+/** Egress queue name. */
 export const KUBERNETES = "kubernetes";
 
 const fields = {
@@ -47,13 +47,13 @@ export const configRecord = jsonRecord<ConfigRecord>("kubernetes-secrets-config"
   defaults: configSettings.first,
 });
 export const CONFIG = "config";
-/** The name of the API within each cluster. */
+/** The in-cluster API address. */
 const OWN_CLUSTER = "https://kubernetes.default.svc";
 export function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
   return cachedStorage.read(configRecord, CONFIG) ?? configSettings.first;
 }
 
-/** @returns the answer's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
+/** @returns the response's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export async function callCluster(
   { context: { egress } }: KubernetesMount,
   call: ApiCall,
@@ -93,10 +93,10 @@ export const configPath = definePath<KubernetesMount>()(fields, {
   },
 });
 
-/** Programs that set a cluster up for a test send made-up certificates. */
+/** Test setups send fake certificates. */
 const END_LINE = "-----END CERTIFICATE-----";
 
-/** Settings that the request lacks stay as they were. The token goes to no other cluster. */
+/** Omitted settings are kept. The stored token is never sent to a different cluster. */
 async function saveConfig(
   { context: { egress } }: KubernetesMount,
   { cachedStorage, credentials, fields: sent, warn }: WriteCall<ConfigFields>,

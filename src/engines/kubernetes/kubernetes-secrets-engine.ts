@@ -1,4 +1,4 @@
-// kubernetes: tokens of service accounts, which exist already or are made with the rights that they need.
+// kubernetes: tokens for existing or dynamically created service accounts.
 import { formatDuration } from "#lib/base/duration.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
@@ -35,7 +35,7 @@ type CredsFields = typeof fields;
 const DEFAULT_NAMES =
   '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 8) (.RoleName | truncate 8) (unix_time) (random 24) | truncate 62 | lowercase }}';
 
-/** Of an account that exists already. */
+/** For an existing service account. */
 const token = defineStoredSecret<KubernetesMount>({ name: "token", revoke: () => {} });
 
 const giveToken = queriesExternal<KubernetesMount, CredsFields, AccountToken>({
@@ -118,7 +118,7 @@ const vaultImport: VaultImport = {
   lease(type, internal) {
     if (type !== "kube_token") return undefined;
     const { service_account_namespace: namespace, created_service_account: name } = internal;
-    // The token of an account that exists already ends by itself.
+    // An existing account's token can only expire.
     if (!name) return { secret: "token", internal: {} };
     return {
       secret: "account",

@@ -1,4 +1,4 @@
-// A service account that lives as long as its lease, with a binding, and a role where rules were given.
+// A leased service account with a binding, and a generated role if rules were given.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { membersOf } from "#sdk/framework/kubernetes/label-selector.ts";
 import {
@@ -16,7 +16,7 @@ import { type RoleKind, type RoleRecord, requireNamespace, rulesIn } from "./rol
 /** Stored with the lease. */
 interface AccountFacts extends JsonObject {
   readonly namespace: string;
-  /** Of the account, its binding and its role. */
+  /** Shared by the account, binding and role. */
   readonly name: string;
   readonly binding: "RoleBinding" | "ClusterRoleBinding";
   /** "": the role exists already. */
@@ -76,7 +76,7 @@ export const managedAccount = defineExternalSecret<KubernetesMount>()({
       );
     },
   },
-  /** The account comes last, since it says whether something is left. */
+  /** Deletes the account last, since its existence marks unfinished cleanup. */
   async revoke(mount, { namespace, name, binding, ownRole }, externalCall) {
     let outcome: "absent" | undefined;
     for (const kind of [binding, ownRole, "ServiceAccount"]) {
@@ -117,8 +117,8 @@ function asTaken(error: unknown): never {
   throw isTaken ? new RejectedCallError("taken", error.message, { cause: error }) : error;
 }
 
-// Tokens of service accounts. The cluster ends them by itself, and nobody can end one earlier but with its
-// account (https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1/).
+// A token expires, and can be revoked only by deleting its account
+// (https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1/).
 export interface TokenSpec {
   readonly namespace: string;
   readonly account: string;
@@ -130,7 +130,7 @@ export interface TokenSpec {
 export interface AccountToken {
   readonly spec: TokenSpec;
   readonly token: string;
-  /** Fewer than wanted where the cluster has a limit. */
+  /** The cluster may cap the requested TTL. */
   readonly seconds: number;
 }
 
@@ -152,7 +152,7 @@ export async function requestToken(
   if (typeof token !== "string" || Number.isNaN(endsAtMs))
     throw new TypeError("the Kubernetes response contains no token");
   const leftSeconds = Math.round((endsAtMs - mount.context.wallMs()) / 1000);
-  // A time beyond these bounds comes from clocks that differ.
+  // A value out of this range indicates clock skew.
   const isPlausible = leftSeconds > 0 && leftSeconds < expirationSeconds;
   return { spec, token, seconds: isPlausible ? leftSeconds : expirationSeconds };
 }

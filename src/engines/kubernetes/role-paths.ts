@@ -25,7 +25,7 @@ export const roleFields = {
     "namespaceSelector",
     text('Label selector for additional namespaces, as YAML or JSON: {"matchLabels": {"team": "web"}}'),
   ),
-  // One of these three is set: whose tokens the role gives.
+  // Exactly one of these three selects the service account.
   service_account_name: setting("serviceAccount", text("Existing service account to create tokens for.")),
   kubernetes_role_name: setting("roleName", text("Existing Role or ClusterRole to bind new accounts to.")),
   kubernetes_role_type: setting("roleKind", text('"Role" (default) or "ClusterRole".'), {
@@ -113,10 +113,10 @@ export async function rulesIn(text: string): Promise<readonly unknown[]> {
   return throwInvalidRequest("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
 }
 
-/** A name of RFC 1123, as namespaces and accounts have it. */
+/** An RFC 1123 name. */
 export const NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 
-/** What can be said without the cluster. */
+/** The checks that need no API call. */
 export function namespaceFor({ namespaces, namespaceSelector }: RoleRecord, wanted: string): string {
   const [only = "", ...others] = namespaces;
   const name = wanted || (others.length === 0 && only !== "*" && namespaceSelector === "" ? only : "");
@@ -129,7 +129,9 @@ export function namespaceFor({ namespaces, namespaceSelector }: RoleRecord, want
   return name;
 }
 
-/** Asks for a namespace's labels unless the role names it. @throws VaultError, RejectedCallError, EgressError */
+/**
+ * Fetches the labels unless the role lists the namespace. @throws VaultError, RejectedCallError, EgressError
+ */
 export async function requireNamespace(
   mount: KubernetesMount,
   { namespaces, namespaceSelector }: RoleRecord,

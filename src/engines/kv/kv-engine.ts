@@ -53,7 +53,7 @@ const kvV2 = defineEngine<KvMount>({
   open: ({ random }) => new KvMount(random),
 });
 
-/** Values in one proposal. It also ends before its bytes exceed a log entry. */
+/** Per proposal, which is also limited to the size of a log entry. */
 const MAX_VALUES = 128;
 const MAX_BYTES = 256 * 1024;
 
@@ -83,7 +83,7 @@ const upgrade = {
 /** More than a key can have, so that no version is dropped on the way. */
 const ALL_VERSIONS = Number.MAX_SAFE_INTEGER;
 
-/** Takes over the secrets of a Vault's kv mounts, with all versions, their times and who wrote them. */
+/** Imports Vault's KV secrets with all versions, timestamps and authors. */
 const vaultImport: VaultImport = {
   takesChanges: true,
   fill: (mount) => (mount.options.version === "2" ? fillVersion2(mount) : fillVersion1(mount)),
@@ -185,7 +185,7 @@ async function fillVersion2(mount: ImportedMount): Promise<void> {
       return value && new Message(value).bytes(1);
     };
     await mount.change(({ storage }) => {
-      // From an earlier import, or made here.
+      // From an earlier import, or created here.
       const present = readKey(storage, path);
       if (present) removeKey(storage, path, present);
       if (!isGone) writeSecret(storage, metadata, readVersion);
@@ -228,7 +228,7 @@ function writeSecret(
     key = removeValue(storage, key, number);
     key = changeInfo(storage, key, number, { ...times, isDestroyed: true });
   }
-  // The old server names the oldest version once there were as many as a key may have.
+  // Vault sets the oldest version once the key has reached its version limit.
   const hasBeenFull = key.hasBeenFull || metadata.number(4) > 0;
   writeKey(storage, metadata.text(1), { ...key, hasBeenFull, updatedMs: metadata.timeMs(6) });
 }

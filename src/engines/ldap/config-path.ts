@@ -1,4 +1,4 @@
-// ldap/config: the directory, and the account as whom the engine works there.
+// ldap/config: the directory and the Bind DN.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { DIRECTORY, keepBindPassword } from "#sdk/framework/directory/bind-password.ts";
 import {
@@ -18,7 +18,7 @@ import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/l
 import type { Response } from "#sdk/logical/response.ts";
 import { CONFIG, configRecord, type LdapMount, readConfig } from "./ldap-mount.ts";
 
-/** Where an account's name stands, by schema. */
+/** The username attribute, by schema. */
 const NAME_ATTRIBUTES: Readonly<Record<string, string>> = {
   openldap: "cn",
   ad: "userPrincipalName",
@@ -56,7 +56,7 @@ export const configPath = definePath<LdapMount>()(fields, {
   },
 });
 
-/** Those that only the login method has. */
+/** Fields of the auth method only. */
 const OTHERS: readonly string[] = ["rotation_url", "use_pre111_group_cn_behavior", "isPhrase"];
 
 function showConfig(_mount: LdapMount, { cachedStorage }: ReadCall<ConfigFields>): Response | undefined {

@@ -1,4 +1,4 @@
-// A mount of the ldap engine on one thread: its settings, and work in its directory.
+// Per-thread mount state: settings and directory access.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import {
@@ -23,7 +23,7 @@ import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts"
 
 export interface ConfigRecord extends DirectoryConfig {
   directory: DirectorySettings & PasswordSchema;
-  /** Of new passwords; 0: as `password_policy` says. */
+  /** 0: as `password_policy` says. */
   passwordLength: number;
   /** New static roles keep their passwords until the next rotation. */
   skipsImportRotation: boolean;
@@ -40,7 +40,7 @@ export function requireConfig(cachedStorage: ReadStorageView): ConfigRecord {
   return readConfig(cachedStorage) ?? throwInvalidRequest("missing LDAP configuration");
 }
 
-/** The password as whom the engine itself works. */
+/** The Bind DN's password. */
 export const ownCredential = bindCredential<LdapMount>(readConfig);
 
 export class LdapMount {
@@ -58,7 +58,6 @@ export class LdapMount {
     return this.context.makePassword;
   }
 
-  /** Of an account. */
   newPassword(cachedStorage: ReadStorageView): string {
     const { passwordLength, directory } = requireConfig(cachedStorage);
     return passwordLength > 0 ? randomBase62(passwordLength) : this.makePassword(directory.password_policy);
@@ -125,13 +124,13 @@ async function findEntry(
   );
 }
 
-// An existing account has one owner here, a static role or a library: two would change its password.
+// An account has one owner, a static role or a library, so that only one rotates its password.
 const ownerRecord = jsonRecord<{ owner: string }>("ldap-account-owner", 1);
 const OWNERS = "account-owner/";
 
 interface OwnedAccount {
   readonly username: string;
-  /** "": it is searched for. */
+  /** "": found by search. */
   readonly dn?: string;
 }
 
@@ -148,7 +147,7 @@ export function ownerOf(cachedStorage: ReadStorageView, username: string): strin
   return cachedStorage.read(ownerRecord, keyOf(username))?.owner;
 }
 
-/** @throws VaultError invalid_request when another one has it */
+/** @throws VaultError invalid_request if the account has another owner */
 export function requireFree(
   cachedStorage: ReadStorageView,
   account: OwnedAccount,
@@ -163,19 +162,19 @@ export function requireFree(
   }
 }
 
-/** @param owner such as `static-role/web`. @throws VaultError invalid_request when another one has it */
+/** @param owner such as `static-role/web`. @throws VaultError invalid_request if it has another owner */
 export function take(cachedStorage: StorageView, account: OwnedAccount, owner: string): void {
   requireFree(cachedStorage, account, owner);
   for (const key of keysOf(account)) cachedStorage.write(ownerRecord, key, { owner });
 }
 
-/** What another one has by now stays his. */
+/** Does nothing if the account now has another owner. */
 export function release(cachedStorage: StorageView, account: OwnedAccount, owner: string): void {
   for (const key of keysOf(account))
     if (cachedStorage.read(ownerRecord, key)?.owner === owner) cachedStorage.delete(key);
 }
 
-// Names of roles and libraries may have slashes: whatever is before the last one is a folder.
+// Role and library names may contain slashes, and are listed by prefix.
 type NamesCall = ReadCall<typeof listFields & { name: Field<string> }>;
 
 /** @param area with its slash */

@@ -1,9 +1,4 @@
-// ldap: accounts of a directory.
-//
-// config    where the directory is
-// dynamic/  accounts that are made when they are needed, as LDIF says
-// static/   accounts that exist already, whose passwords change
-// library/  accounts that exist already and are lent, each to one borrower at a time
+// ldap: dynamic accounts, static roles with rotated passwords, and libraries of accounts to check out.
 import { Secret } from "#lib/base/secret.ts";
 import { DIRECTORY, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
 import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
@@ -26,7 +21,7 @@ const rotateRootPath = rotateBindPath(ownCredential, readConfig, {
   missing: "the config is currently unset",
 });
 
-/** The number of a loan that the old server has made. Later ones have random ids. */
+/** ID of an imported check-out. Later ones have random IDs. */
 const OLD_LOAN = "of-vault";
 const PHRASE = 2;
 
@@ -114,7 +109,7 @@ async function fillStaticRole(mount: ImportedMount, name: string, account: Vault
   mount.came("LDAP static roles");
 }
 
-/** The API would ask the directory whether the accounts are there. */
+/** Bypasses the API, which would look up the accounts in the directory. */
 async function fillLibrary(mount: ImportedMount, name: string, record: VaultRecord): Promise<void> {
   const accounts = listOf(record.service_account_names);
   const lent = accounts.map((username) => ({
@@ -135,7 +130,7 @@ async function fillLibrary(mount: ImportedMount, name: string, record: VaultReco
       const isCheckedOut = loan?.is_available === false;
       const { borrower_entity_id: entityId = "", borrower_client_token: tokenDigest = "" } = loan ?? {};
       cachedStorage.write(accountRecord, accountKey(username), {
-        // Nobody knows the password of an account that was returned.
+        // No borrower knows the password of a checked-in account.
         knownDigest: isCheckedOut ? digestOf(password) : "",
         ...(isCheckedOut && { loan: { id: OLD_LOAN, entityId, tokenDigest } }),
       });

@@ -1,4 +1,4 @@
-// nomad/config/access, and calls of Nomad's API (https://developer.hashicorp.com/nomad/api-docs/acl/tokens).
+// nomad/config/access, and the API client (https://developer.hashicorp.com/nomad/api-docs/acl/tokens).
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
@@ -20,7 +20,7 @@ export interface NomadMount {
   readonly context: MountContext;
 }
 
-/** The name of the queue for calls of the server. */
+/** Egress queue name. */
 export const NOMAD = "nomad";
 
 interface AccessRecord extends ServerAccess {
@@ -79,7 +79,7 @@ export function maxNameLength(cachedStorage: ReadStorageView): number {
   return requireAccess(cachedStorage).maxNameLength || MAX_NAME_LENGTH;
 }
 
-/** @returns the answer's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
+/** @returns the response's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export function callNomad(
   { context }: NomadMount,
   call: ApiCall,

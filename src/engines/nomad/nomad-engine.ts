@@ -1,4 +1,4 @@
-// nomad: ACL tokens of Nomad that live as long as their leases.
+// nomad: dynamic Nomad ACL tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -16,14 +16,14 @@ import { secondsOf } from "#sdk/vault-format/values.ts";
 import { accessPath, callNomad, maxNameLength, NOMAD, type NomadMount } from "./access.ts";
 import { type RoleRecord, roleFields, rolePaths, storedRoles } from "./role-paths.ts";
 
-/** Nomad chooses the accessor, so a token is found by its name, even if its creation got no answer. */
+/** Nomad assigns the accessor, so a token is found by name, even if the create response is lost. */
 interface TokenFacts extends JsonObject {
   readonly tokenName: string;
-  /** Of a token that a Vault has made, in place of its name. */
+  /** Replaces the name for imported leases. */
   readonly accessor?: string;
 }
 
-/** Names of tokens begin with it. */
+/** Prefix of token names. */
 const MARK = "coffer-";
 
 const nameFields = { name: text("Name of the role.") };
@@ -129,7 +129,7 @@ async function accessorsOf(
   return tokens.filter(({ Name }) => Name === tokenName).map(({ AccessorID }) => String(AccessorID));
 }
 
-/** Versions that do not know the filter answer with all tokens. */
+/** Versions without the filter return all tokens. */
 async function tokensOf(
   mount: NomadMount,
   filter: string,

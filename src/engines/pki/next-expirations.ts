@@ -1,5 +1,4 @@
-// The next ends in a mount, for alarms: of certificates, issuers and revocation lists. An index by time
-// answers at once, however many certificates there are.
+// The next expiration of a mount's certificates, issuers and CRLs, for alerts. A time index keeps this cheap.
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { listExpiring } from "./certificates/stored-certificates.ts";
 import { certificateOf, type Issuer, parsedIssuers } from "./issuers/stored-issuers.ts";
@@ -9,7 +8,7 @@ import { clockSkewMs } from "./revocation/crl-times.ts";
 import { findRevocation } from "./revocation/revoked.ts";
 
 export interface NextExpirations {
-  /** Wall time of the next end of a certificate that is not revoked; `undefined`: there is none. */
+  /** Wall time at which the next unrevoked certificate expires; `undefined`: none. */
   readonly certificateMs: number | undefined;
   readonly issuers: readonly IssuerEnds[];
 }
@@ -18,7 +17,7 @@ interface IssuerEnds {
   /** Its name, or its id where it has none. */
   readonly issuer: string;
   readonly endMs: number;
-  /** When clients need a newer revocation list; `undefined`: it signs none. */
+  /** The CRL's nextUpdate; `undefined`: it signs none. */
   readonly nextUpdateMs: number | undefined;
 }
 
@@ -30,7 +29,7 @@ interface MountViews {
 }
 
 const PAGE = 100;
-/** With more revoked ones in a row the last of them is named: an alarm that comes too early. */
+/** After this many pages of revoked certificates the last is reported, so an alert may fire early. */
 const MAX_PAGES = 10;
 
 export async function nextExpirations(views: MountViews, wallMs: number): Promise<NextExpirations> {

@@ -1,12 +1,4 @@
-// pki: certificates for servers, clients and other CAs.
-//
-// issuers/       the mount's CAs and their settings; keys/ has their private keys
-// authorities/   makes certificates of CAs, for this mount and for others
-// roles/         the rules by which certificates are issued; names/ checks requests against them
-// certificates/  issues, stores and shows the certificates of servers and clients; cel/ does it by programs
-// revocation/    revocation lists and OCSP
-// acme/          certificates for clients that prove their names themselves
-// tidy/          removes what has expired
+// pki: X.509 certificates for servers, clients and CAs, with CRLs, OCSP and ACME.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -48,7 +40,7 @@ const PATTERNS = {
   update: ["unified-ocsp"],
 };
 
-/** Paths of Vault and OpenBao that do not work here. They say so, instead of being unknown. */
+/** Unsupported Vault and OpenBao paths return an explicit error. */
 const unsupportedPaths = Object.entries(PATTERNS).flatMap(([operation, patterns]) =>
   patterns.map((pattern) =>
     definePath<PkiMount>()({

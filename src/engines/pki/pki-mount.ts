@@ -1,4 +1,3 @@
-// An open mount of pki.
 import type { Random } from "#lib/base/random.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
@@ -24,7 +23,7 @@ const SERIAL_BYTES = 20;
 export class PkiMount {
   readonly limits: MountLimits;
   readonly random: Random;
-  /** Clients judge certificates by the real time of day. */
+  /** Clients validate certificates against wall-clock time. */
   readonly wallMs: () => number;
   readonly revocation = new ListCache();
   readonly egress: Egress;
@@ -41,12 +40,12 @@ export class PkiMount {
     this.#work = work;
   }
 
-  /** RSA keys wait for their turn, since they take long. */
+  /** RSA key generation is slow, so it is queued. */
   makeKey(shape: KeyShape, request?: Waiting): Promise<AsymmetricKey> {
     return shape.type === "rsa" ? this.#work.make((rsa) => makeKey(shape, rsa), request) : makeKey(shape);
   }
 
-  /** A pair whose private half is in a hardware module. @throws VaultError */
+  /** A key pair whose private key is in an HSM. @throws VaultError */
   async managedPair(reference: ManagedKeyReference): Promise<AsymmetricKey> {
     const managed = this.#findManagedKey(reference);
     return AsymmetricKey.ofManaged(
@@ -79,7 +78,7 @@ export class PkiMount {
 
   newSerialNumber(): Uint8Array {
     const bytes = this.random.bytes(SERIAL_BYTES);
-    // The first byte is neither 0, which would be cut off, nor a sign.
+    // The first byte must be nonzero, to keep the length, and must not set the sign bit.
     bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x01;
     return bytes;
   }

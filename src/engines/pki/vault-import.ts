@@ -1,4 +1,4 @@
-// Takes over a Vault's CAs: issuers and keys with their ids, roles, certificates, revocations, ACME settings.
+// Imports Vault's issuers and keys with their IDs, roles, certificates, revocations and ACME settings.
 import { decodeBase64, EMPTY_BYTES, encodeBase64Url, sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
@@ -69,7 +69,7 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
   const bundle = data.json("config/ca_bundle");
   if (defaultIssuer === "" && bundle) await fillBundle(mount, bundle);
   else {
-    // A mount without a default issuer issues nothing by itself, and goes on so.
+    // A mount without a default issuer stays without one.
     await mount.change(({ cachedStorage }) => {
       const catalogue = catalogueOf(cachedStorage);
       // This cluster may have deleted them since the last import.
@@ -164,7 +164,7 @@ async function fillAcmeClients({ data, change, came }: ImportedMount): Promise<v
     came("ACME EAB keys");
   }
   for await (const [id, record] of data.records("acme/accounts/")) {
-    // Their orders lie below them. They are over within a day, and clients begin new ones.
+    // Skips the account's orders: they expire within a day, and clients create new ones.
     if (id.includes("/")) continue;
     const jwk = JSON.parse(utf8Text(decodeBase64(record.jwk) ?? EMPTY_BYTES)) as Jwk;
     const account: Account = {
@@ -199,7 +199,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 
 function roleParameters(record: VaultRecord): JsonObject {
   const parameters: Record<string, unknown> = {};
-  // Today's names come last, so that they win over the texts of earlier versions.
+  // Current field names come last, so they override legacy ones.
   const named = Object.entries(record).map(([name, value]) => [
     OTHER_NAMES[name] ?? name,
     value,
@@ -213,7 +213,7 @@ function roleParameters(record: VaultRecord): JsonObject {
   return parameters as JsonObject;
 }
 
-/** Rights of old versions, which count only where they were given. */
+/** Legacy permissions, which apply only if set. */
 const OLD_RIGHTS = new Set(["allow_base_domain", "allow_token_displayname"]);
 
 function isSet(name: string, value: unknown): boolean {
@@ -226,7 +226,7 @@ function withoutNulls(record: VaultRecord): JsonObject {
   return Object.fromEntries(set) as JsonObject;
 }
 
-/** Durations stand as nanoseconds, which no other number of these records reaches. */
+/** Durations are stored as nanoseconds, larger than any other number in these records. */
 function withSeconds(record: JsonObject): JsonObject {
   const converted = Object.entries(record).map(([name, value]) => [
     name,
@@ -274,7 +274,7 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
   }
   if (caIds.size === 0) return;
   await mount.change(({ storage }) => {
-    // With `auto_rebuild` the lists would not have them before the next rebuild, hours later.
+    // With `auto_rebuild`, CRLs would omit them until the next rebuild, hours later.
     rotateLists(storage, "complete");
     // Those of an earlier import had other names.
     for (const caId of caIds) noteRemoval(storage, caId, storage.nowMs);

@@ -1,4 +1,4 @@
-// rabbitmq/config/connection, and calls of the management API (rabbitmq.com/docs/management#http-api).
+// rabbitmq/config/connection, and the API client (rabbitmq.com/docs/management#http-api).
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
@@ -19,7 +19,7 @@ export interface RabbitMqMount {
   readonly context: MountContext;
 }
 
-/** The name of the queue for calls of the server. */
+/** Egress queue name. */
 export const RABBITMQ = "rabbitmq";
 
 export interface ConnectionRecord {
@@ -85,7 +85,7 @@ export const connectionPath = definePath<RabbitMqMount>()(fields, {
   },
 });
 
-/** It may be written later. */
+/** Only a warning: the policy may be created later. */
 function warnOfPolicy(
   { makePassword }: RabbitMqMount["context"],
   policy: string,
@@ -116,7 +116,7 @@ export async function nameOf(
   return name || throwInvalidRequest("username_template: the resulting name is empty");
 }
 
-/** Settings that the request lacks stay as they were. The password goes to no other server. */
+/** Omitted settings are kept. The stored password is never sent to a different server. */
 function changed(
   before: ConnectionRecord | undefined,
   sent: FieldValues<ConnectionFields>,
@@ -137,7 +137,7 @@ function changed(
   };
 }
 
-/** Only administrators may read users. One whom another service knows is not among them. */
+/** Only administrators may read users. Externally authenticated users are not listed. */
 async function verify(
   mount: RabbitMqMount,
   connection: ConnectionRecord,

@@ -1,4 +1,4 @@
-// rabbitmq: users of a RabbitMQ server that live as long as their leases.
+// rabbitmq: dynamic RabbitMQ users.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { leasePath, leaseTerms } from "#sdk/framework/lease-path.ts";
@@ -32,7 +32,7 @@ interface UserPlan {
   readonly password: string;
 }
 
-/** As the usual template gives them. */
+/** Matches names from the default template. */
 const MADE_NAME = /-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 const nameFields = { name: text("Name of the role.") };
@@ -49,7 +49,7 @@ const user = defineExternalSecret<RabbitMqMount>()({
     const connection = requireConnection(externalCall.cachedStorage);
     const call = (one: ApiCall) => callRabbitMq(mount, connection, one, externalCall);
     const path = userPath(username);
-    // A template may give the name of somebody else, whose password would change.
+    // A template may produce an existing user's name, whose password would change.
     if (await isFound(call({ method: "GET", path })))
       throw new RejectedCallError("taken", `RabbitMQ already has a user ${JSON.stringify(username)}`);
     await call({ method: "PUT", path, body: { password, tags: role.tags } });

@@ -13,7 +13,7 @@ type Grants = Readonly<Record<string, string>>;
 type ByName<T> = Readonly<Record<string, T>>;
 
 export interface RoleRecord {
-  /** With commas between them. */
+  /** Comma-separated. */
   tags: string;
   vhosts: ByName<Grants>;
   /** By virtual host and exchange. */
@@ -49,7 +49,7 @@ export const rolePaths = defineRoles<RabbitMqMount>()({
   update: writes(saveRole, { summary: "Create or replace a role." }),
 });
 
-/** Takes the place of the whole role, as in Vault. */
+/** Replaces the whole role, as in Vault. */
 function saveRole(_mount: RabbitMqMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
   const vhosts = mapIn("vhosts", sent.vhosts, (rights) => grantsIn("vhosts", rights, VHOST_RIGHTS));
   const topics = mapIn("vhost_topics", sent.vhost_topics, (exchanges) =>
@@ -61,7 +61,7 @@ function saveRole(_mount: RabbitMqMount, { cachedStorage, fields: sent }: WriteC
   storedRoles.write(cachedStorage, name, { tags, vhosts, topics });
 }
 
-/** Clients send JSON, or JSON as a text. */
+/** Accepts JSON or a JSON-encoded string. */
 function mapIn<T>(field: string, sent: RawJson | undefined, toValue: (value: JsonValue) => T): ByName<T> {
   let value = sent?.parse() ?? {};
   if (typeof value === "string") {
@@ -80,7 +80,7 @@ function mapOf<T>(field: string, value: JsonValue | undefined, toValue: (value: 
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, toValue(one)]));
 }
 
-/** A right that is missing is none. One that is misspelt is refused. */
+/** A missing permission grants nothing. A misspelled one is rejected. */
 function grantsIn(field: string, value: JsonValue, names: readonly string[]): Grants {
   const none = names.map((name) => [name, ""]);
   const given = mapOf(field, value, (pattern) =>

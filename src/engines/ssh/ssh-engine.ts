@@ -13,7 +13,7 @@ import type { SshMount } from "./ssh-mount.ts";
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   allowed_user_key_types_lengths: "allowed_user_key_lengths",
 };
-/** Members of stored roles that are no settings. */
+/** Fields of stored roles that are not settings. */
 const OWN = new Set(["version", "role_version", "key"]);
 
 const vaultImport: VaultImport = {

@@ -1,4 +1,3 @@
-// An open mount of ssh.
 import type { Random } from "#lib/base/random.ts";
 import type { KeyWork, MountLimits } from "#sdk/logical/mount-context.ts";
 
@@ -6,6 +5,6 @@ export interface SshMount {
   random: Random;
   work: KeyWork;
   limits: MountLimits;
-  /** Hosts judge certificates by the real time of day. */
+  /** Hosts validate certificates against wall-clock time. */
   wallMs: () => number;
 }

@@ -86,7 +86,7 @@ function secretOf({ secret }: TotpKey): Uint8Array {
 
 interface TotpMount {
   random: Random;
-  /** Phones compute codes by the real time of day. */
+  /** Authenticators use wall-clock time. */
   wallMs: () => number;
 }
 

@@ -1,5 +1,5 @@
-// Reads the items of a batch by the fields of a single request. A value of a wrong type refuses the whole
-// request, since its item cannot be answered; other errors are part of the item's result.
+// Parses batch items with the fields of a single request. A wrong type rejects the whole request, since its
+// item cannot get a result; other errors are reported per item.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
@@ -13,7 +13,7 @@ export const batchField = json("List of items, each with its own parameters.");
 export interface BatchItem<F extends Fields> {
   readonly values: FieldValues<F>;
   readonly problem: string | undefined;
-  /** JSON by which the client recognises the item: its result repeats it unchanged. */
+  /** The client's label for the item, echoed in its result. */
   readonly reference: RawJson | undefined;
 }
 
@@ -116,7 +116,7 @@ class ObjectListReader<Name extends string> {
     return undefined;
   }
 
-  /** @returns the offset behind the object */
+  /** @returns the offset after the object */
   #readObject(bytes: Uint8Array, start: number, into: ObjectMembers<Name>): number {
     let at = skipSpace(bytes, start + 1);
     while (at < bytes.length && bytes[at] !== CLOSE_OBJECT) {

@@ -1,4 +1,4 @@
-// Runs an operation on the parameters of a request, or on each item of its batch, and writes the answer.
+// Runs an operation on a request's parameters or on each batch item, and builds the response.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -15,13 +15,13 @@ import { type BatchItem, BatchReader } from "./batch.ts";
 export interface ItemWork<F extends Fields, Shared, Result> {
   /** @throws VaultError when the values are invalid */
   run(shared: Shared, values: FieldValues<F>): MaybePromise<Result>;
-  /** The answer to a request without a batch. */
+  /** The response to a request without a batch. */
   show(result: Result): JsonObject;
   /** Writes the members of an item's result. */
   write(out: JsonBytes, result: Result): void;
-  /** Members that stand beside an item's error, with a trailing comma. */
+  /** JSON members to add to an item's error, with a trailing comma. */
   besideError?: string;
-  /** Whether the status of the answer tells that items failed. */
+  /** Whether the response status reports failed items. */
   hasFailureStatus?: true;
 }
 
@@ -95,7 +95,7 @@ function messageOf(error: unknown): string {
 }
 
 const BAD_REQUEST = 400;
-/** Statuses whose answers have a body. */
+/** Statuses that allow a response body. */
 const MIN_STATUS = 200;
 const MAX_STATUS = 599;
 const BODILESS = [204, 205, 304];

@@ -1,9 +1,4 @@
 // transit: encryption as a service, with keys that stay on the server.
-//
-// paths/      one file for each operation, or for a few that belong together
-// keys/       keys with their versions and settings, as they are stored
-// key-types/  what each type of key can do
-// backup/     keys in the format of Vault's backups
 import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { hashTool, randomTool } from "#sdk/framework/hash-and-random.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
@@ -54,7 +49,7 @@ const vaultImport: VaultImport = {
     const { data } = mount;
     for await (const name of data.names("policy/")) {
       const policy = data.bytes(`policy/${name}`);
-      // The key under which clients wrap what they import has a name like `import/…`: they fetch the new one.
+      // Skips the wrapping key (`import/…`): clients fetch the new one.
       if (!policy || name.includes("/")) continue;
       const archive = data.bytes(`archive/${name}`) ?? NO_ARCHIVE;
       const backup = concatBytes(utf8('{"policy":'), policy, utf8(',"archived_keys":'), archive, utf8("}"));

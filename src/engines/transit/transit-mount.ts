@@ -17,7 +17,7 @@ export class TransitMount {
     this.work = work;
   }
 
-  /** Makes new key material. @param keySize in bytes, where the client chooses */
+  /** Generates key material. @param keySize in bytes, where the client chooses */
   async newVersion(
     type: KeyType,
     keySize: number,

@@ -31,7 +31,7 @@ const BACKSLASH = 0x5c;
 const ZERO = 0x30;
 const MAX_DIGITS = 9;
 
-/** The caller refuses malformed ciphertexts, so that all invalid ones get the same answer. */
+/** The caller rejects malformed ciphertexts, so that all invalid ones get the same response. */
 export function versionedText(description: string): Field<VersionedText> {
   return { type: "string", description, expected: "a string", parse: parseParameter };
 }
@@ -74,8 +74,8 @@ export function parseVersioned(
 export const decoders = { asn1: decodeBase64, jws: decodeBase64Url } as const;
 
 /**
- * Checks a parsed text against the versions of a key.
- * @throws VaultError invalid_request with the message `refusal` for malformed texts and unknown versions
+ * Checks the parsed value against the key's versions.
+ * @throws VaultError invalid_request with the message `rejection` for malformed input or an unknown version
  */
 export function requireReadable(key: TransitKey, text: VersionedText, rejection: string): VersionedBytes {
   if (typeof text === "string" || text.version > key.latest) throwInvalidRequest(rejection);

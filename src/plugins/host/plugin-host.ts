@@ -61,7 +61,7 @@ export interface PluginHostOptions {
 interface OpenMount {
   readonly mount: HostedMount;
   readonly instance: Promise<BackendInstance>;
-  /** Ends the instance, and its process if no other mount uses it. */
+  /** Closes the instance, and stops its process if no other mount uses it. */
   close(): Promise<void>;
   /** Time of the next periodic work. */
   dueMs: number;
@@ -72,7 +72,7 @@ const POLL_MS = 1000;
 const PERIOD_MS = 60_000;
 const MAX_PARALLEL_STARTS = 4;
 const RETRY_MS = 15_000;
-/** From the loss of a plugin's connection to the end of its process. */
+/** Time allowed for a process to exit after its connection is lost. */
 const EXIT_MS = 2000;
 
 export class PluginHost implements PluginPort {
@@ -113,7 +113,7 @@ export class PluginHost implements PluginPort {
     } catch (error) {
       const failure = error instanceof EgressError ? error.failure : undefined;
       if (failure === "timed out") void this.#killIfHung(mount, instance);
-      // Whoever hears of a crash can rely on a new process.
+      // Waits for the exit, so a caller that retries after a crash gets a new process.
       if (failure === "given up") await Promise.race([instance.exited, this.#options.pause(EXIT_MS)]);
       throw error;
     }
@@ -258,7 +258,7 @@ export class PluginHost implements PluginPort {
     const closing = before ? this.#close(before) : Promise.resolve();
     const opened = this.#startMount(mount, closing);
     this.#open.set(mount.uuid, opened);
-    // A plugin that has failed or ended is started again by the next request or the next check.
+    // A plugin that failed or exited is restarted by the next request or check.
     opened.instance.catch(() => this.#ended(opened));
     return opened;
   }

@@ -31,7 +31,7 @@ interface Failures {
 
 const FIRST_PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 60_000;
-/** A killed process ends immediately, unless it is waiting for a broken disk. */
+/** A killed process exits immediately, unless it is waiting for a broken disk. */
 const END_MS = 2000;
 /** How long a process without mounts is kept running. */
 const IDLE_MS = 10_000;
@@ -52,7 +52,7 @@ export class ProcessPool {
 
   /**
    * @param epoch only mounts with the same epoch share a process; a reload changes it
-   * @throws VaultError if the file is refused, EgressError if the program does not start
+   * @throws VaultError if the file is rejected, EgressError if the program does not start
    */
   async acquire(program: PluginProgram, epoch = ""): Promise<PooledProcess> {
     const key = JSON.stringify([program, epoch]);

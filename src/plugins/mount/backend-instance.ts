@@ -165,12 +165,12 @@ export class BackendInstance {
     }
   }
 
-  /** Resolves when the process has ended. */
+  /** Resolves when the process has exited. */
   get exited(): Promise<unknown> {
     return this.#calls.process.exited;
   }
 
-  /** Kills a plugin that does not even answer a health check. To be called after a request has timed out. */
+  /** Kills a plugin that fails a health check. Call after a request has timed out. */
   async killIfHung(): Promise<boolean> {
     const { process } = this.#calls;
     const isHung = await process.isHung();

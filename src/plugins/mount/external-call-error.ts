@@ -1,4 +1,4 @@
-// Classifies a plugin's error: a refusal, or an unreachable server. Only refusals count as failed
+// Classifies a plugin's error as a rejection or an unreachable server. Only rejections count as failed
 // revocations, so that accounts are still removed after a long outage.
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";

@@ -29,7 +29,7 @@ import { asVaultError, rejectionOf } from "./plugin-rejection.ts";
 import { mountOf, pluginRequest } from "./plugin-request.ts";
 import { authGrant, PLUGIN_SECRET, responseOf, type StoredSecret, storedSecret } from "./plugin-response.ts";
 
-/** Timeout of calls without a time limit of their own. */
+/** Default timeout of calls. */
 const TIMEOUT_MS = 30_000;
 
 /** A successful response and its parsed data. */
@@ -153,7 +153,7 @@ class PluginMount {
     return { id: randomUuid(), data: utf8("{}"), ...mountOf(this.#context), ...request };
   }
 
-  /** @throws VaultError if the plugin refuses the request */
+  /** @throws VaultError if the plugin rejects the request */
   async #send(request: PluginRequest, timeoutMs: number): Promise<Received> {
     const result = await this.#port.handle({ mount: this.#id, request, timeoutMs });
     const bytes = result.response?.data;

@@ -1,4 +1,4 @@
-// Converts a plugin's response to a reply: data, a lease, a login, or a raw body.
+// Converts a plugin's response to a `Response`: data, a lease, a login, or a raw body.
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import type { Auth } from "#proto/plugin-backend_pb.js";
@@ -138,7 +138,7 @@ export function authGrant(path: string, auth: Auth, issuedAtWallMs: number): Aut
   };
 }
 
-/** Records have numbers, and no names of types. */
+/** Stored records use numbers instead of bigints, and omit type names. */
 function asStored(name: string, value: unknown): unknown {
   if (name === "$typeName") return undefined;
   return typeof value === "bigint" ? Number(value) : value;

@@ -96,7 +96,7 @@ export class Broker {
     return { id, close };
   }
 
-  /** To be called when the plugin has ended. */
+  /** Call after the plugin has exited. */
   close(): void {
     for (const server of this.#servers) server.forceShutdown();
     this.#servers.clear();

@@ -58,7 +58,7 @@ export class PluginClient {
       ...WITHOUT_LIMITS,
       "grpc.ssl_target_name_override": "localhost",
       "grpc.default_authority": "localhost",
-      // The connection ends with the plugin.
+      // The connection closes with the plugin.
       "grpc.use_local_subchannel_pool": 1,
     });
   }
@@ -91,7 +91,7 @@ export class PluginClient {
     });
   }
 
-  /** Calls `received` for each message of a stream, until the plugin ends. */
+  /** Calls `received` for each message of a stream, until the plugin exits. */
   receive<B extends DescMessage>(
     path: string,
     responses: B,

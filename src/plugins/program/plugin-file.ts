@@ -17,7 +17,7 @@ export interface PluginFile {
 
 const PIECE_BYTES = 1024 * 1024;
 
-/** @returns the open file, which the caller must close. @throws VaultError with the reason of a refusal */
+/** @returns the open file, which the caller must close. @throws VaultError if the file is rejected */
 export async function openPluginFile(
   plugins: PluginDir,
   { command, sha256 }: PluginFile,

@@ -43,7 +43,7 @@ export class PluginLog {
     stream.on("error", () => {});
   }
 
-  /** @returns a function that splits UTF-8 into lines. Its pieces may end within a letter. */
+  /** @returns a function that splits UTF-8 into lines. Chunks may split a character. */
   lines(): (piece: Uint8Array) => void {
     const decoder = new TextDecoder();
     let rest = "";

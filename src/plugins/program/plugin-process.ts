@@ -40,7 +40,7 @@ interface Parts {
   readonly child: ChildProcess;
   readonly client: PluginClient;
   readonly broker: Broker;
-  /** Resolves with the way in which the process ended, after its directory is removed. */
+  /** Resolves with the exit reason, after the process's directory is removed. */
   readonly exited: Promise<string>;
   readonly isMultiplexed: boolean;
 }
@@ -83,7 +83,7 @@ export class PluginProcess {
     this.#child.kill("SIGKILL");
   }
 
-  /** Whether the plugin does not answer a health check. A single hanging request does not affect that. */
+  /** Whether the plugin fails a health check. A single hanging request does not affect that. */
   async isHung(): Promise<boolean> {
     const health = {
       path: "/grpc.health.v1.Health/Check",
@@ -97,7 +97,7 @@ export class PluginProcess {
   }
 }
 
-/** @throws VaultError for a refused file, EgressError if the program is not a plugin or fails to start */
+/** @throws VaultError for a rejected file, EgressError if the program is not a plugin or fails to start */
 export async function startPlugin(program: PluginProgram, options: StartOptions): Promise<PluginProcess> {
   const { plugins } = options;
   const file = await openPluginFile(plugins, program);
@@ -151,7 +151,7 @@ async function commandOf(folder: SocketDir, path: string): Promise<string[]> {
   return [copy];
 }
 
-/** The kernel kills the plugin when the server ends. Otherwise it would continue to change passwords. */
+/** The kernel kills the plugin when the server exits. Otherwise it would continue to change passwords. */
 function privileges(user: PluginUser | undefined): string[] {
   const always = ["--pdeathsig", "KILL", "--no-new-privs"];
   if (!user) return always;

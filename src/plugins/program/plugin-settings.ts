@@ -4,7 +4,7 @@ import { VAULT_VERSION } from "#lib/base/version.ts";
 export type PluginKind = "backend" | "database";
 
 interface KindRules {
-  /** Without this variable, a plugin prints that it must not be run by hand, and ends. */
+  /** Without this variable, a plugin prints that it must not be run directly, and exits. */
   readonly cookie: readonly [name: string, value: string];
   readonly protocols: readonly string[];
 }

@@ -19,7 +19,7 @@ export interface UserRange {
   readonly last: number;
 }
 
-/** Part of util-linux: changes the user, and makes the kernel kill the plugin when the server ends. */
+/** Part of util-linux: changes the user, and makes the kernel kill the plugin when the server exits. */
 export const SETPRIV = "/usr/bin/setpriv";
 
 /** Required capabilities with their bit numbers. CAP_DAC_OVERRIDE is for the plugin's socket and files. */

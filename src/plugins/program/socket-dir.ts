@@ -12,7 +12,7 @@ export interface SocketDir {
   readonly path: string;
   /** `undefined`: the server's user. */
   readonly user: PluginUser | undefined;
-  /** To be called after the plugin has ended. */
+  /** Call after the plugin has exited. */
   remove(): Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-// aws/config/lease: how long users live.
+// aws/config/lease: TTLs of IAM users.
 import { describeDurationFault, formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
@@ -28,7 +28,7 @@ export const leasePath = definePath<AwsMount>()(fields, {
   },
 });
 
-/** Those of the mount, unless config/lease says more. */
+/** Defaults to the mount's TTLs. */
 export function leaseTerms(cachedStorage: ReadStorageView): LeaseTerms {
   return cachedStorage.read(leaseRecord, LEASE_KEY) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
 }

@@ -67,7 +67,7 @@ function saveRoot(
   if (root.identity) return useIdentity({ credentials }, sent);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   const { access_key: id = current?.id ?? "" } = sent;
-  // Name and secret may come one after the other.
+  // The key ID and the secret may arrive in separate requests.
   const isFirst = id !== "" && !current?.id;
   const secret = sent.secret_key || (isFirst ? (current?.secret ?? "") : undefined);
   if (secret !== undefined) {
@@ -80,7 +80,7 @@ function saveRoot(
   credentials.retryRejected(AWS);
 }
 
-/** A key that was there is given up. @throws VaultError invalid_request when the request has one */
+/** Discards the stored key. @throws VaultError invalid_request if the request has a key */
 function useIdentity(
   { credentials }: Pick<WriteCall<RootFields>, "credentials">,
   { access_key: id, secret_key: secret }: FieldValues<RootFields>,

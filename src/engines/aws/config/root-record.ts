@@ -1,4 +1,4 @@
-// How AWS is reached. The engine's access key is a credential of its own, so that it can be replaced safely.
+// AWS connection settings. The root access key is a separate credential, so it can be rotated safely.
 import { ROLE_IDENTITY_FIELDS, type RoleIdentity } from "#integrations/clouds/aws/role-identity.ts";
 import { NO_ROTATION, ROTATION_FIELDS, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -7,7 +7,7 @@ import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
-/** As Vault names users: at most 64 characters, sessions of GetFederationToken 32. */
+/** Vault's default: at most 64 characters, 32 for GetFederationToken. */
 export const DEFAULT_NAMES =
   '{{ if (eq .Type "STS") }}{{ printf "vault-%s-%s"  (unix_time) (random 20) | truncate 32 }}{{ else }}{{ printf "vault-%s-%s-%s" (printf "%s-%s" (.DisplayName) (.PolicyName) | truncate 42) (unix_time) (random 20) | truncate 64 }}{{ end }}';
 
@@ -40,11 +40,11 @@ export const fields = {
 export const rootSettings = settingsOf(fields);
 
 export interface RootRecord extends SettingsOf<typeof fields> {
-  /** Asked in this order while those before can not be reached. */
+  /** Tried in order while earlier endpoints are unreachable. */
   stsFallbacks: readonly { region: string; endpoint: string }[];
-  /** When the engine's own key is replaced by itself. */
+  /** For the root access key. */
   rotation: RotationSchedule;
-  /** It proves who it is by tokens of the cluster. Absent: an access key, or the server's own. */
+  /** Workload identity federation. Absent: an access key, or the server's identity. */
   identity?: RoleIdentity | undefined;
 }
 
@@ -53,7 +53,7 @@ export const NEW_ROOT: RootRecord = { ...rootSettings.first, stsFallbacks: [], r
 export const rootRecord = jsonRecord<RootRecord>("aws-root", 1, { defaults: rootSettings.first });
 export const ROOT_KEY = "config/root";
 
-/** The name of the queue for calls of AWS. */
+/** Egress queue name. */
 export const AWS = "aws";
 
 export function readRoot(cachedStorage: ReadStorageView): RootRecord | undefined {

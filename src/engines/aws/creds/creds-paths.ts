@@ -1,4 +1,4 @@
-// aws/creds/:name and aws/sts/:name make credentials for each request.
+// aws/creds/:name and aws/sts/:name
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -108,7 +108,7 @@ function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFie
   );
 }
 
-/** Old roles may mean two types: the path decides, and may not be changed for more rights. */
+/** For legacy roles the path selects the type, so a caller cannot choose a more privileged one. */
 function typeFor({ types, isOld }: RoleRecord, { request }: ReadCall<CredsFields>): CredentialType {
   const isForUsers = request.path.split("/").at(-2) === "creds";
   const [first = "iam_user"] = types;
@@ -144,7 +144,7 @@ async function nameOf(
   return rendered || throwInvalidRequest("username_template: the resulting name is empty");
 }
 
-/** Names at AWS have these letters only. */
+/** Restricts a name to the characters that AWS allows. */
 function asName(text: string): string {
   return text.replace(/[^\w+=,.@-]/g, "_");
 }

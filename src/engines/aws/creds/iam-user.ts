@@ -1,4 +1,4 @@
-// A user of IAM who lives as long as his lease.
+// A leased IAM user.
 
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { type AwsClient, createKey, isAbsent, keyWorks } from "#integrations/clouds/aws-user-keys.ts";
@@ -32,7 +32,7 @@ export interface NewUser {
   readonly isAccepted: boolean;
 }
 
-/** As the usual template gives them. */
+/** Matches names from the default template. */
 const MADE_NAME = /^vault-.*-\d{10}-[a-z0-9]{1,20}$/i;
 
 export const iamUser = defineExternalSecret<AwsMount>()({
@@ -85,13 +85,13 @@ export const iamUser = defineExternalSecret<AwsMount>()({
   },
 });
 
-/** Not a policy or a group that does not exist. */
+/** Excludes a missing policy or group. */
 function isUnknownUser(rejection: ServiceRejection): boolean {
   return isAbsent(rejection) && /\buser with name\b/i.test(rejection.message);
 }
 
 const ASK_AGAIN_MS = 1000;
-/** Longer than new keys usually need. */
+/** Exceeds the usual propagation time of a new key. */
 const ACCEPTANCE_MS = 12_000;
 
 async function createUser(
@@ -131,7 +131,7 @@ async function grant(iam: AwsClient, UserName: string, { role, roleName }: UserP
     await give("Error adding user to group", "AddUserToGroup", { GroupName });
 }
 
-/** New keys need some seconds, which clients do not expect. */
+/** New keys take seconds to propagate, which clients do not expect. */
 async function isSoonAccepted(
   { context }: AwsMount,
   clients: AwsClients,
@@ -146,7 +146,7 @@ async function isSoonAccepted(
       await context.pause(ASK_AGAIN_MS, externalCall.signal);
     }
   } catch (error) {
-    // The key is good, whether STS can be asked or not.
+    // The key is valid even if STS is unreachable.
     if (externalCall.signal.aborted || !(error instanceof EgressError || error instanceof ServiceRejection))
       throw error;
     return false;
@@ -163,7 +163,7 @@ async function hasUser(iam: AwsClient, UserName: string): Promise<boolean> {
   }
 }
 
-/** What a user has, and how it is taken from him: IAM deletes no user who still has something. */
+/** How to list and detach a user's resources: IAM deletes only users that have none. */
 const BELONGINGS = [
   { list: "ListAccessKeys", take: "DeleteAccessKey", by: "AccessKeyId" },
   { list: "ListAttachedUserPolicies", take: "DetachUserPolicy", by: "PolicyArn" },
@@ -171,16 +171,16 @@ const BELONGINGS = [
   { list: "ListGroupsForUser", take: "RemoveUserFromGroup", by: "GroupName" },
 ];
 
-/** @throws ServiceRejection that he is absent, only when IAM does not know the user himself */
+/** @throws ServiceRejection "not found" only if the user itself is missing */
 async function deleteUser(iam: AwsClient, UserName: string): Promise<void> {
   for (const { list, take, by } of BELONGINGS) {
     const members = await listAws((Marker) =>
       iam({ action: list, parameters: { UserName, Marker }, isRepeatable: true }),
     );
     for (const member of members) {
-      // Names of inline policies come without an element of their own.
+      // Inline policy names have no child element.
       const parameters = { UserName, [by]: xmlText(member, by) ?? member.trim() };
-      // Lists may be older than the end of what they name.
+      // A stale list may name deleted resources.
       await iam({ action: take, parameters, isRepeatable: true }).catch((error: unknown) => {
         if (!isAbsent(error)) throw error;
       });

@@ -1,4 +1,4 @@
-// Temporary credentials of STS. They end by themselves, and nobody can end them earlier.
+// Temporary STS credentials. They expire and cannot be revoked.
 
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { stsCredentials } from "#integrations/clouds/aws/sts-credentials.ts";
@@ -61,7 +61,7 @@ export async function openSession(
   };
   let xml: string;
   if (type === "federation_token") {
-    // It would have all rights of the engine itself.
+    // The session would inherit all of the engine's permissions.
     if (!document && arns.length === 0) {
       throwInvalidRequest(
         "must specify at least one of policy_arns or policy_document with federation_token credential_type",
@@ -89,7 +89,7 @@ function credentialsIn(xml: string, nowMs: number): Session {
   return { access_key: accessKeyId, secret_key: secretAccessKey, session_token: sessionToken, ttl };
 }
 
-// Sessions join no groups. What the policies of groups allow is sent along as the session's bounds.
+// Sessions cannot join groups, so group policies are sent as session policies.
 interface SessionBounds {
   readonly arns: readonly string[];
   /** "": none. */
@@ -120,7 +120,7 @@ async function sessionBounds(iam: AwsClient, role: RoleRecord): Promise<SessionB
   return { arns: [...new Set(arns)], document: joined(documents) };
 }
 
-/** AWS takes one document. Its statements may not share their ids, which mean nothing. */
+/** AWS accepts one document. Statement IDs must be unique and have no effect. */
 function joined(documents: readonly string[]): string {
   if (documents.length < 2) return documents[0] ?? "";
   const statements = documents.flatMap((document) => [JSON.parse(document).Statement].flat());

@@ -14,7 +14,7 @@ export type CredentialType = (typeof CREDENTIAL_TYPES)[number];
 
 export const fields = {
   name: text("Name of the role."),
-  // One. Old roles have two, `iam_user` for `creds/` and `federation_token` for `sts/`.
+  // Legacy roles have two: `iam_user` for `creds/` and `federation_token` for `sts/`.
   credential_type: setting("types", text("iam_user, assumed_role, federation_token or session_token."), {
     first: [],
     take: typesIn,
@@ -50,7 +50,7 @@ export const fields = {
 export const roleSettings = settingsOf(fields);
 
 export interface RoleRecord extends SettingsOf<typeof fields> {
-  /** Made with `arn` or `policy`: users only by `creds/`, sessions only by `sts/`. */
+  /** Created with `arn` or `policy`: `creds/` issues only users, `sts/` only sessions. */
   isOld: boolean;
 }
 
@@ -101,14 +101,14 @@ function typesIn(given: string): readonly CredentialType[] {
   ];
 }
 
-/** Policies have a limit of characters, and blanks count. */
+/** Whitespace counts toward the policy size limit. */
 export function compact(document: string): string {
   if (document === "") return "";
   let value: unknown;
   try {
     value = JSON.parse(document);
   } catch {
-    // Refused below.
+    // Rejected below.
   }
   if (typeof value !== "object" || value === null)
     throwInvalidRequest("cannot parse policy document: expected a JSON object");

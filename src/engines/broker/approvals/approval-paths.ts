@@ -1,4 +1,4 @@
-// broker/approvals/:id, where people allow or deny what programs want to do.
+// broker/approvals/:id: users approve or deny applications' requests.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
@@ -73,7 +73,7 @@ function decide(_mount: BrokerMount, call: WriteCall<typeof fields>): undefined 
   const ttlSeconds = given.ttl ?? services.find(cachedStorage, approval.use.service)?.approvalTtlSeconds ?? 0;
   if (ttlSeconds < 0) throwInvalidRequest("ttl must not be negative");
   const isOnce = ttlSeconds === 0;
-  // The one request may come as late as its question.
+  // A one-time decision expires with its approval request.
   const untilMs = isOnce ? approval.untilMs : nowMs + ttlSeconds * 1000;
   const by = own.caller.displayName;
   writeApproval(storage, id, {

@@ -1,5 +1,4 @@
-// A request that waits for a person, or was decided by one. The decision counts for this program, method and
-// path alone, since that is what the person was shown.
+// A pending or decided approval. It covers only the application, method and path that the approver saw.
 import { encodeHex } from "#lib/base/bytes.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -11,7 +10,7 @@ export interface Approval {
   readonly use: Use;
   /** Log time. */
   readonly askedMs: number;
-  /** Log time. Of a question: nobody wants to know any more. */
+  /** Expiration in log time, also while pending. */
   readonly untilMs: number;
   readonly decision?: {
     readonly isAllowed: boolean;
@@ -25,10 +24,10 @@ export interface Approval {
 const approvalRecord = jsonRecord<Approval>("broker-approval", 1);
 export const APPROVAL_FOLDER = "approval/";
 export const PENDING_MS = 60 * 60_000;
-/** Programs may ask for any path, so the storage needs a limit. */
+/** Applications can request any path, so storage needs a limit. */
 export const MAX_APPROVALS = 1000;
 
-/** The same for the same request of the same application, with the same credential. */
+/** Deterministic for a request, application and credential. */
 export function approvalId(
   { accessor }: Program,
   { service, host, method, path }: Use,

@@ -1,4 +1,4 @@
-// The certificates with which a proxy answers for hosts of services, and the authority that programs trust.
+// Certificates that a proxy presents for service hosts, and the CA that applications trust.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type AuthorityFiles, issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -10,12 +10,11 @@ import type { BrokerMount } from "../broker-mount.ts";
 import { services } from "../services/service.ts";
 import { isHostOf } from "../use/use.ts";
 
-// The authority behind the certificates with which a proxy answers for hosts of services. Its key never
-// leaves the cluster.
+// The CA's key never leaves the cluster.
 const authorityRecord = jsonRecord<AuthorityFiles>("broker-authority", 1);
 const KEY = "authority";
 
-/** It is made when it is first needed. */
+/** Creates the CA on first use. */
 async function authorityOf(cachedStorage: StorageView): Promise<AuthorityFiles> {
   const known = cachedStorage.read(authorityRecord, KEY);
   if (known) return known;

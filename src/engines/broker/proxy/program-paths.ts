@@ -1,5 +1,5 @@
-// broker/proxy/session and fetch: the proxy shows the token of the program that it serves. Both tokens must
-// allow the use, and neither gets a credential by itself.
+// broker/proxy/session and fetch: the proxy presents the token of the application that it serves. Both tokens
+// must allow the use; neither alone gets a credential.
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
@@ -53,7 +53,7 @@ async function describeSession(mount: BrokerMount, call: ReadCall<typeof session
   };
 }
 
-/** It makes one read itself and writes nothing, so it runs once: each use of the program's token counts. */
+/** One read and no writes, so it is never retried: each use of the application's token counts. */
 async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response> {
   const { name = "", host = "", method = "", path = "" } = call.fields;
   const program = await programIn(call);
@@ -87,7 +87,7 @@ async function issuedCredential(
   { mount, call, use }: { readonly mount: BrokerMount; readonly call: Call; readonly use: EntitlingUpdate },
 ): Promise<Credential> {
   const { accessor, hasCountedUses } = program.caller;
-  // The use has changed the token, with which the credential is to end.
+  // Counting the use changed the token that the credential's lease will belong to.
   const paths = await asDelegator(hasCountedUses ? await programIn(call) : program, service, use);
   const key = `${accessor}/${call.fields.name}`;
   try {
@@ -130,9 +130,7 @@ async function asDelegator(
   );
 }
 
-/**
- * The proxy would take "invalid token" and a plain denial for answers about its own token, and log in again.
- */
+/** The proxy would attribute "invalid token" or a plain denial to its own token and log in again. */
 function aboutProgram(error: unknown): unknown {
   if (!(error instanceof VaultError) || error.code !== "permission_denied") return error;
   const { message, cause } = error;

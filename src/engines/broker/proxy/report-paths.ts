@@ -36,7 +36,7 @@ export const reportPaths = [
 const MAX_USES = 500;
 const MEMBERS = ["accessor", "host", "method", "path", "status", "time"] as const;
 
-/** It reads and writes nothing itself, so it runs once. */
+/** Accesses no storage, so it is never retried. */
 async function reportAll({ path }: BrokerMount, call: ReadCall<typeof listFields>): Promise<undefined> {
   const list = call.fields.uses?.parse();
   if (!Array.isArray(list) || list.length > MAX_USES)

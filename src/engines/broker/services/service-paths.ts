@@ -1,4 +1,4 @@
-// broker/services/:name, and what is known of services without any setting
+// broker/services/:name and the service templates.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -8,9 +8,9 @@ import { storedCredential } from "../use/credential.ts";
 import { type Settings, serviceFields, serviceSettings, services } from "./service.ts";
 import { TEMPLATES } from "./templates.ts";
 
-// What programs hold in place of a credential. It begins like all keys of the service, since programs check
-// that, and is as long as the real one, so that a request keeps its length. It tells nothing else of it.
-/** With fewer random letters it might stand in a request by chance. */
+// A placeholder has the service's key prefix, which applications check, and the real key's length, which
+// preserves the request length. It reveals nothing else.
+/** A shorter random part could occur in a request by chance. */
 const LEAST_LETTERS = 16;
 const USUAL_LENGTH = 40;
 const SHORT_CREDENTIAL = 8;
@@ -87,7 +87,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
 }
 
-/** A template that is new to the service takes the place of what was set. */
+/** Changing the template replaces the existing settings. */
 function withTemplate(before: Settings, name: string | undefined): Settings {
   const template = name && name !== before.template ? TEMPLATES[name] : undefined;
   if (!template) return before;
@@ -111,7 +111,7 @@ function requireBounded(sent: Call["fields"]): void {
   }
 }
 
-/** Parts that other spellings of a path have. Policies decide about one spelling. */
+/** Segments of non-canonical paths. Policies match only one spelling. */
 const ODD_PARTS: readonly string[] = ["", ".", ".."];
 
 function requireWhole({ hosts, source, place, placeName }: Settings): void {

@@ -1,5 +1,4 @@
-// A service that programs use without its credential: where requests may go, how the credential is put in,
-// and where it is kept.
+// A brokered service: its allowed hosts, how the credential is injected, and its source.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pathProblem } from "#lib/base/request-pattern.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -126,7 +125,7 @@ export const serviceFields = {
 export const serviceSettings = settingsOf(serviceFields);
 export type Settings = SettingsOf<typeof serviceFields>;
 export interface Service extends Settings {
-  /** Who has written it last. */
+  /** The last writer. */
   readonly author: Delegator;
 }
 
@@ -139,7 +138,7 @@ export function requireService(cachedStorage: ReadStorageView, name: string): Se
   return service;
 }
 
-/** What the proxy may know of it, with all defaults: nothing about the credential or where it comes from. */
+/** The proxy's view, with defaults applied. Omits the credential and its source. */
 export function describeService(service: Service): JsonObject {
   const { source, source_field, template, ...shown } = serviceSettings.describe(service);
   const { place, placeName, placeFormat } = service;

@@ -1,5 +1,4 @@
-// Known services: where their API is, how it takes a credential, what one looks like, and which variables
-// programs read it from.
+// Known services: API hosts, credential placement and format, and environment variables.
 
 export type Place = "header" | "basic" | "query" | "path" | "aws";
 
@@ -10,7 +9,7 @@ export interface Template {
   readonly placeFormat?: string;
   readonly username?: string;
   readonly variables: readonly string[];
-  /** How the placeholder begins, and its length: programs refuse what does not look like a key. */
+  /** Placeholder prefix and length: applications reject malformed keys. */
   readonly form?: { readonly start: string; readonly length: number };
 }
 
@@ -50,7 +49,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
   },
   gitlab: {
     hosts: ["gitlab.com"],
-    // The second one for git.
+    // Git uses the second header.
     ...ownHeader("PRIVATE-TOKEN, Authorization"),
     variables: ["GITLAB_TOKEN"],
     form: form("glpat-", 26),

@@ -1,4 +1,4 @@
-// The credential of a service: what it is among the fields of its source, and how long it is used.
+// Extracts a service's credential from the fields of its source.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -7,20 +7,17 @@ import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Settings } from "../services/service.ts";
 
-/** As the proxy gets it: `credential`, or the parts of a key of AWS. */
+/** As the proxy gets it: `credential`, or the parts of an AWS key. */
 export type Credential = JsonObject;
 
 type Sourced = Pick<Settings, "source" | "sourceField" | "place">;
 
-/** Whether it lies there. Otherwise each read makes a new one. */
+/** Whether the source is a static secret instead of a dynamic one. */
 export function isStored(others: Pick<SubRequests, "mountOf">, { source }: Sourced): boolean {
   return isKvType(others.mountOf(source)?.type);
 }
 
-/**
- * @returns its text; `undefined` for one that each read makes anew; "nothing" when nothing lies at the source
- * yet
- */
+/** @returns `undefined` for a dynamic secret; "nothing" if the source is empty */
 export async function storedCredential(
   others: SubRequests,
   service: Sourced,
@@ -33,7 +30,7 @@ export async function storedCredential(
   return { text: String(credential ?? key) };
 }
 
-/** @throws VaultError that names no value */
+/** @throws VaultError without secret values */
 export function credentialIn(fields: SecretFields, { sourceField, place }: Sourced): Credential {
   if (place === "aws") return keyOfAws(fields);
   const names = Object.keys(fields);
@@ -45,7 +42,7 @@ export function credentialIn(fields: SecretFields, { sourceField, place }: Sourc
   return { credential: withoutLineEnd(value) };
 }
 
-/** A value that was stored from a file ends with a line break, which no request can carry. */
+/** Values stored from files often have a trailing newline, which a request cannot carry. */
 function withoutLineEnd(value: string): string {
   return value.replace(/\r?\n$/, "");
 }

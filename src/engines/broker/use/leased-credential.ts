@@ -1,6 +1,6 @@
-// A credential that was made for one program and one service. It ends with the program's token, and is used
-// again until nine tenths of its time are over. Many requests may want the first one at once, on several
-// threads: one claims the place and makes it, the others wait.
+// A dynamic credential for one application and service. It is revoked with the application's token and reused
+// for 90% of its TTL. Of concurrent first requests, one claims the record and creates the credential while
+// the others wait.
 
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
@@ -13,12 +13,12 @@ import type { Service } from "../services/service.ts";
 import { type Credential, credentialIn, requireFields } from "./credential.ts";
 
 interface Leased {
-  /** Of the service: a credential of another source is made anew. */
+  /** A changed source requires a new credential. */
   readonly source: string;
   readonly sourceField: string;
-  /** Log time. Of a claim: when whoever makes it must have failed. */
+  /** Log time. For a claim: when the claimant is presumed to have failed. */
   readonly untilMs: number;
-  /** Absent: somebody makes it. */
+  /** Absent: creation is in progress. */
   readonly made?: { readonly credential: Credential; readonly leaseId: string };
 }
 
@@ -37,9 +37,9 @@ const WAIT_MS = 50;
 export interface Borrower {
   readonly mount: BrokerMount;
   readonly request: Pick<Request, "remainingMs">;
-  /** Of the program, as the author of the service may read. */
+  /** The application's sub-requests, with the read permissions of the service's author. */
   readonly paths: SubRequests;
-  /** Names the program and the service. */
+  /** Identifies the application and the service. */
   readonly key: string;
 }
 
@@ -57,10 +57,7 @@ export async function leasedCredential(borrower: Borrower, service: Service): Pr
   }
 }
 
-/**
- * @param ended a lease that somebody has revoked @returns what there is; `undefined`: the caller is to make
- * it
- */
+/** @param ended a revoked lease @returns `undefined` if the caller must create the credential */
 async function claim(
   { mount, key }: Borrower,
   { source, sourceField }: Service,

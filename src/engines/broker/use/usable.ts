@@ -1,4 +1,4 @@
-// Which services somebody may use: those whose `use/NAME` his policies let him update.
+// Lists the services whose `use/NAME` path the caller may update.
 
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";

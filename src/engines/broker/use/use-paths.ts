@@ -1,5 +1,4 @@
-// broker/use/:name, on which a policy says who may use a service. It decides and never answers with a
-// credential.
+// broker/use/:name: the path on which policies grant use of a service. It never returns a credential.
 import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";

@@ -1,4 +1,4 @@
-// One use of a service by a program, and whether the service allows it.
+// An application's use of a service, and whether the service allows it.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -17,17 +17,14 @@ export interface Use {
   /** With its port, unless that is 443. */
   readonly host: string;
   readonly method: string;
-  /** As the program sends it, without the query. */
+  /** As sent, without the query. */
   readonly path: string;
 }
 
-/**
- * Seconds for which a proxy may act on an answer without asking again. A revoked token works so much longer
- * at most.
- */
+/** How long a proxy may cache a decision, and so how long a revoked token may keep working. */
 const REMEMBERED_SECONDS = 10;
 
-/** @throws VaultError for a token that nothing can belong to */
+/** @throws VaultError for a token that cannot own leases */
 export function programOf(caller: Caller | undefined): Program {
   if (!caller) throw permissionDenied("no token");
   if (caller.tokenType === "batch")

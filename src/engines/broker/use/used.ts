@@ -1,5 +1,4 @@
-// Who used what, for people who look after the services: the last use of each program and day. The audit log
-// has them all.
+// The last use per application and day, for operators. The audit log has every use.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -11,7 +10,7 @@ interface Used extends Use {
   readonly program: Program;
   readonly lastMs: number;
   readonly count: number;
-  /** Of the last answer that a proxy reported; 0: of none yet. */
+  /** Status of the last response that a proxy reported; 0: none. */
   readonly status: number;
 }
 
@@ -31,13 +30,13 @@ export function noteUse(
 ): void {
   const key = `${FOLDER}${dayOf(storage.nowMs)}${use.service}/${program.accessor}`;
   const before = storage.read(usedRecord, key);
-  // A proxy that reports what it has answered itself knows the accessor alone.
+  // A proxy that reports cached uses knows only the accessor.
   const known = program.name === "" ? (before?.program ?? program) : program;
   const count = (before?.count ?? 0) + 1;
   storage.write(usedRecord, key, { ...use, program: known, lastMs: storage.nowMs, count, status });
 }
 
-/** The newest days first, and of each day the newest. */
+/** Newest first. */
 export async function listUses(storage: ReadStorageView): Promise<Response> {
   const shown: JsonObject[] = [];
   for (const day of (await storage.list(FOLDER)).reverse()) {
@@ -54,7 +53,7 @@ function describe({ program, lastMs, ...use }: Used): JsonObject {
   return { ...use, accessor, display_name: name, entity_id: entityId, last_time: formatRfc3339(lastMs) };
 }
 
-/** Of the days that are kept. */
+/** Start of the retention period. */
 export function firstKeptUse(nowMs: number): string {
   return FOLDER + dayOf(nowMs - KEPT_DAYS * DAY_MS);
 }

@@ -1,5 +1,4 @@
-// Who asks by Apollo's protocol, and what he may read. Apollo's clients send no token: their application's
-// access keys say which policies apply to them.
+// Authenticates Apollo clients. They send no token: the application's access key selects their policies.
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
@@ -15,7 +14,7 @@ import type { ConfigMount } from "../place.ts";
 
 type ClientCall = Pick<ReadCall, "request" | "cachedStorage" | "subRequestsOf">;
 
-/** @returns undefined when nobody may ask so */
+/** @returns undefined if the request is not authenticated */
 async function credentialOf(
   { path, namespacePath, wallMs }: ConfigMount,
   { request, cachedStorage }: ClientCall,
@@ -30,11 +29,11 @@ async function credentialOf(
       found = { name: `apollo-${application}-${name}`, policies: key.policies };
   }
   const { anonymousPolicies: policies = [] } = applications.find(cachedStorage, application) ?? {};
-  // Anybody could leave a wrong signature out, so it takes nothing away.
+  // A client could omit an invalid signature, so it still gets anonymous access.
   return found ?? (policies.length > 0 ? { name: `apollo-${application}`, policies } : undefined);
 }
 
-/** Answers a client of the application. Refusals have the status that Apollo's clients do not try again. */
+/** Serves an Apollo client. Errors use a status that clients do not retry. */
 export async function forClient(
   mount: ConfigMount,
   call: ClientCall,
@@ -68,21 +67,21 @@ function rejection(status: number, message: string): Response {
   };
 }
 
-// Names of namespaces as Apollo's clients send them: with `.properties` or without it, and in any case.
+// Apollo clients send namespace names in any case, with or without `.properties`.
 const PROPERTIES = /\.properties$/i;
 
 export function withoutProperties(name: string): string {
   return name.replace(PROPERTIES, "");
 }
 
-/** The name as it is stored; that of the client, if there is no such namespace. */
+/** The stored spelling, or the given one if the namespace does not exist. */
 export function storedName(cachedStorage: ReadStorageView, application: string, given: string): string {
   const name = withoutProperties(given);
   if (findDefinition(cachedStorage, { application, name })) return name;
   return findSpelling(cachedStorage, { application, name }) ?? findPublic(cachedStorage, name)?.name ?? name;
 }
 
-/** Names in lower case. */
+/** Lowercase. */
 export const SIGNATURE_HEADERS = ["authorization", "timestamp"] as const;
 
 const MAX_SKEW_MS = 60_000;
@@ -93,10 +92,10 @@ interface SignedRequest {
 }
 
 /**
- * Signatures of Apollo's clients: HMAC-SHA1 over the time and the path with its query, in base64, in the
- * header `Authorization: Apollo <appId>:<signature>`. As in Apollo, one is good for a minute.
- * @param folder the beginning of the path, up to Apollo's own protocol: some clients do not sign it
- * @returns undefined when it has no signature, or an old one
+ * Apollo's signature is a base64 HMAC-SHA1 of the timestamp, path and query, sent as `Authorization: Apollo
+ * <appId>:<signature>`. It is valid for one minute.
+ * @param folder path prefix before Apollo's routes, which some clients do not sign
+ * @returns undefined if the signature is missing or expired
  */
 export function signedRequest(
   { headers, target = "" }: Pick<Request, "headers" | "target">,

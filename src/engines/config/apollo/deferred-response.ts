@@ -1,27 +1,27 @@
-// Answers of Apollo's protocol that the leader only begins: the node that was asked ends them, because it
-// holds the client's connection. Between the two they have this content type, which no client sees.
+// Apollo responses that the leader starts and the node with the client's connection completes. They use an
+// internal content type that clients never see.
 import { utf8Text } from "#lib/base/bytes.ts";
 
 export const DEFERRED = "application/x-coffer-deferred+json";
 
-/** Addresses of nodes, where clients find settings. */
+/** Requests the node addresses, for service discovery. */
 export interface NodesWanted {
   readonly kind: "nodes";
 }
 
-/** Nothing is new. The answer comes with the next change, or when the client has waited long enough. */
+/** Respond at the next change or when the long poll times out. */
 export interface Poll {
   readonly kind: "poll";
-  /** As the root namespace names them: settings, and secrets that they refer to. */
+  /** Paths of settings and referenced secrets, relative to the root namespace. */
   readonly watched: Readonly<Record<string, Watched>>;
   /** Number of the last change by namespace, as the client named it. */
   readonly known: Readonly<Record<string, number>>;
 }
 
 export interface Watched {
-  /** Namespaces that a change concerns. */
+  /** Namespaces that a change affects. */
   readonly namespaces: readonly string[];
-  /** Number of the last change there; absent: changes have no numbers. */
+  /** Number of the last change; absent: changes are not numbered. */
   readonly after?: number;
 }
 
@@ -31,12 +31,12 @@ export function readDeferred(body: Uint8Array): Deferred {
   return JSON.parse(utf8Text(body)) as Deferred;
 }
 
-/** A change as its event tells of it. */
+/** A change as its event reports it. */
 export interface Change {
   readonly path: string;
-  /** 0: it has none. */
+  /** 0: not numbered. */
   readonly notification: number;
-  /** As Apollo names a namespace of a cluster; "" for a secret. */
+  /** Apollo's key for a cluster's namespace; "" for a secret. */
   readonly key: string;
 }
 
@@ -46,7 +46,7 @@ export interface Notification {
   readonly messages: { readonly details: Readonly<Record<string, number>> };
 }
 
-/** @returns none when the client knows of all these changes */
+/** @returns an empty list if the client knows all these changes */
 export function notificationsOf(
   { watched, known }: Poll,
   changes: readonly Change[],
@@ -58,7 +58,7 @@ export function notificationsOf(
     for (const namespaceName of watch.namespaces) {
       const before = notifications.get(namespaceName);
       const details = { ...before?.messages.details, ...(key && { [key]: notification }) };
-      // Clients read again whatever the number is. A secret's change keeps it, so that they wait again.
+      // Clients reread on any notification. A secret change keeps the number, so that they resume waiting.
       const notificationId = Math.max(notification, before?.notificationId ?? known[namespaceName] ?? -1);
       notifications.set(namespaceName, { namespaceName, notificationId, messages: { details } });
     }

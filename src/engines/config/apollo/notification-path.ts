@@ -1,4 +1,4 @@
-// <mount>/apollo/notifications/v2: long polling. A client tells which changes it knows, and waits.
+// <mount>/apollo/notifications/v2: long polling for changes.
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -51,7 +51,7 @@ function respond(mount: ConfigMount, call: Call, paths: SubRequests): Response {
   for (const [namespaceName, notificationId] of knownTo(call.fields)) {
     const state = stateOf(mount, call, namespaceName, paths);
     if (!state) continue;
-    // Another number than ours may come from the Apollo that was here before.
+    // A different number may come from a previous Apollo server.
     if (state.last !== notificationId)
       news.push({ namespaceName, notificationId: state.last, messages: { details: state.details } });
     known[namespaceName] = notificationId;
@@ -72,7 +72,7 @@ function respond(mount: ConfigMount, call: Call, paths: SubRequests): Response {
   };
 }
 
-/** By the names of namespaces. */
+/** By namespace name. */
 function knownTo({ notifications = "" }: Call["fields"]): ReadonlyMap<string, number> {
   const known = new Map<string, number>();
   for (const { namespaceName: name, notificationId: id } of listIn(notifications)) {
@@ -89,7 +89,7 @@ function listIn(json: string): readonly Partial<Record<"namespaceName" | "notifi
     const list: unknown = JSON.parse(json);
     if (Array.isArray(list) && list.every((one) => typeof one === "object" && one !== null)) return list;
   } catch {
-    // Refused like all that is no such list.
+    // Rejected below.
   }
   return rejectForm();
 }
@@ -121,7 +121,7 @@ function stateOf(
   const clusters = clustersFor(cluster, dataCenter !== "" && mayRead(dataCenter) ? dataCenter : "");
   const details: Record<string, number> = {};
   const paths = new Map<string, number | undefined>();
-  // It may be made meanwhile.
+  // It may be created during the poll.
   if (lineage.length === 0)
     for (const one of clusters) paths.set(`${mountPath}data/${appId}/${one}/${name}`, 0);
   for (const definition of lineage) {
@@ -136,7 +136,7 @@ function stateOf(
   return { last: Math.max(-1, ...Object.values(details)), details, paths };
 }
 
-/** A change of the namespace itself counts for the cluster that all others follow. */
+/** A change of the namespace definition counts for the default cluster. */
 function lastOf({ notification }: Definition, cluster: string, head: Head | undefined): number {
   const own = head?.notification ?? 0;
   return cluster === DEFAULT_CLUSTER ? Math.max(own, notification) : own;

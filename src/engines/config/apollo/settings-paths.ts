@@ -1,5 +1,4 @@
-// <mount>/apollo/configs and …/configfiles: settings in the forms of Apollo's protocol. What a client gets is
-// a read of data/… with the rights of its access key.
+// <mount>/apollo/configs and …/configfiles: reads data/… with the access key's policies, in Apollo's formats.
 import { utf8 } from "#lib/base/bytes.ts";
 import { writeProperties } from "#lib/base/properties.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -21,7 +20,7 @@ const fields = {
 };
 type Call = ReadCall<typeof fields>;
 
-/** An answer of data/…. */
+/** A data/… response. */
 interface Settings {
   readonly data: Readonly<Record<string, string>>;
   readonly metadata: {

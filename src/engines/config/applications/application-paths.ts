@@ -1,4 +1,4 @@
-// <mount>/apps: applications.
+// <mount>/apps
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -104,7 +104,7 @@ const keyFields = {
 };
 type Call = ReadCall<typeof keyFields>;
 
-/** Signatures with less could be guessed. */
+/** A shorter secret could be guessed. */
 const LEAST_SECRET_LETTERS = 16;
 const MAX_SECRET_LETTERS = 256;
 
@@ -141,7 +141,7 @@ function keyOf({ cachedStorage, fields: { application = "", key = "" } }: Call) 
   return accessKeysOf(application).find(cachedStorage, key);
 }
 
-/** Disabling a key gives nobody access, and must stay possible when the key has leaked. */
+/** Disabling a key grants no access, and must stay possible after a leak. */
 function onlyDisables({ fields: { disabled, secret } }: Call): boolean {
   return disabled === true && !secret;
 }

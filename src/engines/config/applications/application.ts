@@ -1,4 +1,4 @@
-// Stored applications. Their namespaces, clusters and access keys are records of their own.
+// Stored applications. Namespaces, clusters and access keys are separate records.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -6,7 +6,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface Application {
   readonly description: string;
-  /** Of clients that sign nothing. None: such clients are refused. */
+  /** For unsigned requests. Empty: they are denied. */
   readonly anonymousPolicies: readonly string[];
   readonly createdMs: number;
   readonly updatedMs: number;
@@ -23,7 +23,7 @@ export function requireApplication(cachedStorage: ReadStorageView, name: string)
   throw new VaultError("not_found", `there is no application ${name}: write apps/${name} first`);
 }
 
-// Access keys of an application. Its Apollo clients sign with one, and get the rights of its policies.
+// Apollo clients sign with an access key and get its policies.
 interface AccessKey {
   readonly secret: string;
   readonly policies: readonly string[];

@@ -1,4 +1,4 @@
-// <mount>/draft/…: the settings of a namespace as they are being edited, together and one by one.
+// <mount>/draft/…: edits the unreleased settings of a namespace.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
-// The settings of a namespace as people edit them, in one cluster. Readers get them with the next release.
-// The draft stays then, as the place where the next change begins.
+// The editable settings of a namespace in one cluster. The draft remains after a release.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -35,7 +34,7 @@ export function writeDraft(storage: StorageView, place: DraftPlace, draft: Draft
 
 export interface DraftChange {
   readonly items: (before: readonly Item[]) => readonly Item[];
-  /** The revision that the change is for; undefined: any. */
+  /** Expected revision; undefined: any. */
   readonly cas?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-// The items of a namespace, in the order in which people wrote them. Without properties: one item, its text.
+// A namespace's items, in written order. Formats other than properties have a single item.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -14,7 +14,7 @@ export interface Item {
 
 const MAX_ITEMS = 10_000;
 const MAX_KEY_LETTERS = 256;
-/** Items and their comments together: a release of them is one entry of the log. */
+/** Includes comments. A release must fit into one log entry. */
 const MAX_BYTES = 512 * 1024;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
 const UNUSABLE = /[\u0000-\u001f\u007f]|^\s|\s$/u;
@@ -49,7 +49,7 @@ export function valuesOf(items: readonly Item[]): Record<string, string> {
 /** Null removes an item. */
 export type ItemChanges = ReadonlyMap<string, string | null>;
 
-/** @returns the items in their order, new ones behind them */
+/** @returns the items in order, new ones last */
 export function withChanges(items: readonly Item[], changes: ItemChanges): readonly Item[] {
   const known = new Set(items.map(({ key }) => key));
   const kept = items.flatMap((item) => {

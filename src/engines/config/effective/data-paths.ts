@@ -1,5 +1,5 @@
-// <mount>/data/:application/:cluster/:namespace: settings as programs read them. The answer has the form of
-// kv version 2, so templates and clients read both alike.
+// <mount>/data/:application/:cluster/:namespace: effective settings. Responses use the KV v2 format, so
+// templates and clients read both alike.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -115,9 +115,9 @@ function describeOrigins({ origins }: Effective): JsonObject {
 interface Effective {
   readonly format: Format;
   readonly items: readonly Item[];
-  /** By the names of items. */
+  /** By item name. */
   readonly origins: ReadonlyMap<string, Layer>;
-  /** Changes whenever the settings do, also when a secret behind them does. */
+  /** Changes with the settings or any referenced secret. */
   readonly key: string;
 }
 
@@ -149,7 +149,7 @@ async function effectiveOf(
   return { format, items: resolved.items, origins, key: key + digest };
 }
 
-/** It tells of a change, and without the salt nothing about the secrets. */
+/** Detects changes. The salt keeps it from revealing the secrets. */
 function digestOf(salt: string, secrets: readonly string[]): string {
   return hmacOf("sha2-256", utf8(salt), utf8(JSON.stringify(secrets)))
     .subarray(0, 8)

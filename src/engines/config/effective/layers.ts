@@ -1,4 +1,4 @@
-// The releases that make up what a reader gets, in the order in which they apply: inherited ones and its own.
+// The inherited and direct releases that form a read, in the order in which they apply.
 
 import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -35,7 +35,7 @@ export function layersOf(
   });
 }
 
-/** In the order in which they are looked at, as in Apollo. */
+/** In Apollo's lookup order. */
 export function clustersFor(cluster: string, dataCenter: string): readonly string[] {
   return [...new Set([cluster, dataCenter, DEFAULT_CLUSTER])].filter((name) => name !== "");
 }

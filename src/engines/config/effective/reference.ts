@@ -8,7 +8,7 @@ import type { Format } from "../namespaces/format.ts";
 const REFERENCE = /\$\{secret:\/?([^{}#\s]+)#([^{}#\s]+)\}/g;
 
 export interface Reference {
-  /** As it stands in the value. */
+  /** As written in the value. */
   readonly text: string;
   readonly path: string;
   readonly field: string;
@@ -19,7 +19,7 @@ export function referencesIn(value: string): readonly Reference[] {
   return [...value.matchAll(REFERENCE)].map(([text, path = "", field = ""]) => ({ text, path, field }));
 }
 
-/** @param secrets by the texts of references. @returns the value with them, quoted for its format */
+/** @param secrets by reference. @returns the value with secrets inserted, quoted for its format */
 export async function withSecrets(
   value: string,
   format: Format,
@@ -29,7 +29,7 @@ export async function withSecrets(
     text.replace(REFERENCE, (reference) => quote(secrets.get(reference) ?? reference));
   switch (format) {
     case "json":
-      // Valid JSON has them within strings alone.
+      // In valid JSON, references occur only in strings.
       return replaced(value, inJson);
     case "xml":
       return replaced(value, inXml);
@@ -57,7 +57,7 @@ export function insertedSize(secret: string, format: Format): number {
 
 type Replace = (text: string, quote?: (secret: string) => string) => string;
 
-/** Each text gets the quotes that its new content needs. */
+/** Requotes each scalar for its new content. */
 async function inYaml(value: string, replaced: Replace): Promise<string> {
   const { visit } = await import("yaml");
   const parsed = await parseYamlDocuments(value);
@@ -72,7 +72,7 @@ async function inYaml(value: string, replaced: Replace): Promise<string> {
         if (typeof node.value !== "string") return;
         const text = replaced(node.value);
         if (text === node.value) return;
-        // A secret such as `123` or `yes` stays a text.
+        // A secret such as `123` or `yes` stays a string.
         node.value = text;
         node.type = "QUOTE_DOUBLE";
       },
@@ -83,7 +83,7 @@ async function inYaml(value: string, replaced: Replace): Promise<string> {
   return result;
 }
 
-/** In quotes of TOML that know no escapes not every secret can stand. */
+/** TOML literal strings have no escapes, so they cannot hold every secret. */
 async function inToml(value: string, replaced: Replace): Promise<string> {
   const { parse } = await import("smol-toml");
   const text = replaced(value, (secret) => inJson(secret).replaceAll("\u007f", "\\u007f"));

@@ -1,4 +1,4 @@
-// Puts secrets in the places of their references, each read by a request of its own with the reader's rights.
+// Resolves secret references. Each is a sub-request with the reader's permissions.
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn, isVersioned, type SecretFields } from "#sdk/framework/secret-fields.ts";
@@ -14,7 +14,7 @@ const MAX_INSERTED_MIB = 4;
 
 export interface Resolved {
   readonly items: readonly Item[];
-  /** What stands for references now, in the order of the items. */
+  /** The resolved values, in item order. */
   readonly secrets: readonly string[];
 }
 
@@ -89,7 +89,7 @@ async function fieldsAt(others: SubRequests, path: string, text: string): Promis
   }
 }
 
-/** A secret of kv version 2 is named as on the command line, without `data/`; with it is right too. */
+/** KV v2 paths may omit `data/`, as in the CLI. */
 export function dataPathOf(others: Pick<SubRequests, "mountOf">, path: string): string {
   const mount = others.mountOf(path);
   if (!mount || !isVersioned(others, path)) return path;

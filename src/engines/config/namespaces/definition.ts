@@ -1,11 +1,9 @@
-// What a namespace is, in all clusters of its application: who may inherit it, and what it inherits.
+// A namespace's definition across clusters: who may inherit it, and what it inherits.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
-/**
- * No two names differ by case alone, in an application or among public ones: Apollo clients write any case.
- */
+/** Unique regardless of case, per application and among public names: Apollo clients send any case. */
 export interface NamespaceName {
   readonly application: string;
   readonly name: string;
@@ -16,16 +14,16 @@ export interface Definition extends NamespaceName {
   readonly id: string;
   readonly isPublic: boolean;
   readonly inherits?: NamespaceName;
-  /** A cluster replaces single items of the cluster `default`. Otherwise all of them, as in Apollo. */
+  /** A cluster overrides single items of `default`. Otherwise it replaces all, as in Apollo. */
   readonly mergesClusters: boolean;
   readonly description: string;
   readonly createdMs: number;
   readonly updatedMs: number;
-  /** Of the last change that readers see. */
+  /** Number of the last change visible to readers. */
   readonly notification: number;
 }
 
-/** Levels of inheritance that a read puts together. */
+/** Maximum inheritance depth. */
 export const MAX_LEVELS = 8;
 
 const definitionRecord = jsonRecord<Definition>("config-namespace", 1);
@@ -47,18 +45,18 @@ export function requireDefinition(cachedStorage: ReadStorageView, name: Namespac
   throw new VaultError("not_found", `there is no such namespace: write ${path} first`);
 }
 
-/** The public namespace of that name, in any case. */
+/** Case-insensitive. */
 export function findPublic(cachedStorage: ReadStorageView, name: string): Definition | undefined {
   const found = cachedStorage.read(nameRecord, publicKey(name));
   return found && findDefinition(cachedStorage, found);
 }
 
-/** The name as the application's namespace was made, for one that a client has written in another case. */
+/** The stored spelling of a name given in any case. */
 export function findSpelling(cachedStorage: ReadStorageView, name: NamespaceName): string | undefined {
   return cachedStorage.read(nameRecord, spellingKey(name))?.name;
 }
 
-/** The namespace itself, then what it inherits. None: neither it nor a public one of that name exists. */
+/** The namespace, then its ancestors. Empty if neither it nor a public one of that name exists. */
 export function lineageOf(cachedStorage: ReadStorageView, name: NamespaceName): readonly Definition[] {
   const lineage: Definition[] = [];
   let next = findDefinition(cachedStorage, name) ?? findPublic(cachedStorage, name.name);
@@ -122,7 +120,7 @@ async function listChildren(cachedStorage: ReadStorageView, parent: NamespaceNam
   });
 }
 
-/** How many levels of namespaces inherit this one, each the one before; at most MAX_LEVELS. */
+/** Depth of the inheritance tree below this namespace; at most MAX_LEVELS. */
 export async function levelsBelow(cachedStorage: ReadStorageView, name: NamespaceName): Promise<number> {
   let generation: readonly NamespaceName[] = [name];
   for (let levels = 0; levels < MAX_LEVELS; levels++) {
@@ -143,7 +141,7 @@ export function listDefinitions(
   return cachedStorage.list(`namespace/${application}/`, { limit });
 }
 
-/** What it holds is for all clusters that have nothing of their own. */
+/** The fallback for clusters without content. */
 export const DEFAULT_CLUSTER = "default";
 
 const MAX_CLUSTERS = 256;
@@ -152,10 +150,7 @@ const clusterRecord = jsonRecord<Record<string, never>>("config-cluster", 1);
 
 const folderOf = (application: string) => `cluster/${application}/`;
 
-/**
- * The clusters of an application: each has content of its own, such as that of a data centre or an
- * environment. The first content that is written there makes it.
- */
+/** A cluster, such as a data center or environment, is created by the first write to it. */
 export function listClusters(cachedStorage: ReadStorageView, application: string): Promise<string[]> {
   return cachedStorage.list(folderOf(application));
 }
@@ -178,12 +173,12 @@ export async function forgetClusters(cachedStorage: StorageView, application: st
     cachedStorage.delete(folderOf(application) + name);
 }
 
-// The content of a deleted namespace goes part by part: a long history exceeds an entry of the log.
+// Deleted content is removed in steps: a long history exceeds one log entry.
 const removedRecord = jsonRecord<Record<string, never>>("config-removed", 1);
 const FOLDER = "removed/";
 const PART = 500;
 
-/** Where drafts and releases of a namespace lie. */
+/** Storage prefix of a namespace's drafts and releases. */
 export function contentFolder(id: string): string {
   return `content/${id}/`;
 }

@@ -1,5 +1,5 @@
-// The format of a namespace's content. Its name says it, as for Apollo's clients: `application` holds
-// properties, `routes.yaml` YAML. The parsers are loaded with the first content that needs them.
+// As in Apollo, a namespace's name sets its format: `application` holds properties, `routes.yaml` YAML.
+// Parsers load on first use.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { parseYamlDocuments, requireYamlSize } from "#sdk/framework/parse-yaml.ts";
 
@@ -14,7 +14,7 @@ const SUFFIXES: Readonly<Record<string, Format>> = {
   txt: "text",
 };
 
-/** The only item of a namespace without properties: its text. Apollo's clients look for this name. */
+/** Name of the single item in formats other than properties. Apollo clients expect it. */
 export const CONTENT = "content";
 
 export function formatOf(name: string): Format {
@@ -22,14 +22,14 @@ export function formatOf(name: string): Format {
   return Object.hasOwn(SUFFIXES, suffix) && name.includes(".") ? (SUFFIXES[suffix] as Format) : "properties";
 }
 
-/** @throws VaultError invalid_request with the place of the mistake, never with the text */
+/** @throws VaultError invalid_request with the error's position, never the content */
 export async function requireFormat(format: Format, text: string): Promise<void> {
   if (format === "yaml") await requireYamlSize(CONTENT, text);
   const mistake = await findMistake(format, text);
   if (mistake !== undefined) throwInvalidRequest(`content: not valid ${format.toUpperCase()}${mistake}`);
 }
 
-/** @returns its place, as far as the parser tells it */
+/** @returns the position, if the parser reports one */
 async function findMistake(format: Format, text: string): Promise<string | undefined> {
   if (format === "json") return mistakeInJson(text);
   if (format === "yaml") {

@@ -144,10 +144,7 @@ async function newDefinition(
   return { ...name, id, isPublic: false, mergesClusters: false, description: "", ...times };
 }
 
-/**
- * What the namespace is to inherit. Without a word about it, a new one inherits the public namespace of its
- * name, as in Apollo.
- */
+/** By default a new namespace inherits the public namespace of the same name, as in Apollo. */
 async function parentOf(call: ChangeCall, before: Definition): Promise<NamespaceName | undefined> {
   const { cachedStorage, fields } = call;
   const { inherits } = fields;
@@ -184,7 +181,7 @@ async function requireExposable(
     requireReadable(call, field, { application, cluster, namespace });
 }
 
-/** Also for the namespaces that inherit this one: a read would leave out their last levels. */
+/** Also checks descendants: a read would omit their last levels. */
 async function requireFewLevels(
   cachedStorage: ReadCall["cachedStorage"],
   before: Definition,

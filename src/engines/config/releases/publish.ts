@@ -1,4 +1,4 @@
-// Makes a release: from its commit on readers get it.
+// Creates a release, which readers get from its commit on.
 
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -26,7 +26,7 @@ export interface NewRelease extends Pick<Release, "kind" | "before"> {
   readonly content?: number | undefined;
   readonly title?: string | undefined;
   readonly comment?: string | undefined;
-  /** Of the instances that get it first. */
+  /** Addresses of the canary instances. */
   readonly addresses?: readonly string[];
   readonly labels?: readonly string[];
 }
@@ -63,7 +63,7 @@ export function publish(mount: ConfigMount, call: PublishCall, place: Place, mad
   return release;
 }
 
-/** A release for all ends the one for some. */
+/** A full release replaces the canary release. */
 function withRelease({ canary: _, ...head }: Head, release: Release, items: readonly Item[]): Head {
   const { number, key, content, createdMs, kind, addresses, labels } = release;
   const made: ActiveRelease = {
@@ -76,7 +76,6 @@ function withRelease({ canary: _, ...head }: Head, release: Release, items: read
   return kind === "canary" ? { ...head, canary: { ...made, addresses, labels } } : { ...head, active: made };
 }
 
-/** @param head with what readers get from now on */
 export function activate(call: PublishCall, place: Place, head: Head): void {
   const notification = nextNotification(call.storage);
   writeHead(call.cachedStorage, place, { ...head, notification });
@@ -85,7 +84,7 @@ export function activate(call: PublishCall, place: Place, head: Head): void {
   emitChange(call, "config/release", { application, cluster, namespace, notification, release });
 }
 
-/** Never the same again in a mount, also after a deletion. Apollo's clients join keys by "+". */
+/** Unique in a mount, even after a deletion. Apollo clients join keys with "+". */
 function keyOf(place: Place, number: number, nowMs: number): string {
   const time = new Date(nowMs).toISOString().replace(/\D/g, "").slice(0, 14);
   const digest = sha256(`${pathOf(place)}/${number}/${nowMs}`);

@@ -1,4 +1,4 @@
-// <mount>/releases/:application/:cluster/:namespace: releases a draft, and tells who released what and when.
+// <mount>/releases/:application/:cluster/:namespace: publishes a draft and lists the release history.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -139,7 +139,7 @@ function chosen(
   return { items: readItems(storage, place, earlier.content), content: earlier.content };
 }
 
-// <mount>/rollback/:application/:cluster/:namespace: gives readers an earlier release again.
+// <mount>/rollback/:application/:cluster/:namespace: restores an earlier release.
 const rollbackFields = {
   ...placeFields,
   to: integer("Number of the release to roll back to. Default: the previous one."),
@@ -179,7 +179,7 @@ function rollBack(mount: ConfigMount, call: Call): Response {
   return { data: describeRelease(publish(mount, call, place, release), findHead(cachedStorage, place)) };
 }
 
-/** Otherwise the next release would bring back what was just taken away. */
+/** Otherwise the next release would undo the rollback. */
 function followWith(
   { storage, nowMs, caller }: Call,
   place: Place,

@@ -17,13 +17,13 @@ export interface Release {
   readonly kind: ReleaseKind;
   readonly title: string;
   readonly comment: string;
-  /** Display name of the token that made it. */
+  /** Display name of the publishing token. */
   readonly author: string;
   readonly entityId: string;
   readonly createdMs: number;
   /** The release that has stored the items. */
   readonly content: number;
-  /** The release whose place it took for all; 0: none. A rollback without a number leads there. */
+  /** The full release that it replaced, and the default rollback target; 0: none. */
   readonly before: number;
   readonly addresses: readonly string[];
   readonly labels: readonly string[];
@@ -62,7 +62,7 @@ export function writeItems(
   storage.write(itemsRecord, `${folderOf(place)}items/${content}`, items);
 }
 
-/** What all instances get that have no release of their own. */
+/** The items for instances outside the canary. */
 export function activeItems(
   storage: ReadStorageView,
   place: ReleasePlace,
@@ -89,12 +89,12 @@ export function describeRelease(release: Release, head: Head | undefined): JsonO
   };
 }
 
-// What readers of a namespace get in one cluster: one release for all, and perhaps one for some instances.
+// A release that readers currently get: the full one or the canary.
 export interface ActiveRelease {
   readonly release: number;
-  /** Clients compare it to see whether something is new. */
+  /** Clients compare it to detect changes. */
   readonly key: string;
-  /** Number of the release that stored the items: one that repeats an earlier release has none of its own. */
+  /** Number of the release that stores the items: a repeated release stores none. */
   readonly content: number;
   /** Paths of the secrets that its values refer to. */
   readonly references: readonly string[];
@@ -108,13 +108,13 @@ interface Canary extends ActiveRelease {
 }
 
 export interface Head {
-  /** Number of the newest release, whoever gets it. */
+  /** Number of the newest release, including canaries. */
   readonly last: number;
   readonly active?: ActiveRelease;
   readonly canary?: Canary;
-  /** Of the last change. */
+  /** Number of the last change. */
   readonly notification: number;
-  /** Key of the digests that tell clients of changed secrets. */
+  /** Salt of the digests that signal changed secrets to clients. */
   readonly salt: string;
 }
 
@@ -140,7 +140,7 @@ export async function deleteHeads(cachedStorage: StorageView, id: string): Promi
     cachedStorage.delete(headFolderOf(id) + cluster);
 }
 
-// Changes that readers see are numbered in the order of their commits. Waiting clients are told the number.
+// Visible changes are numbered in commit order. Polling clients receive the number.
 const lastRecord = jsonRecord<{ readonly last: number }>("config-notifications", 1);
 const KEY = "notifications";
 

@@ -1,4 +1,4 @@
-// An account that was created for a role and exists until its lease ends.
+// A dynamic database account, dropped when its lease expires or is revoked.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
@@ -23,7 +23,7 @@ export interface AccountFacts extends JsonObject {
   readonly username: string;
   readonly connection: string;
   readonly role: string;
-  /** For the time after the role was deleted. */
+  /** Fallback if the role is deleted. */
   readonly revocation: readonly string[];
 }
 
@@ -55,7 +55,7 @@ async function specOf(mount: DatabaseMount, { internal, plan, untilWallMs }: Acc
   return { credentialSpec, response: made.response };
 }
 
-/** Of a database that names the account itself. */
+/** For databases that choose the account name. */
 export async function createUnnamed(
   mount: DatabaseMount,
   wanted: AccountRequest,
@@ -64,7 +64,7 @@ export async function createUnnamed(
   const { connection, role } = wanted.internal;
   const { credentialSpec, response } = await specOf(mount, wanted);
   const { displayName, role: settings } = wanted.plan;
-  // What a statement is, the program says: rules of Redis are a JSON array too.
+  // The plugin parses statements: Redis rules are also a JSON array.
   const texts = { statements: settings.creation, rollbackStatements: settings.rollback };
   const named = { ...credentialSpec, ...texts, role, displayName };
   const username = await mount.withDatabase(connection, externalCall, async (session) =>
@@ -91,7 +91,7 @@ export const account = defineExternalSecret<DatabaseMount>()({
   exists: (mount, { username, connection }, externalCall) =>
     mount.withDatabase(connection, externalCall, (session) => session.exists(username)),
   listing: {
-    /** To a self-managed one, only static accounts log in. */
+    /** Only static accounts log in to a self-managed connection. */
     connections: async (cachedStorage) =>
       (await cachedStorage.list(CONNECTIONS)).filter(
         (name) => !isSelfManaged(readConnection(cachedStorage, name)),
@@ -103,10 +103,10 @@ export const account = defineExternalSecret<DatabaseMount>()({
   },
   revoke(mount, { username, connection, role, revocation }, externalCall) {
     const now = storedRoles.find(externalCall.cachedStorage, role);
-    // Statements of a role that has moved are for another database.
+    // If the role changed its connection, its statements are for another database.
     const statements = statementsOf(now?.connection === connection ? now.revocation : revocation);
     return mount.withDatabase(connection, externalCall, async (session) => {
-      // Another server may have been asked before.
+      // An earlier check may have reached another server.
       const isThere = await session.exists(username);
       const outcome = await session.drop(username, statements, externalCall.remainingMs());
       return isThere ? (outcome ?? undefined) : "absent";

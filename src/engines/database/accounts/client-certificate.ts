@@ -15,7 +15,7 @@ import { keyIdOf, type SignatureBits, signerOf } from "#lib/crypto/x509/signer.t
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 
 const CLIENT_AUTHENTICATION = "1.3.6.1.5.5.7.3.2";
-/** Clocks of servers may be behind. */
+/** Allows for clock skew. */
 const EARLIER_MS = 30_000;
 const SERIAL_BYTES = 16;
 

@@ -1,4 +1,4 @@
-// database/creds/:name makes a new account for each request.
+// database/creds/:name
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
@@ -21,7 +21,7 @@ import { storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { type AccountFacts, type AccountPlan, account, accountName, createUnnamed } from "./account.ts";
 
-/** Clocks differ. */
+/** Allows for clock skew. */
 const SPARE_MS = 5000;
 const nameFields = { name: text("Name of the role.") };
 

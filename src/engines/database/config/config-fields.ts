@@ -1,5 +1,3 @@
-// The parameters of `config/:name`.
-
 import { ROTATION_FIELDS } from "#sdk/framework/rotation-schedule.ts";
 import { nameList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";

@@ -42,7 +42,7 @@ const PAIRS = [
   ["client_cert", "client_key"],
 ] as const;
 
-/** @param details with those that were stored before; with a key that has no certificate. */
+/** @param details including stored ones. Validated on write because drivers would blame the wrong field. */
 export function requirePem(
   details: ConnectionDetails,
   sent: Readonly<Record<string, unknown>>,
@@ -90,7 +90,7 @@ const listPath = namesPath<DatabaseMount>({
 const configPath = definePath<DatabaseMount>()(fields, {
   pattern: "config/:name",
   takesBounds: true,
-  // Each program has settings of its own.
+  // External plugins define their own settings.
   keepsOthers: ({ plugin_name: plugin }) => plugin !== undefined && !PLUGIN_NAMES.includes(plugin),
   summary: "A connection to a database.",
   defaults: { verify_connection: true, max_open_connections: 4 },
@@ -135,7 +135,7 @@ function showConfig(
   };
 }
 
-/** Logs in as the stored settings will. */
+/** Tests the login with the settings to be stored. */
 async function verify(
   mount: DatabaseMount,
   call: ReadCall<ConfigFields>,
@@ -235,7 +235,7 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
   };
 }
 
-/** Stored passwords go to no new server: neither the connection's nor those of its static roles. */
+/** Stored passwords, of the connection or its static roles, are never sent to a new server. */
 function requireOwnServers(
   { credentials, fields }: ReadCall<ConfigFields>,
   place: Pick<ConnectionRecord, "plugin" | "details">,

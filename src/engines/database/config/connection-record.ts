@@ -1,5 +1,5 @@
-// The stored settings of a connection. The password with which the engine logs in is a separate credential,
-// so that it can change safely and no answer shows it.
+// Stored connection settings. The root password is a separate credential, so it can be rotated safely and no
+// response shows it.
 import { matchesGlob } from "#lib/base/glob.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
@@ -14,7 +14,7 @@ export interface ConnectionRecord {
   allowedRoles: readonly string[];
   rootRotationStatements: readonly string[];
   passwordPolicy: string;
-  /** When the password of `username` changes automatically. Absent: never. */
+  /** Root password rotation. Absent: never. */
   rotation?: RotationSchedule;
   isRotationSuspended?: boolean;
   /** Default for static roles. */
@@ -27,7 +27,7 @@ export interface ConnectionRecord {
 const connectionRecord = jsonRecord<ConnectionRecord>("database-connection", 1);
 export const CONNECTIONS = "config/";
 
-/** Credentials of this kind are the passwords with which the engine logs in, by the connection's name. */
+/** Credential kind of root passwords, named by connection. */
 export const ROOT = "root";
 
 export function readConnection(cachedStorage: ReadStorageView, name: string): ConnectionRecord | undefined {
@@ -48,7 +48,7 @@ export function retireConnection(cachedStorage: StorageView, name: string): void
   cachedStorage.delete(CONNECTIONS + name);
 }
 
-/** A connection as it is, or as it was when it was deleted. */
+/** Also finds deleted connections. */
 export function requireKnown(cachedStorage: ReadStorageView, name: string): ConnectionRecord {
   return cachedStorage.read(connectionRecord, FORMER + name) ?? requireConnection(cachedStorage, name);
 }
@@ -71,7 +71,7 @@ export function requireCredentialType({ plugin }: ConnectionRecord, type: Creden
   throwInvalidRequest(`unsupported credential_type: ${JSON.stringify(type)}`);
 }
 
-/** The engine has no account there, so each static role logs in itself. */
+/** The engine has no root account there, so each static role logs in as itself. */
 export function isSelfManaged(connection: ConnectionRecord | undefined): boolean {
   return connection?.details.self_managed === true;
 }
@@ -85,7 +85,7 @@ export function serversOf({
 }
 
 const MAX_OPEN = 4;
-/** As many as a node works with at a time at all servers together. */
+/** Equals a node's total limit of concurrent external calls. */
 const UNLIMITED = 256;
 
 export function widthOf({ details }: Pick<ConnectionRecord, "details">): number {
@@ -93,7 +93,7 @@ export function widthOf({ details }: Pick<ConnectionRecord, "details">): number 
   return most < 0 ? UNLIMITED : most;
 }
 
-/** `user:password@`, at the start or behind a scheme; the last @ ends it. */
+/** `user:password@`, at the start or after a scheme, up to the last @. */
 const LOGIN = /^((?:[a-z]+:\/\/)?[^:@/]*:)(.*)(@[^@]*)$/s;
 const KEYWORD = /(\b(?:password|pwd)\s*=\s*)('(?:[^'\\]|\\.)*'|[^\s';]+)/gi;
 const TEMPLATE = "{{password}}";

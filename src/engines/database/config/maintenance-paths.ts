@@ -23,7 +23,7 @@ import {
   widthOf,
 } from "./connection-record.ts";
 
-/** The password with which the engine logs in. After a rotation only Coffer knows it. */
+/** The root password. After a rotation only Coffer knows it. */
 export const rootCredential = defineCredential<DatabaseMount>({
   name: ROOT,
   isOwnLogin: true,

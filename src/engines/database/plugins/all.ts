@@ -39,7 +39,7 @@ const OTHERS = ["hana", "oracle"].map((name) => `${name}-database-plugin`);
 
 export const PLUGIN_NAMES: readonly string[] = PLUGINS.flatMap(({ names }) => names);
 
-/** Of a stored connection: one that is built in, or a registered program. */
+/** Resolves a built-in or registered plugin. */
 export function pluginOf(name: string): DatabasePlugin {
   return PLUGINS.find(({ names }) => names.includes(name)) ?? (programPlugin(name) as DatabasePlugin);
 }
@@ -51,7 +51,7 @@ export function requirePlugin(
   version = "",
 ): DatabasePlugin {
   if (PLUGIN_NAMES.includes(name) || programs?.isRegistered(name, version)) return pluginOf(name);
-  // Only names of the list are repeated.
+  // Echoes only known names.
   const reason = OTHERS.includes(name)
     ? `${JSON.stringify(name)} is not built in: register it with "vault plugin register"`
     : "there is no such plugin";

@@ -1,4 +1,4 @@
-// `pem_bundle` and `pem_json`: authorities, and a certificate with its key, in one setting.
+// `pem_bundle` and `pem_json`: CAs, and a certificate with its key, in one setting.
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { ClientIdentity } from "#sdk/logical/egress.ts";
@@ -10,7 +10,7 @@ export interface PemBundle {
   readonly identity: ClientIdentity | undefined;
 }
 
-/** With a key the first certificate is that of the client, and all others are authorities. */
+/** With a key, the first certificate is the client's and the others are CAs. */
 export function readPemBundle(details: ConnectionDetails): PemBundle | undefined {
   const [bundle, json] = [textIn(details, "pem_bundle"), textIn(details, "pem_json")];
   const field = json === "" ? "pem_bundle" : "pem_json";
@@ -28,7 +28,7 @@ export function readPemBundle(details: ConnectionDetails): PemBundle | undefined
   return { caPem: authorities.join("\n"), identity: { certificatePem, keyPem } };
 }
 
-/** As the pki engine answers: `certificate`, `private_key`, `issuing_ca`. */
+/** Reads a PKI response: `certificate`, `private_key`, `issuing_ca`. */
 function textsIn(json: string): string {
   try {
     const { certificate, private_key: key, issuing_ca: authority, ca_chain: chain } = JSON.parse(json);

@@ -1,4 +1,4 @@
-// What the engine asks of a database. Each kind has a file or folder, and a line in `all.ts`.
+// The interface that each database implements. Register new ones in `all.ts`.
 import type { Duplex } from "node:stream";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -6,7 +6,7 @@ import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type EgressExchange, type SocketPlace } from "#sdk/logical/egress.ts";
 
-/** The settings of a server by the names of the fields of `config/:name`, without the password. */
+/** The fields of `config/:name`, without the password. */
 export type ConnectionDetails = Readonly<Record<string, string | number | boolean>>;
 
 export type CredentialType = "password" | "rsa_private_key" | "client_certificate";
@@ -25,27 +25,27 @@ export interface DatabasePlugin<S = unknown> {
   readonly defaultName: string;
   /** Reads and checks the details. @throws VaultError invalid_request that names the field */
   settingsOf(details: ConnectionDetails): S;
-  /** Where the password goes: names or addresses. */
+  /** The hosts that receive the password. */
   serversOf(settings: S): readonly string[];
   /** @param password the current one, which replaces the placeholder in the details. @throws LoginRejected */
   connect(settings: S, password: string, line: Line): Promise<Session>;
 }
 
-/** The way to the server for one session. What was opened is closed when the session or its time ends. */
+/** The transport of one session. Its sockets close with the session or at the deadline. */
 export interface Line {
   open(place: SocketPlace): Duplex;
-  /** For databases with an HTTP API, whose sessions last as long as one act. */
+  /** For HTTP APIs, whose sessions last for one external call. */
   readonly web: Pick<EgressExchange, "exchange">;
   readonly signal: AbortSignal;
   readonly clock: Pick<CloudContext, "pause" | "wallMs">;
-  /** For databases whose drivers are programs. */
+  /** For external plugins. */
   readonly programs?: DatabasePrograms | undefined;
-  /** The first error of its sockets, which some drivers keep to themselves. */
+  /** The first socket error, which some drivers swallow. */
   readonly fault: Error | undefined;
   remainingMs(): number;
 }
 
-/** A session after its login. The methods throw a RejectedCallError when the server refuses. */
+/** An authenticated session. Methods throw RejectedCallError if the server rejects a call. */
 export interface Session {
   /** Logs in again, if `connect` may have reused an earlier login. */
   verify?(remainingMs: number): Promise<void>;
@@ -54,13 +54,11 @@ export interface Session {
   createNamed?(account: UnnamedAccount, remainingMs: number): Promise<string>;
   /** "unknown": the database does not say, or is a replica that may lag. */
   exists(username: string): Promise<boolean | "unknown">;
-  /**
-   * Of all accounts. Absent: the database does not list them. `undefined`: a replica answers, which may lag.
-   */
+  /** Lists all accounts, if supported. `undefined`: the server is a replica, which may lag. */
   names?(): Promise<readonly string[] | undefined>;
   /**
    * Without statements: drops the account after revoking the permissions that the database reports.
-   * @returns "absent" if there is none at the server that answers, where each call may reach another one
+   * @returns "absent" if the responding server lacks it, where each call may reach a different server
    */
   drop(
     username: string,
@@ -115,7 +113,7 @@ export class LoginRejected extends RejectedCallError {
   }
 }
 
-/** Executes the role's rollback statements. @returns the refusal, with theirs if they are refused too */
+/** Runs the role's rollback statements. @returns the rejection, including theirs if they fail too */
 export async function rolledBack(
   rejection: RejectedCallError,
   rollback: () => Promise<void>,
@@ -185,7 +183,7 @@ export function loginOf(
   };
 }
 
-/** A part of an address without its escapes. @throws VaultError invalid_request for a % that begins none */
+/** Percent-decodes part of a URL. @throws VaultError invalid_request for an invalid escape */
 export function decodedPart(part: string): string;
 export function decodedPart(part: string | undefined): string | undefined;
 export function decodedPart(part: string | undefined): string | undefined {
@@ -196,12 +194,12 @@ export function decodedPart(part: string | undefined): string | undefined {
   }
 }
 
-/** A text field; absent: empty. */
+/** A string field; absent: empty. */
 export function textIn(details: ConnectionDetails, name: string): string {
   return String(details[name] ?? "");
 }
 
-/** By the beginning of OpenSSL's messages, since not every driver hands on the codes. */
+/** By OpenSSL message prefix, since not every driver passes on the codes. */
 const UNTRUSTED: Readonly<Record<string, string>> = {
   "self-signed certificate in": "was issued by an unknown CA",
   "self-signed certificate": "is self-signed",
@@ -216,7 +214,7 @@ interface Place {
   /** The field that names the server. */
   readonly field: string;
   readonly address: string;
-  /** The field for authorities. */
+  /** The field for CA certificates. */
   readonly authorities: string;
 }
 
@@ -244,7 +242,7 @@ export function connectionFailure(error: unknown, { field, address, authorities 
   }
 }
 
-/** Several addresses of one name fail together. */
+/** A host with several addresses fails with an aggregate error. */
 function firstOf(error: unknown): { code: string; message: string } {
   const one = error instanceof AggregateError ? error.errors[0] : error;
   const { code = "", message = "no answer" } = (one ?? {}) as { code?: unknown; message?: unknown };

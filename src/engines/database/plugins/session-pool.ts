@@ -1,5 +1,4 @@
-// Sessions with one database that are kept for the next request. The core limits the number of concurrent
-// acts per server, so there is no queue here.
+// A session pool for one database. It has no queue: the core limits concurrent external calls per server.
 import type { Duplex } from "node:stream";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
@@ -9,7 +8,7 @@ import type { Line, Session } from "./plugin.ts";
 
 /** Shorter than the time after which firewalls drop idle connections. */
 const IDLE_MS = 60_000;
-/** Drivers give up so much earlier than the act: their error has the address that does not respond. */
+/** Drivers time out this much before the external call, since their error names the address. */
 const SPARE_MS = 500;
 
 export type ExternalCallTime = Pick<ExternalCall, "signal" | "remainingMs">;
@@ -46,7 +45,7 @@ export class SessionPool {
       return await this.#useOne(idle, time, work);
     } catch (error) {
       if (!idle || !(error instanceof EgressError)) throw error;
-      // The server has gone or become a standby: all sessions of that time are of no use.
+      // The server is gone or has become a standby, so all pooled sessions are useless.
       for (const kept of this.#idle.splice(0)) discard(kept);
       // Nothing was executed, and another server may have taken its place.
       if (error.failure === "busy") return this.#useOne(undefined, time, work);
@@ -96,7 +95,7 @@ export class SessionPool {
         return fault;
       },
       open: (place) => {
-        // A driver that tries one place after the other ends here.
+        // Stops a driver that tries several addresses in turn.
         signal.throwIfAborted();
         const socket = this.#options.egress.openSocket(place) as Duplex;
         socket.on("error", (error) => {
@@ -122,7 +121,7 @@ export class SessionPool {
   #isUsable({ sockets, openedAtMs }: Kept): boolean {
     const { maxLifetimeMs } = this.#options;
     const isYoung = maxLifetimeMs === 0 || performance.now() - openedAtMs < maxLifetimeMs;
-    // The last one: a first may have been refused for its lack of TLS.
+    // Uses the last socket: the first may have been rejected for lacking TLS.
     const socket = [...sockets].at(-1);
     return isYoung && socket !== undefined && !socket.destroyed && socket.writable;
   }

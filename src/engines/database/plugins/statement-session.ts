@@ -1,5 +1,4 @@
-// Accounts that are made, changed and dropped by statements: those of the role, or else the usual ones of the
-// database.
+// Manages accounts with the role's statements, or else the database's default ones.
 
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -87,7 +86,7 @@ function orUsual(statements: readonly string[], usual: readonly string[]): reado
   return statements.length > 0 ? statements : usual;
 }
 
-/** For databases that take back no statement when a later one fails. */
+/** For databases that do not roll back earlier statements after a failure. */
 export async function oneByOne(
   statements: readonly string[],
   execute: (statement: string) => Promise<unknown>,

@@ -1,6 +1,5 @@
-// Inserts names and passwords into statements of roles, in which operators write `"{{name}}"` and
-// `'{{password}}'`. People choose parts of names, and passwords may have any character: so each value is
-// quoted as its place requires.
+// Fills placeholders such as `"{{name}}"` and `'{{password}}'` in role statements. Users control parts of
+// names, and passwords may contain any character, so each value is quoted for its context.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "./sql-text.ts";
@@ -69,7 +68,7 @@ function fillQuoted(
   syntax: SqlSyntax,
 ): string {
   const rest = text.replace(PLACEHOLDER, "");
-  // A text with quotes or semicolons may be code that runs later: what a value does there is unknown.
+  // A literal with quotes or semicolons may be code that runs later, where a value is unsafe.
   const isPlain = !/['"`;\\]/.test(rest);
   return replaced(text, values, (value, name) => {
     if (HARMLESS.test(value)) return value;
@@ -78,7 +77,7 @@ function fillQuoted(
   });
 }
 
-/** The quotes get a name of their own if what lies between them would close them. */
+/** Picks another dollar tag if the content would close this one. */
 function fillDollar(text: string, values: StatementValues, syntax: SqlSyntax): string {
   const isValue = text.replace(PLACEHOLDER, "") === "";
   const content = isValue ? replaced(text, values, (value) => value) : fillStatement(text, values, syntax);
@@ -88,7 +87,7 @@ function fillDollar(text: string, values: StatementValues, syntax: SqlSyntax): s
   }
 }
 
-/** Without quotes around it a value gets its own, unless it is a part of a word. */
+/** Quotes an unquoted value, unless it is part of a word. */
 function fillCode(text: string, values: StatementValues, syntax: SqlSyntax): string {
   return replaced(text, values, (value, name, at) => {
     const end = at + name.length + 4;
@@ -108,7 +107,7 @@ function quoteOfNames({ isPostgresql, isTransact, hasBareNames, escapesQuotes }:
   return isPostgresql || hasBareNames || escapesQuotes ? '"' : "'";
 }
 
-/** The value between quotes that it cannot close. */
+/** Escapes a value so that it cannot close its quotes. */
 function withoutEnd(value: string, quote: string, { hasBackslashes, escapesQuotes }: SqlSyntax): string {
   const closing = closingOf(quote);
   const escaped = hasBackslashes ? value.replaceAll("\\", "\\\\") : value;

@@ -1,4 +1,4 @@
-// Divides SQL into code, quoted texts and comments, so that inserted values cannot change the statement.
+// Splits SQL into code, literals and comments, so that inserted values cannot change the statement.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 export type SqlPiece =
@@ -70,7 +70,7 @@ class SqlScanner {
     if (text !== "") this.#pieces.push({ kind: "code", text });
   }
 
-  /** Reads the quoted text or comment that begins here; `undefined`: code does. */
+  /** Reads the literal or comment that starts here; `undefined`: code. */
   #special(): SqlPiece | undefined {
     const character = this.#text.charAt(this.#at);
     const isBracket = character === "[" && this.#syntax.isTransact;

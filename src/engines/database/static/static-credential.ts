@@ -1,4 +1,4 @@
-// Static roles as they are stored, and their passwords, which the engine changes.
+// Stored static roles and their rotated passwords.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";

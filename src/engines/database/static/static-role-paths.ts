@@ -142,7 +142,7 @@ async function saveRole(
   return undefined;
 }
 
-/** Whether the password now goes to a connection where the account logs in itself, and may do so later. */
+/** Whether the account now logs in as itself (self-managed), and on which servers it may later. */
 function loginOf(
   { fields }: WriteCall<RoleFields>,
   {

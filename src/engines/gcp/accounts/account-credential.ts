@@ -1,4 +1,4 @@
-// Makes service accounts, gives them their roles and keys, and takes back what a change has left.
+// Creates service accounts with their roles and keys, and removes what a change leaves behind.
 import { eventually } from "#integrations/clouds/eventually.ts";
 import type { GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
 import {
@@ -51,7 +51,7 @@ export const accountCredential = defineCredential<GcpMount>({
     stateOf(current).remainders.length > 0 ? changedAtWallMs : undefined,
 });
 
-/** The same within a request, which is told when it is wrong itself. */
+/** Variant for use within a request, which reports invalid input to the caller. */
 export const requestedAccount = defineCredential<GcpMount>({
   ...accountCredential,
   async apply(...of) {
@@ -92,7 +92,7 @@ async function changed(work: Work, before: AccountState, wanted: DesiredAccount)
     const account: Account = { ...found, isOwn: own !== undefined, bindings, ...(key && { key }) };
     return { account, remainders: [...before.remainders, ...leftBy(before.account, account)] };
   } catch (error) {
-    // What has no answer may still happen: the leader brings it to its end.
+    // A call without a response may still take effect: the leader completes it.
     const isUnsent = error instanceof EgressError && UNSENT_FAILURES.has(error.failure);
     if (!(error instanceof RejectedCallError || isUnsent)) throw error;
     const begun = { email: found.email, bindings: kept ? without(bindings, kept.bindings) : bindings };
@@ -110,7 +110,7 @@ async function newKey({ google, externalCall }: Work, email: string): Promise<Ac
   return { id, file: Buffer.from(data, "base64").toString() };
 }
 
-/** Google's services know a new account after some seconds. */
+/** A new account takes seconds to propagate. */
 function soon<T>({ mount: { context }, externalCall }: Work, ask: () => Promise<T>): Promise<T> {
   const isEarly = ({ status, message }: { status: number; message: string }) =>
     status === 404 || (status === 400 && message.includes("does not exist"));
@@ -145,7 +145,7 @@ interface Binding {
 }
 
 interface Change {
-  /** Of the service account. */
+  /** The service account's email. */
   readonly email: string;
   readonly added?: Bindings;
   readonly removed?: Bindings;
@@ -167,7 +167,7 @@ async function changeGrants(
         change: (bindings) => changedPolicy(bindings, member, { more, less }),
       });
     } catch (error) {
-      // What is gone has no roles to take away.
+      // A deleted resource has no roles to revoke.
       if (more.length > 0 || !isAbsent(error)) throw error;
     }
   }
@@ -187,7 +187,7 @@ async function changePolicy(
     const bindings = change((policy.bindings ?? []) as Binding[]);
     if (!bindings) return;
     try {
-      // The policy's etag has it refused when somebody else was faster, or an earlier attempt.
+      // The etag rejects the write after a concurrent change or an earlier attempt.
       await google.call({ ...write({ ...policy, bindings }), signal, isRepeatable: true });
       return;
     } catch (error) {

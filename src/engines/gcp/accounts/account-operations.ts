@@ -23,7 +23,7 @@ import {
 export const nameFields = { name: text("Name in this mount.") };
 export type NameFields = typeof nameFields;
 
-/** Of a request that makes or changes an account. */
+/** A request that creates or changes an account. */
 export interface SentAccount {
   readonly name?: string | undefined;
   readonly secret_type?: string | undefined;
@@ -108,7 +108,7 @@ export function accountRemoval(folder: string) {
   };
 }
 
-/** @param wantedOf what takes the account's place. */
+/** @param wantedOf the replacement account */
 export function rotationPath(
   pattern: string,
   {

@@ -1,4 +1,4 @@
-// gcp/roleset/:name has a service account of its own, static-account/:name one that exists already.
+// gcp/roleset/:name creates a service account; static-account/:name uses an existing one.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
@@ -88,7 +88,7 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
   }),
 ];
 
-/** Google takes 30 characters. */
+/** Google's limit. */
 const MAX_ID_LENGTH = 30;
 
 function newAccount(name: string, project: string): Pick<DesiredAccount, "email" | "own"> {
@@ -97,7 +97,7 @@ function newAccount(name: string, project: string): Pick<DesiredAccount, "email"
   const end = `-${randomUuid().slice(0, 8)}`;
   const words = `coffer-${name.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`;
   const id = words.slice(0, MAX_ID_LENGTH - end.length).replace(/-+$/, "") + end;
-  // A project of a domain is called `example.com:web`.
+  // A domain-scoped project is named like `example.com:web`.
   const domain = project.split(":").reverse().join(".");
   const displayName = `Coffer, role set ${name}`.slice(0, 100);
   return { email: `${id}@${domain}.iam.gserviceaccount.com`, own: { project, id, displayName } };

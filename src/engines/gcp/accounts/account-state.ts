@@ -1,4 +1,4 @@
-// A service account that a mount looks after, as its credential: what is in force, and what is wanted.
+// A managed service account as a credential: its current and desired state.
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
@@ -23,14 +23,14 @@ export interface AccountKey {
 export interface Account {
   readonly email: string;
   readonly project: string;
-  /** It was made for this mount, and ends with its path. */
+  /** The mount created it and deletes it with its path. */
   readonly isOwn: boolean;
   readonly bindings: Bindings;
-  /** With which tokens are made. */
+  /** Used to generate tokens. */
   readonly key?: AccountKey;
 }
 
-/** What a change has left at Google Cloud. */
+/** What a change left in Google Cloud, to be removed. */
 export interface Remainder {
   readonly email: string;
   readonly bindings: Bindings;
@@ -39,15 +39,14 @@ export interface Remainder {
 }
 
 export interface AccountState {
-  /** Absent: it has ended. */
+  /** Absent: deleted. */
   readonly account?: Account;
   readonly remainders: readonly Remainder[];
 }
 
 export interface DesiredAccount {
-  /** Of an account that exists, or of the one that is made. */
   readonly email: string;
-  /** The account is made. */
+  /** Set if the account must be created. */
   readonly own?: { readonly project: string; readonly id: string; readonly displayName: string };
   readonly bindings: Bindings;
   readonly needsKey: boolean;
@@ -66,7 +65,7 @@ export function stateOf(secret: Secret | undefined): AccountState {
   return secret ? JSON.parse(utf8Text(secret.reveal())) : { remainders: [] };
 }
 
-/** @returns after a restore, the wish that the restored state holds again */
+/** @returns the pending change or, after a restore, one that reapplies the restored state */
 export function specOf(secret: Secret): AccountSpec {
   const value: JsonObject & (AccountSpec | AccountState) = JSON.parse(utf8Text(secret.reveal()));
   if ("wish" in value) return value as AccountSpec;
@@ -105,7 +104,7 @@ export const KEY = "service_account_key";
 
 interface AccountRecord {
   secretType: string;
-  /** Of tokens. */
+  /** OAuth scopes. */
   scopes: readonly string[];
 }
 

@@ -1,5 +1,5 @@
-// The authorities that a mount trusts: its own one, which `config` makes, and others by name. Some are the
-// clients' own: then the mount has no key of theirs, and their certificates say who the client is.
+// The CAs that a mount trusts: the one that `config` creates, and named ones. An imported CA has no key here,
+// and its certificates identify the client's scope and role.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -13,12 +13,12 @@ export type SubjectField = (typeof SUBJECT_FIELDS)[number];
 export type NameSource = { readonly name: string } | { readonly field: SubjectField };
 
 export interface Authority extends Identity {
-  /** Of the clients' own authority. Absent: this mount issues the certificates, and knows each of them. */
+  /** Set for an imported CA. Absent: this mount issues and records the certificates. */
   readonly clients?: { readonly scope: NameSource; readonly role: NameSource };
 }
 
 const authorityRecord = jsonRecord<Authority>("kmip-authority", 1);
-/** No other can be called so: names in paths are not empty. */
+/** Cannot collide: names in paths are never empty. */
 export const OWN = "";
 const FOLDER = "authority/";
 const keyOf = (name: string) => (name === OWN ? "own-authority" : FOLDER + name);

@@ -1,5 +1,4 @@
-// <mount>/ca: the certificates by which clients know the server, and further CAs by name. One that clients
-// have of their own is imported: its certificates name the scope and the role.
+// <mount>/ca: the server's CA certificates, and generated or imported named CAs.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { listFields } from "#sdk/framework/list-names.ts";

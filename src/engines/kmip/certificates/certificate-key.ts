@@ -9,7 +9,7 @@ export function keyType(type: string): KeyType {
   return type === "ec" || type === "rsa" ? type : throwInvalidRequest("the key type must be ec or rsa");
 }
 
-/** @param bits 0: the usual size. @throws VaultError invalid_request for one that the type does not have */
+/** @param bits 0: the default. @throws VaultError invalid_request for an unsupported size */
 export function shapeFor(type: KeyType, bits: number): KeyShape {
   if (bits === 0) return { type, bits: SIZES[type][0] };
   const known = SIZES[type].find((size) => size === bits);

@@ -1,5 +1,4 @@
-// Makes the certificates of the engine: authorities, servers and clients. All are valid from a day ago on:
-// the clocks of appliances differ.
+// Issues CA, server and client certificates, backdated by a day for appliances with clock skew.
 import { pemOf } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { signLeaf, signOwnCertificate } from "#lib/crypto/authority-certificates.ts";
@@ -58,9 +57,9 @@ interface Leaf {
   /** DER. */
   readonly subject: Uint8Array;
   readonly publicKey: Uint8Array;
-  /** Absent: as long as the authority is valid, which nothing outlives. */
+  /** Capped by the CA's validity, which is also the default. */
   readonly ttlSeconds?: number;
-  /** Of a server. Absent: a client's certificate. */
+  /** A server's SANs. Absent: a client certificate. */
   readonly reachedAt?: { readonly names: readonly string[]; readonly addresses: readonly string[] };
 }
 
@@ -83,7 +82,7 @@ export async function issue({ context }: KmipMount, authority: Identity, leaf: L
   );
 }
 
-/** Reached from its own machine too, whatever the settings say. */
+/** Always included, for local clients. */
 const OWN_NAMES = { names: ["localhost"], addresses: ["127.0.0.1", "::1"] };
 
 export async function newServerIdentity(

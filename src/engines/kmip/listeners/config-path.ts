@@ -1,5 +1,4 @@
-// <mount>/config: the mount's own CA, its first listener, and what new certificates of clients are like. The
-// first write makes the CA.
+// <mount>/config: the CA, the first listener and client certificate defaults. The first write creates the CA.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -18,7 +17,7 @@ import { requireFreePorts } from "./shared-ports.ts";
 
 const DEFAULT_ADDRESS = "127.0.0.1:5696";
 const MAX_ADDRESSES = 16;
-/** No client renews its certificate by itself: after a day, as in Vault, its volumes could not be opened. */
+/** Clients do not renew certificates, so Vault's default of one day would lock their volumes. */
 const YEAR_SECONDS = 365 * 86_400;
 
 const fields = {

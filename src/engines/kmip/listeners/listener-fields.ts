@@ -1,4 +1,4 @@
-// Settings that the mount's first listener and all others share, and their rules.
+// Settings and validation shared by all listeners.
 
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";

@@ -1,4 +1,4 @@
-// What a node has to listen on for a mount (apps/server/request/kmip).
+// The listeners that each node must open for a mount (apps/server/request/kmip).
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, readAuthority } from "../certificates/authorities.ts";
@@ -11,11 +11,11 @@ export interface WantedListener {
   /** `host:port`. */
   readonly address: string;
   readonly identity: Identity;
-  /** PEM of the CAs whose clients are let in. */
+  /** PEM of the trusted client CAs. */
   readonly clientAuthorities: string;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
-  /** As OpenSSL names them. `undefined`: the usual ones. */
+  /** OpenSSL names. `undefined`: the defaults. */
   readonly ciphers: string | undefined;
 }
 

@@ -88,7 +88,7 @@ export function requireSettable(attribute: Pick<Attribute, "name">): void {
   if (!isSettable(attribute)) rejectKmip("permissionDenied", `only the server can set ${attribute.name}`);
 }
 
-/** Those of a request. Indexes that it leaves out follow from the order. */
+/** Parses a request's attributes. Missing indexes follow from the order. */
 export function attributesIn(structure: Item | undefined): Attributes {
   if (findAll(structure, "attribute").length > MAX_ATTRIBUTES)
     rejectKmip("invalidField", `at most ${MAX_ATTRIBUTES} attributes`);
@@ -117,7 +117,6 @@ export function attributeItem({ name, index, value }: Attribute): Item {
   );
 }
 
-/** The first value of this name. */
 export function firstValue(attributes: Attributes, name: string): Item | undefined {
   return attributes.find((one) => one.name === name)?.value;
 }
@@ -127,7 +126,7 @@ export function numberValue(attributes: Attributes, name: string): number | unde
   return value && numberIn(value);
 }
 
-/** With one value of this name, whatever there was. */
+/** Replaces all values of this name. */
 export function withValue(attributes: Attributes, name: string, value: Item): Attributes {
   const others = attributes.filter((one) => one.name !== name);
   return [...others, { name, index: 0, value: retagged(value, TAG.attributeValue) }];
@@ -141,7 +140,7 @@ export function without(attributes: Attributes, name: string): Attributes {
   return attributes.filter((one) => one.name !== name);
 }
 
-/** @throws KmipRejection when the object has one, and can have no other. @returns it with its index too */
+/** @returns also the added attribute with its index. @throws KmipRejection if it cannot repeat */
 export function withAdded(attributes: Attributes, added: Attribute): { all: Attributes; added: Attribute } {
   const indexes = attributes.filter(({ name }) => name === added.name).map(({ index }) => index);
   if (indexes.length > 0 && !isRepeated(added.name))

@@ -1,4 +1,4 @@
-// A key, a secret or another object with its attributes, and the states of its life (KMIP 1.4 §3.22).
+// A KMIP object with its attributes and lifecycle states (KMIP 1.4 §3.22).
 
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { decodeItem, encodeItem, type Item } from "#integrations/kmip/message/ttlv.ts";
@@ -28,13 +28,13 @@ export interface ManagedObject {
   /** As clients get it. `undefined`: the object was destroyed, and only its attributes are left. */
   readonly body: Item | undefined;
   /**
-   * By how many seconds the time of day was ahead of log time at the last change. Clients name dates by their
-   * clocks, and all nodes must agree on whether one has come.
+   * Wall clock minus log time at the last change. Clients give wall-clock dates, and all nodes must agree on
+   * whether one has passed.
    */
   readonly aheadSeconds: number;
 }
 
-/** What the response to an Export holds. The lead of the clock has a place in front of it. */
+/** Stored as an Export response payload, preceded by `aheadSeconds`. */
 export const objectRecord = bytesCodec<ManagedObject>("kmip-object", 1, {
   encode(out, { id, attributes, body, aheadSeconds }) {
     const parts = [item.integer("offset", aheadSeconds), item.text("uniqueIdentifier", id)];
@@ -60,7 +60,7 @@ export function inState(attributes: Attributes, state: number): Attributes {
   return withValue(attributes, "State", item.enumeration("attributeValue", state));
 }
 
-/** With the state that its dates have brought about by now. */
+/** Applies the state transitions whose dates have passed. */
 export function settled(attributes: Attributes, nowSeconds: number): Attributes {
   const hasCome = (name: string) => (numberValue(attributes, name) ?? Number.POSITIVE_INFINITY) <= nowSeconds;
   const state = stateOf({ attributes });
@@ -85,7 +85,7 @@ export function embeddedIn(body: Item | undefined): Attributes {
   return storedAttributesIn(find(find(body, "keyBlock"), "keyValue"));
 }
 
-/** Of a key or a secret. @throws KmipRejection where the object has none, or is wrapped by another key */
+/** @throws KmipRejection if the object has no key material or is wrapped */
 export function keyBytesOf(object: ManagedObject): Uint8Array {
   const block = need(bodyOf(object), "keyBlock");
   const material = find(find(block, "keyValue"), "keyMaterial");

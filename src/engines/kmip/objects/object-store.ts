@@ -1,5 +1,4 @@
-// The objects of a scope as the operations of one batch see them: with what the batch has changed, which is
-// written at its end or not at all.
+// A scope's objects as one batch sees them. Its changes are buffered and written together or not at all.
 
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { encodeItem, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
@@ -18,7 +17,7 @@ const MAX_COMPARED = 100;
 
 type Filter = (attributes: Attributes) => boolean;
 
-/** An object must match every criterion. @throws KmipRejection */
+/** The criteria of Locate (KMIP 1.4 §4.9): all must match. @throws KmipRejection */
 function filterOf(criteria: Attributes): Filter {
   const counts = criteria.map(({ name, value }) => (isCustom(name) ? 1 : Math.max(1, value.items.length)));
   if (counts.reduce((sum, count) => sum + count, 0) > MAX_COMPARED)
@@ -59,7 +58,7 @@ function secondsOf({ value: { value } }: Attribute): bigint {
   return new DataView(value.buffer, value.byteOffset, value.length).getBigInt64(0);
 }
 
-/** By what clients look for their keys. */
+/** The attributes that clients search by. */
 const INDEXED: ReadonlySet<string> = new Set(["Name", "Object Group", "Alternative Name"]);
 const indexRecord = bytesRecord("kmip-index", 1);
 const NOTHING = new Uint8Array();
@@ -75,7 +74,7 @@ const MAX_CHANGED_ATTRIBUTES = 20_000;
 export interface Times {
   /** Log time, in milliseconds. */
   readonly logMs: number;
-  /** The time of day. Only writes may look at it. */
+  /** Wall-clock time. Only writes may use it. */
   readonly wallMs: number;
 }
 
@@ -103,7 +102,7 @@ export class ObjectStore {
     this.#times = times;
   }
 
-  /** The time of day, for what changes. */
+  /** Wall-clock time, for writes. */
   get nowMs(): number {
     return this.#times.wallMs;
   }
@@ -121,7 +120,7 @@ export class ObjectStore {
     return { ...stored, attributes: settled(stored.attributes, this.nowFor(stored)) };
   }
 
-  /** The time of day by which the object's dates are judged, the same on all nodes. */
+  /** The wall-clock time for evaluating the object's dates, identical on all nodes. */
   nowFor({ aheadSeconds }: Pick<ManagedObject, "aheadSeconds">): number {
     return Math.floor(this.#times.logMs / 1000) + aheadSeconds;
   }
@@ -203,7 +202,7 @@ export class ObjectStore {
         attributes.some(({ name, value }) => name === indexed.name && sameValue(value, indexed.value)),
     );
     const names = new Set([...stored, ...changed.map(({ id }) => encodeURIComponent(id))]);
-    // Ids begin with the time at which they were made.
+    // IDs start with their creation time.
     return [...names].sort().reverse().map(decodeURIComponent);
   }
 

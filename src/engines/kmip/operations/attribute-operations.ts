@@ -52,7 +52,7 @@ export async function addAttribute(payload: Item, batch: Batch): Promise<Content
   return [item.text("uniqueIdentifier", object.id), attributeItem(added)];
 }
 
-/** Otherwise a client could return a key to use after its time. */
+/** Otherwise a client could reactivate an expired key. */
 function requireNotPassed({ attributes }: ManagedObject, name: string, { objects }: Batch): void {
   const date = LIFECYCLE_DATES.has(name) ? numberValue(attributes, name) : undefined;
   if (date !== undefined && date <= objects.nowSeconds)

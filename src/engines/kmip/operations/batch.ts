@@ -13,7 +13,7 @@ export interface Batch {
   readonly mount: KmipMount;
   readonly objects: ObjectStore;
   readonly version: Version;
-  /** The ID placeholder: the object of operations that name none. Those that make or find one set it. */
+  /** The ID placeholder: the default object, set by operations that create or locate one. */
   id: string | undefined;
 }
 

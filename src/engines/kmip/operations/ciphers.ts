@@ -33,7 +33,7 @@ const PKCS5 = 3;
 const USAGE = { encrypt: 4, decrypt: 8 } as const;
 const LEAST_TAG_BYTES = 12;
 const TAG_BYTES = 16;
-/** Since 1.4 the tag of GCM has a field of its own. Before, it ends the data. */
+/** Since 1.4 the GCM tag is a separate field. Earlier versions append it to the data. */
 const TAG_FIELD_SINCE = 4;
 
 const PARAMETERS: Fields = {
@@ -124,7 +124,7 @@ function requireUse(key: ManagedObject, use: keyof typeof USAGE, nowSeconds: num
   const isUsable =
     use === "encrypt" ? state === STATE.active : state >= STATE.active && state < STATE.destroyed;
   if (!isUsable) rejectKmip("illegalOperation", `the key's state does not allow it to ${use}`);
-  // None, or 0: the client did not say what the key is for.
+  // Absent or 0: no usage was specified.
   const mask = numberValue(attributes, "Cryptographic Usage Mask") || USAGE[use];
   if ((mask & USAGE[use]) === 0)
     rejectKmip("permissionDenied", `the key's usage mask does not allow it to ${use}`);
@@ -179,7 +179,7 @@ function callFor(payload: Item, key: ManagedObject): AesCall {
   };
 }
 
-/** OpenSSL's own words may tell an attacker why a text did not open. */
+/** OpenSSL's message could tell an attacker why decryption failed. */
 function attempt<T>(work: () => T): T {
   try {
     return work();

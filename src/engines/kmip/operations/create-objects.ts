@@ -1,4 +1,4 @@
-// Create, Create Key Pair, Register, Import and Re-key: what makes objects.
+// Create, Create Key Pair, Register, Import and Re-key.
 
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Content, type Item, numberIn, sameValue } from "#integrations/kmip/message/ttlv.ts";
@@ -130,7 +130,7 @@ function linked(attributes: Attributes, type: number, id: string): Attributes {
 export async function register(payload: Item, batch: Batch): Promise<Content> {
   const given = await attributesFor(find(payload, "templateAttribute"), batch);
   const object = objectIn(payload);
-  // A template is found by the name that it holds. It gives the name to nothing else.
+  // A template's name identifies the template and is not passed on.
   const isTemplate = object.type === OBJECT_TYPE.template;
   const attributes = isTemplate ? overlaid(settableIn(object.body), given) : withEmbedded(given, object.body);
   await batch.objects.requireFreeNames(attributes);
@@ -138,7 +138,7 @@ export async function register(payload: Item, batch: Batch): Promise<Content> {
   return [item.text("uniqueIdentifier", id)];
 }
 
-/** Attributes inside a Key Value apply like those beside it. @throws KmipRejection if the two conflict */
+/** Attributes inside a Key Value apply like the others. @throws KmipRejection if the two conflict */
 function withEmbedded(given: Attributes, body: Item): Attributes {
   const embedded = supported(embeddedIn(body)).filter(isSettable);
   requireStorable(embedded);
@@ -177,7 +177,7 @@ export async function importObject(payload: Item, batch: Batch): Promise<Content
   return [item.text("uniqueIdentifier", id)];
 }
 
-/** The new key takes over the name, and each of the two knows the other. */
+/** The new key takes the name, and the two keys link to each other. */
 export async function rekey(payload: Item, batch: Batch): Promise<Content> {
   const old = target(payload, batch);
   if (numberValue(old.attributes, "Object Type") !== OBJECT_TYPE.symmetricKey)
@@ -200,13 +200,13 @@ export async function rekey(payload: Item, batch: Batch): Promise<Content> {
   return [item.text("uniqueIdentifier", id)];
 }
 
-/** What the new object has of its own. */
+/** Attributes that the new key does not inherit. */
 const LEFT_BEHIND: ReadonlySet<string> = new Set([
   ...["Unique Identifier", "Object Type", "State", "Initial Date", "Last Change Date", "Destroy Date"],
   ...["Compromise Date", "Compromise Occurrence Date", "Revocation Reason", "Link", "Digest"],
 ]);
 
-/** All dates of a life, moved so that it begins at `startSeconds`. */
+/** Shifts all lifecycle dates to begin at `startSeconds`. */
 function moved(attributes: Attributes, startSeconds: number): Attributes {
   const before = numberValue(attributes, "Activation Date");
   const begun = withDate(attributes, "Activation Date", startSeconds);
@@ -217,7 +217,7 @@ function moved(attributes: Attributes, startSeconds: number): Attributes {
   }, begun);
 }
 
-/** What a request wants an object to have: its own attributes, and those of templates that it names. */
+/** The request's attributes, plus those of the templates that it names. */
 async function attributesFor(structure: Item | undefined, { objects }: Batch): Promise<Attributes> {
   const own = settableIn(structure);
   let all: Attributes = [];
@@ -259,7 +259,7 @@ function add(batch: Batch, { id = newId(batch), type, body, attributes: given }:
   return batch.objects.put({ id, body, attributes });
 }
 
-/** Clients often say what a key is only in its own structure. */
+/** Clients often give algorithm and length only in the key block. */
 function withKeyFacts(attributes: Attributes, body: Item): Attributes {
   const block = find(body, "keyBlock");
   const facts = {

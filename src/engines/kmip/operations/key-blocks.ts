@@ -14,7 +14,7 @@ interface KeyContent {
   readonly bits: number;
 }
 
-/** Without attributes of its own: some backup programs refuse those. */
+/** Omits embedded attributes, which some backup applications reject. */
 export function keyBlock({ format, bytes, algorithm, bits }: KeyContent): Item {
   return item.structure(
     "keyBlock",
@@ -43,7 +43,7 @@ function rejectFormat(): never {
   return rejectKmip("keyFormatTypeNotSupported", "the key is not available in this format");
 }
 
-/** An object in the form that its client asks for. @throws KmipRejection when it does not have it */
+/** Converts to the requested format. @throws KmipRejection if it is unsupported */
 export function inFormat(body: Item, wanted: number | undefined): Item {
   const block = find(body, "keyBlock");
   const format = numberOf(block, "keyFormatType");
@@ -51,7 +51,7 @@ export function inFormat(body: Item, wanted: number | undefined): Item {
   const { structure } = itemMaker({ body: body.tag });
   const isPlain = (one: number | undefined) => one === KEY_FORMAT.raw || one === KEY_FORMAT.opaque;
   if (isPlain(format) && isPlain(wanted)) {
-    // Both are the bytes as they are.
+    // Both formats are the raw bytes.
     const [, ...rest] = block.items;
     return structure("body", item.structure("keyBlock", item.enumeration("keyFormatType", wanted), ...rest));
   }

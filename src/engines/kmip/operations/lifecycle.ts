@@ -1,4 +1,4 @@
-// Activate, Revoke and Destroy: the life of an object.
+// Activate, Revoke and Destroy.
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import { find, item, need, numberOf } from "#integrations/kmip/message/vocabulary.ts";
@@ -46,7 +46,7 @@ export function revoke(payload: Item, batch: Batch): Content {
   });
 }
 
-/** Its attributes stay, so that clients still learn what has become of it. */
+/** Keeps the attributes, so clients can still read the state. */
 export function destroy(payload: Item, batch: Batch): Content {
   const object = target(payload, batch);
   const state = stateOf(object);

@@ -9,7 +9,7 @@ import { isMaintained } from "../objects/supported-attributes.ts";
 import { type Batch, target } from "./batch.ts";
 import { inFormat } from "./key-blocks.ts";
 
-/** Some clients page with Offset Items in versions that lack it: without it they would ask for ever. */
+/** Some clients page with Offset Items in versions that lack it, and would loop if it were ignored. */
 export async function locate(payload: Item, batch: Batch): Promise<Content> {
   const limit = numberOf(payload, "maximumItems") ?? Number.POSITIVE_INFINITY;
   const offset = numberOf(payload, "offsetItems") ?? 0;

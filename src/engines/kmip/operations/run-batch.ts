@@ -1,4 +1,4 @@
-// Runs the operations of a message one after the other, each with what those before have changed.
+// Runs a message's operations in order. Each sees the changes of the previous ones.
 
 import type { KmipRequest, Operation, Result } from "#integrations/kmip/message/messages.ts";
 import { KmipRejection, rejectKmip } from "#integrations/kmip/message/rejection.ts";
@@ -47,7 +47,7 @@ const HANDLERS: Readonly<Record<OperationName, OperationHandler>> = {
   import: importObject,
 };
 
-/** Versions that brought operations. Clients do not know the numbers of later ones. */
+/** The version that introduced each operation. Clients do not know later ones. */
 const SINCE: Partial<Record<OperationName, number>> = {
   discoverVersions: 1,
   encrypt: 2,

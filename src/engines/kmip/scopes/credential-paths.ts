@@ -1,4 +1,4 @@
-// <mount>/scope/:scope/role/:role/credential: certificates by which clients show who they are.
+// <mount>/scope/:scope/role/:role/credential: client certificates.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -192,7 +192,7 @@ function requireSerial(text: string): string {
   return /^\d{1,60}$/.test(text) ? text : throwInvalidRequest("serial_number must be a decimal number");
 }
 
-/** Of this role alone: who may use its paths may do nothing to others. */
+/** Finds only this role's credentials: access to its paths must not affect other roles. */
 function ownCredential(
   cachedStorage: ReadStorageView,
   { scope, role }: { readonly scope?: string; readonly role?: string },

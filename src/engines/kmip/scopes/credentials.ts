@@ -44,7 +44,7 @@ export function credentialOf(cachedStorage: ReadStorageView, shown: Certificate)
   return own && sameBytes(own.der, shown.der) ? found : undefined;
 }
 
-/** Serial numbers. @param role absent: of the whole scope */
+/** Serial numbers. @param role absent: the whole scope */
 export async function listCredentials(
   cachedStorage: ReadStorageView,
   { scope, role }: { readonly scope: string; readonly role?: string },
@@ -63,7 +63,7 @@ export async function deleteCredentialsOf(
   for (const serial of await listCredentials(cachedStorage, of)) deleteCredential(cachedStorage, serial);
 }
 
-/** One step. @returns where the next one begins; `undefined`: it was the last */
+/** One step. @returns the next cursor; `undefined` when done */
 export async function deleteExpired(
   { cachedStorage }: MountViews,
   wallMs: number,

@@ -1,5 +1,5 @@
-// <mount>/scope/:scope: a set of objects that its roles share. Its data lie below an id of its own, so that a
-// new scope of the same name has none of them.
+// <mount>/scope/:scope: objects shared by the scope's roles. They are stored under a unique ID, so a
+// recreated scope starts empty.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -17,12 +17,12 @@ const fields = {
 
 const scopeRecord = jsonRecord<{ readonly id: string }>("kmip-scope", 1);
 const FOLDER = "scope/";
-/** Ids of deleted scopes whose data are still there. */
+/** IDs of deleted scopes whose data remains. */
 const DELETED = "deleted-scope/";
 const ID_BYTES = 16;
 const AT_ONCE = 500;
 
-/** The folder of the scope's data in the mount's storage. `undefined`: there is no such scope. */
+/** Storage prefix of the scope's data. `undefined`: no such scope. */
 export function dataOfScope(cachedStorage: ReadStorageView, scope: string): string | undefined {
   const record = cachedStorage.read(scopeRecord, FOLDER + scope);
   return record && folderOf(record.id);

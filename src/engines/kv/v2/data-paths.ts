@@ -22,10 +22,7 @@ type PatchCall = Omit<WriteCall, "fields"> & {
   fields: { readonly path?: string; readonly data?: RawJson; readonly options?: JsonObject };
 };
 
-/**
- * Makes a new version from the newest one by JSON merge patch. This is the only write that parses the value;
- * numbers keep all digits.
- */
+/** Creates a version by JSON merge patch. The only write that parses the value; numbers keep all digits. */
 function patchData(path: string, call: PatchCall): Response | undefined {
   const { data } = call.fields;
   if (!data) throwInvalidRequest("no data provided");
@@ -124,7 +121,7 @@ function requireWritable({ fields, cachedStorage }: WritingCall, key: SecretKey)
 }
 
 interface NewValue {
-  /** Of the event. */
+  /** Event type. */
   type: string;
   path: string;
   key: SecretKey;

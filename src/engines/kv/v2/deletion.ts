@@ -65,7 +65,7 @@ function versionPath(type: string, summary: string, how: Change) {
 }
 
 interface Chosen {
-  /** Of the event. */
+  /** Event type. */
   type: string;
   path: string;
   key: SecretKey;

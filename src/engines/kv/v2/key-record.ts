@@ -1,8 +1,8 @@
 // The stored form of a key (docs/internals/storage-layout.md). Layout, big-endian: flags(1) id(12) current(4)
 // oldest(4) metadataVersion(4) maxVersions(4) deleteAfter(8) created(8) updated(8) infosFrom(4) infos(4+n)
-// custom(4+n) newest(4+n) inline(4+n), and as far as there are any: earlierFrom(4) earlier(4+n)
-// writersFrom(4) writers(4+n) deleters(n). `newest` is the JSON that answers contain for the newest version,
-// so that reads, which are far more frequent than writes, format no times.
+// custom(4+n) newest(4+n) inline(4+n), then optionally earlierFrom(4) earlier(4+n) writersFrom(4)
+// writers(4+n) deleters(n). `newest` is the newest version's response JSON, so that reads, which far
+// outnumber writes, format no timestamps.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import type { ByteWriter } from "#lib/base/byte-writer.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";

@@ -57,7 +57,7 @@ export const replaced = (_before: unknown, given: unknown): unknown => given;
 /** null removes the whole map, or one member of it. */
 export const patched = (before: unknown, given: unknown): unknown => mergePatch(before, given);
 
-// custom_metadata: a small map of texts that belongs to the key, not to a version. Errors never repeat it.
+// Limits of custom_metadata, which belongs to the key, not a version. Errors never echo it.
 const MAX_MEMBERS = 64;
 const MAX_NAME_BYTES = 128;
 const MAX_VALUE_BYTES = 512;
@@ -80,7 +80,7 @@ function customMetadataOf(value: unknown): RawJson | undefined {
   return entries.length === 0 ? undefined : new RawJson(encodeJson(Object.fromEntries(entries)));
 }
 
-/** Vault's Go client sends any type of value. As in Vault, numbers and booleans become texts. */
+/** Vault's Go client sends any type. As in Vault, numbers and booleans become strings. */
 function textOf(value: unknown): string | undefined {
   if (typeof value === "boolean") return value ? "1" : "0";
   return typeof value === "number" ? String(value) : typeof value === "string" ? value : undefined;

@@ -30,7 +30,7 @@ const metadataFields = {
 type Call = WriteCall<typeof metadataFields>;
 
 const MAX_DESCRIBED = 10_000;
-/** Some milliseconds of work: a leader that answers nobody for a second gives its place away. */
+/** Yields every few milliseconds: a leader that is unresponsive for a second loses leadership. */
 const DESCRIBED_A_TURN = 64;
 
 export const metadataPath = definePath<KvMount>()(metadataFields, {

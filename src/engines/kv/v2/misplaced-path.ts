@@ -1,4 +1,4 @@
-// Answers requests for paths of version 1. Clients show the hint that comes with the 404.
+// Responds to KV v1 paths with a 404 and a hint that clients display.
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { DeclaredOperation } from "#sdk/logical/operation.ts";
 import { definePath, type OperationDeclaration, reads } from "#sdk/logical/path.ts";

@@ -78,7 +78,7 @@ export function checkedMaxVersions(maxVersions: number): number {
   throwInvalidRequest(`max_versions: expected a number from 0 to ${MAX_VERSIONS}`);
 }
 
-/** As answers show a duration. */
+/** Formats a duration for responses. */
 export function showSeconds(seconds: number): string {
   return formatDuration(seconds * 1000);
 }

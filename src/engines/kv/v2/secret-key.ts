@@ -33,15 +33,15 @@ export interface SecretKey {
   oldestVersion: number;
   /** The key has had as many versions as it keeps. */
   hasBeenFull: boolean;
-  /** Infos of the newest versions. Older ones are in records of their own. */
+  /** Infos of the newest versions. Older ones are separate records. */
   infos: VersionInfos;
-  /** Bytes of the newest value; undefined: destroyed, or in a record of its own. */
+  /** Bytes of the newest value; undefined: destroyed, or in a separate record. */
   inline: Uint8Array | undefined;
-  /** Small values of the versions before it. The others lie in records of their own, or are destroyed. */
+  /** Small values of earlier versions. The others are separate records, or destroyed. */
   earlier: VersionValues;
-  /** JSON that says who wrote each of the newest versions, as far as that is known. */
+  /** The author of each recent version as JSON, if known. */
   writers: VersionValues;
-  /** JSON that says the same of deletions: an object by version. Empty: nobody has deleted one. */
+  /** The authors of deletions, as a JSON object by version. Empty: none. */
   deleters: RawJson;
 }
 
@@ -87,7 +87,7 @@ export function deletionTime({ deletionMs }: VersionInfo): string {
   return deletionMs === 0 ? "" : formatRfc3339(deletionMs);
 }
 
-/** Deletions that the key's record remembers, since every write of the key writes it again. */
+/** Limited because every write of the key rewrites its record. */
 const MAX_DELETERS = 16;
 
 export function authorOf({ caller }: Pick<WriteCall, "caller">, operation: string): JsonObject | undefined {

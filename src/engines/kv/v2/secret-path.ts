@@ -40,7 +40,7 @@ interface SecretCall extends Pick<ReadCall, "cachedStorage" | "request"> {
   readonly fields: NamesSecret;
 }
 
-/** A handler of requests that name a secret. Those for the root of a path are answered here. */
+/** Wraps a handler that needs a secret's path, and handles requests without one. */
 export function forSecret<Call extends SecretCall>(
   handle: (path: string, call: Call, mount: KvMount) => Response | undefined,
 ): (mount: KvMount, call: Call) => Response | undefined {

@@ -1,6 +1,6 @@
-// Reads and writes keys and their versions. Small values are in the key's record, the newest and as many
-// earlier ones as fit, so most writes are one record. Older values move to records of their own and infos of
-// old versions to chunks, so the size of a write does not grow with the number of versions.
+// Reads and writes keys and their versions. The key's record holds small values, the newest and as many
+// earlier ones as fit, so most writes are one record. Older values move to separate records and older infos
+// to chunks, so the size of a write does not grow with the number of versions.
 import { assert } from "#lib/base/assert.ts";
 import { encodeBase64Url } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -11,7 +11,7 @@ import type { SecretKey } from "./secret-key.ts";
 import { type VersionInfo, VersionInfos } from "./version-infos.ts";
 import type { VersionValues } from "./version-values.ts";
 
-/** Larger values get a record of their own. */
+/** Larger values get a separate record. */
 const INLINE_BYTES = 4096;
 /** Limits of what a key's record holds of earlier versions, since every write of the key writes it again. */
 const EARLIER_BYTES = 2048;
@@ -69,7 +69,7 @@ export function versionBytes(storage: ReadStorageView, key: SecretKey, version: 
 
 interface NewVersion {
   value: Uint8Array;
-  /** JSON that says who writes it. */
+  /** The author, as JSON. */
   writer?: Uint8Array | undefined;
   info: VersionInfo;
   maxVersions: number;
@@ -98,7 +98,7 @@ export function addVersion(storage: StorageView, key: SecretKey, added: NewVersi
   };
 }
 
-/** Moves values that no longer fit into the key's record to records of their own. @returns the others */
+/** Moves values that no longer fit into the key's record to separate records. @returns the others */
 function moveValues(storage: StorageView, key: SecretKey, values: VersionValues): VersionValues {
   const first = values.firstWithin(EARLIER_BYTES);
   for (let version = values.from; version < first; version++) {
@@ -146,7 +146,7 @@ function holdsValue(key: SecretKey, version: number): boolean {
   return version === key.currentVersion ? key.inline !== undefined : key.earlier.at(version) !== undefined;
 }
 
-/** Copies what is in records of its own, as it is. @param to the same key with another id */
+/** Copies the separate records unchanged. @param to the same key with another ID */
 export function copyVersions(
   from: ReadStorageView,
   key: SecretKey,

@@ -1,4 +1,4 @@
-// ldap/creds/:name makes a new account for each request.
+// ldap/creds/:name: dynamic accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY, orRejected } from "#sdk/framework/directory/bind-password.ts";
@@ -19,9 +19,9 @@ interface LeasedAccount extends JsonObject {
   readonly displayName: string;
   readonly role: string;
   readonly issuedAtMs: number;
-  /** Names of the entries that are made for it alone. */
+  /** DNs of the entries created for this account. */
   readonly entries: readonly string[];
-  /** For the time after the role was deleted. */
+  /** Fallback if the role is deleted. */
   readonly deletion: string;
 }
 
@@ -31,10 +31,10 @@ interface AccountPlan {
 }
 
 const nameFields = { name: text("Name of the role.") };
-/** By default, sites of Active Directory tell each other every three hours what is new. */
+/** Active Directory replicates between sites every three hours by default. */
 const KNOWN_AFTER_MS = 4 * 3_600_000;
 
-/** Where directories keep the names of accounts. */
+/** Attributes that hold account names. */
 const NAMES = ["uid", "cn", "sAMAccountName"];
 
 export const account = defineExternalSecret<LdapMount>()({
@@ -68,7 +68,7 @@ export const account = defineExternalSecret<LdapMount>()({
   exists: (mount, { entries }, externalCall) =>
     mount.withDirectory(externalCall, async (directory) => {
       for (const entry of entries) if (await isThere(directory, entry)) return true;
-      // Rights that were given to something else cannot be looked for.
+      // Changes to existing entries cannot be detected.
       return entries.length === 0;
     }),
   listing: {
@@ -122,7 +122,7 @@ async function prepare(
   };
 }
 
-/** That of the role as it is now, unless the role makes its accounts elsewhere by now. */
+/** Uses the role's current LDIF, unless the role now creates its accounts elsewhere. */
 async function deletionOf(facts: LeasedAccount, role: RoleRecord | undefined): Promise<DirectoryChange[]> {
   const before = await changesOf("deletion_ldif", facts.deletion, facts);
   if (!role || role.deletion === facts.deletion) return before;
@@ -143,9 +143,9 @@ async function make(directory: Directory, change: DirectoryChange): Promise<void
 }
 
 /**
- * What is refused keeps nothing else: a group may not lose its last member, but his account goes.
- * @param entries made for the account; none: it only got rights. @returns whether one of them is absent
- * @throws EgressError the first refusal, after all, unless the account is gone
+ * Continues after a rejection: a group may have to keep its last member, but the account is still deleted.
+ * @param entries created for the account; empty if it only got permissions. @returns whether one is absent
+ * @throws EgressError the first rejection, after all changes, unless the account is gone
  */
 async function applyAll(
   directory: Directory,
@@ -173,7 +173,7 @@ async function applyAll(
   return undefined;
 }
 
-/** As far as it goes: what is left ends with the lease. */
+/** Best effort: revoking the lease removes the rest. */
 async function takeBack(directory: Directory, changes: readonly DirectoryChange[]): Promise<void> {
   for (const change of changes) await directory.change(change).catch(() => undefined);
 }

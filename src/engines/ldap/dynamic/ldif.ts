@@ -1,8 +1,8 @@
-// LDIF: entries and changes of a directory as text (RFC 2849).
+// LDIF parser (RFC 2849).
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { DirectoryChange, DirectoryStep } from "#sdk/logical/egress.ts";
 
-/** No LDIF, or something that is not supported. The message has the number of a line and no value. */
+/** Invalid or unsupported LDIF. The message has a line number and no value. */
 export class LdifError extends Error {}
 
 interface Line {
@@ -17,7 +17,7 @@ export function parseLdif(text: string): DirectoryChange[] {
   return records;
 }
 
-/** Lines that belong together. Between two records there is an empty line. */
+/** Splits the input into records at empty lines. */
 function recordsIn(text: string): (Line | Separator)[][] {
   const records: (Line | Separator)[][] = [[]];
   for (const { at, line } of unfolded(text)) {
@@ -35,7 +35,7 @@ interface Separator {
   readonly value?: undefined;
 }
 
-/** A line that begins with a blank goes on with the one before. */
+/** A line that starts with a space continues the previous one. */
 function unfolded(text: string): { at: number; line: string }[] {
   const lines: { at: number; line: string }[] = [];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
@@ -70,7 +70,7 @@ function changeIn(record: readonly (Line | Separator)[]): DirectoryChange {
   throw new LdifError(`line ${second?.at}: expected the changetype add, modify or delete`);
 }
 
-/** Of a value that names something. */
+/** Decodes a value that is a name. */
 function textOf(at: number, value: Uint8Array): string {
   try {
     return utf8Text(value).trim();

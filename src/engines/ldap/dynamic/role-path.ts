@@ -1,4 +1,4 @@
-// ldap/role/:name: accounts that are made when they are needed.
+// ldap/role/:name: dynamic roles.
 import { decodeBase64 } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { renderName, renderText } from "#lib/templates/render-name.ts";
@@ -86,10 +86,10 @@ async function saveRole(
   storedRoles.write(cachedStorage, name, role);
 }
 
-/** A text with several lines may come in base64. */
+/** LDIF may be sent in base64. */
 function withoutBase64(ldif: string): string {
   const decoded = ldif.includes(":") ? undefined : decodeBase64(ldif.trim());
-  // What was none is refused as LDIF then.
+  // Other input is later rejected as invalid LDIF.
   return decoded && decoded.length > 0 ? new TextDecoder().decode(decoded) : ldif;
 }
 
@@ -129,14 +129,12 @@ function factsOf(account: AccountFacts): Record<string, string> {
   };
 }
 
-/**
- * People choose their names: none may end a line of LDIF or a part of a distinguished name (RFC 4514 §2.4).
- */
+/** Users control their names, which must not terminate an LDIF line or a DN component (RFC 4514 §2.4). */
 function plainName(name: string): string {
   return name.replace(/[\p{C}\p{Zl}\p{Zp},+"\\<>;=#]/gu, "_");
 }
 
-/** @param field for refusals. */
+/** @param field named in errors */
 export async function changesOf(
   field: string,
   ldif: string,

@@ -123,7 +123,7 @@ function changed({ cachedStorage, fields: sent }: ReadCall<LibraryFields>): {
   return { library, added, removed };
 }
 
-/** A name in other letters is the same account. */
+/** Account names are case-insensitive. */
 function withoutDoubles(usernames: readonly string[]): string[] {
   const byName = Map.groupBy(usernames, (username) => comparable(username, false));
   return byName

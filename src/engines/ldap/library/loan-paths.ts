@@ -56,7 +56,7 @@ export const checkOutPath = definePath<LdapMount>()(checkOutFields, {
   },
 });
 
-/** An account whose password is being changed comes last: whoever gets it has to wait for that. */
+/** Accounts being rotated come last, since the borrower would have to wait. */
 function freeAccount({ cachedStorage, credentials, fields: { name = "" } }: CheckOutCall): string {
   const free = requireLibrary(cachedStorage, name).accounts.filter(
     (username) => !readAccount(cachedStorage, username)?.loan,
@@ -112,7 +112,7 @@ export const checkInPaths = [
   }),
 );
 
-/** The answer waits until the first account has another password. Those of others change right afterwards. */
+/** The response waits for the first account's rotation. The others follow immediately. */
 function checkIn(isForAll: boolean): OperationDeclaration<LdapMount, CheckInFields> {
   return {
     summary: "The account's password is rotated.",

@@ -1,4 +1,4 @@
-// Accounts of libraries. Each loan begins with a new password, and ends with one that nobody knows.
+// Library accounts. A check-out gets a new password, and a check-in rotates it to an undisclosed one.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
@@ -11,16 +11,16 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, ownerOf } from "../ldap-mount.ts";
 
 export interface Borrower {
-  /** "": the token belongs to nobody. */
+  /** "": the token has no entity. */
   readonly entityId: string;
-  /** Of the token's accessor. */
+  /** Digest of the token's accessor. */
   readonly tokenDigest: string;
 }
 
 export interface LibraryAccount {
-  /** Of the password that the last borrower got; "": of the one that the account had before. */
+  /** Digest of the last borrower's password; "": the account's original one. */
   knownDigest: string;
-  /** Absent: nobody has it. */
+  /** Absent: available. */
   loan?: Borrower & { readonly id: string };
 }
 
@@ -56,7 +56,7 @@ export const libraryCredential = defineCredential<LdapMount>({
     });
   },
   makeNext: (mount, _username, { cachedStorage }) => Secret.ofText(mount.newPassword(cachedStorage)),
-  /** At once, while somebody knows the password who has no right to it any more. */
+  /** Due immediately while a former borrower knows the password. */
   nextChange(_mount, username, { cachedStorage, current }) {
     const account = readAccount(cachedStorage, username);
     if (!account || account.loan) return undefined;
@@ -74,7 +74,7 @@ export const loan = defineStoredSecret<LdapMount>({
   name: "loan",
   revoke(_mount, { username, id }, { cachedStorage, credentials }) {
     const account = readAccount(cachedStorage, String(username));
-    // It may have been returned, and lent to somebody else.
+    // It may have been checked in and out again.
     if (account?.loan?.id !== id || !account) return;
     cachedStorage.write(accountRecord, accountKey(String(username)), { knownDigest: account.knownDigest });
     credentials.reschedule(LENT, String(username));

@@ -39,7 +39,7 @@ type RoleFields = typeof fields;
 
 interface StaticRoleRecord {
   username: string;
-  /** "": the account is searched for. */
+  /** "": found by search. */
   dn: string;
   rotation: RotationSchedule;
 }
@@ -154,7 +154,7 @@ function saveRole(mount: LdapMount, call: WriteCall<RoleFields>): CredentialChan
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
   if (rotation.periodSeconds === 0 && rotation.cron === "")
     throwInvalidRequest("rotation_period or rotation_schedule is required to create static accounts");
-  // In earlier releases a role's dn could change to somebody else's account: only a new role takes it.
+  // Earlier releases let a role's DN change to another user's account, so only a new role claims it.
   take(cachedStorage, { username, ...(!before && { dn }) }, STATIC_ROLES + name);
   cachedStorage.write(staticRoleRecord, STATIC_ROLES + name, { username, dn, rotation });
   if (before) credentials.reschedule(STATIC, name);

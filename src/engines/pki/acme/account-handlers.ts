@@ -116,7 +116,7 @@ export async function listOwnOrders(call: AcmeCall): Promise<AcmeResponse> {
   return { body: { orders: ids.map((id) => `${call.directory.url}/order/${id}`) } };
 }
 
-/** The new key signs that it takes the account over from the old one (RFC 8555 §7.3.5). */
+/** Key rollover, signed by the new key (RFC 8555 §7.3.5). */
 export async function changeAccountKey(call: AcmeCall): Promise<AcmeResponse> {
   const { storage, directory, signed } = call;
   const account = accountOf(call);
@@ -139,7 +139,7 @@ export async function changeAccountKey(call: AcmeCall): Promise<AcmeResponse> {
 // revoke-cert (RFC 8555 §7.6).
 const REASONS: readonly unknown[] = [undefined, 0, 1, 3, 4, 5, 9];
 
-/** By the account that got it, by one that has proven all of its names, or by whoever has its key. */
+/** Allowed for the ordering account, one authorized for all its names, or the holder of its key. */
 export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
   const { signed, mount, storage, nowMs } = call;
   const { certificate: text, reason } = signed.payload ?? {};

@@ -1,4 +1,4 @@
-// Accounts of ACME: keys that have registered with a directory.
+// ACME accounts.
 import { utf8 } from "#lib/base/bytes.ts";
 import { type Jwk, thumbprintOf } from "#lib/crypto/jws.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
@@ -13,7 +13,7 @@ export interface Account {
   readonly jwk: Jwk;
   readonly contact: readonly string[];
   readonly hasAgreed: boolean;
-  /** Of the external binding; "": none. */
+  /** External account binding ID; "": none. */
   readonly eabId: string;
   readonly createdMs: number;
   /** Absent: it was not revoked. */
@@ -44,7 +44,7 @@ export function writeAccount(storage: StorageView, account: Account): void {
   storage.write(keyRecord, keyPlace(account.directory, account.jwk), { id: account.id });
 }
 
-/** The old key is none of the account any more. */
+/** The old key no longer identifies the account. */
 export function changeKey(storage: StorageView, account: Account, jwk: Jwk): Account {
   storage.delete(keyPlace(account.directory, account.jwk));
   const changed = { ...account, jwk };

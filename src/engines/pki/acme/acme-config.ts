@@ -1,4 +1,4 @@
-// config/acme: whether clients of ACME get certificates, and of which kinds.
+// config/acme
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
@@ -108,7 +108,7 @@ function requireValid({
     throwInvalidRequest("dns_resolver must be an address and a port, like 10.0.0.2:53");
 }
 
-/** A name that was misspelt would close the directories without a word. */
+/** A misspelled name would silently disable the directories. */
 function requireKnownNames(cachedStorage: ReadStorageView, given: Partial<AcmeConfig>): void {
   const {
     allowed_roles: roles = [],

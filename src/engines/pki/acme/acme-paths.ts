@@ -1,6 +1,6 @@
-// The paths of ACME (RFC 8555), below each of the four directories. They are open to everybody: requests are
-// signed instead. Each has a nonce that is good once, so a standby may send one again when the leader is
-// lost: if it was executed, the client hears that the nonce is bad, and tries with the new one automatically.
+// ACME paths (RFC 8555) below each of the four directories. Requests are signed and need no token. Nonces are
+// single-use, so a standby may resend a request after losing the leader: if it already ran, the client gets
+// badNonce and retries automatically.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
@@ -54,7 +54,7 @@ function fieldsOf<F extends Fields>(prefix: string, others: F): DirectoryFields 
 
 const HEADERS = ["Replay-Nonce", "Location", "Link", "Retry-After", "Cache-Control"];
 
-/** They are read without a signature, and with one (RFC 8555 §6.3). */
+/** Readable with or without a signature (RFC 8555 §6.3). */
 const OPEN_HANDLERS: readonly (readonly [path: string, summary: string, handler: OpenHandler])[] = [
   ["directory", "The ACME directory.", showDirectory],
   // RFC 8555 §7.2.

@@ -1,5 +1,5 @@
-// authorization and challenge (RFC 8555 §7.5). A host is asked by the requests that want to know, so that
-// nothing is left undone when a leader ends: the client's next question goes to the next one.
+// authorization and challenge (RFC 8555 §7.5). Validation runs within the client's polls, so a leader change
+// leaves no work behind.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -22,7 +22,7 @@ import { AcmeProblem, type ProblemType } from "./problem.ts";
 import { type AcmeCall, type AcmeResponse, accountOf } from "./signed-request.ts";
 
 const MAX_TRIES = 5;
-/** Between two tries; clients ask more often. */
+/** Between validation attempts; clients poll more often. */
 const PAUSE_MS = 2000;
 
 function ownAuthorization(call: AcmeCall): Authorization {
@@ -61,7 +61,7 @@ export async function postChallenge(call: AcmeCall): Promise<AcmeResponse> {
   };
 }
 
-/** When it is worth to ask again (§7.5.1). */
+/** The Retry-After header (§7.5.1). */
 function laterThan({ challenges }: Authorization): Readonly<Record<string, string>> {
   const isProcessing = challenges.some(({ status }) => status === "processing");
   return isProcessing ? { "Retry-After": String(PAUSE_MS / 1000) } : {};
@@ -74,7 +74,7 @@ function withChallenge(authorization: Authorization, changed: Challenge): Author
   return { ...authorization, challenges, status };
 }
 
-/** Asks the host once more, where a challenge waits for that. */
+/** Retries the validation of a pending challenge. */
 async function advanced(call: AcmeCall, before: Authorization): Promise<Authorization> {
   const { nowMs, storage } = call;
   const waiting = before.challenges.find(({ status }) => status === "processing");
@@ -117,11 +117,11 @@ function describeChallenge({ directory }: AcmeCall, { id }: Authorization, chall
   };
 }
 
-// Whether a host shows what its ACME client was told (RFC 8555 §8, RFC 8737).
+// Challenge validation (RFC 8555 §8, RFC 8737).
 const ALPN = "acme-tls/1";
 const ACME_IDENTIFIER = "1.3.6.1.5.5.7.1.31";
 
-/** `undefined`: it does. */
+/** `undefined`: the challenge is valid. */
 async function proveName(
   { mount, directory }: AcmeCall,
   { identifier }: Authorization,
@@ -166,7 +166,7 @@ function proofFor(
   }
 }
 
-/** TLS has no names for addresses but those of the DNS (RFC 8738 §6). */
+/** SNI cannot hold an IP address, so its reverse DNS name is used (RFC 8738 §6). */
 function reverseName(address: string): string {
   const bytes = [...(addressBytes(address) ?? [])].reverse();
   if (bytes.length === 4) return `${bytes.join(".")}.in-addr.arpa`;

@@ -1,4 +1,4 @@
-// The four directories of ACME: of the mount, a role, an issuer, and both. They differ in who signs what.
+// The four ACME directories: for the mount, a role, an issuer, or a role and an issuer.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -20,7 +20,7 @@ const NAMES = {
   issuer_ref: text("Issuer ID or name."),
 };
 
-/** Only what stands in the path chooses a directory: a parameter of the body would choose another role. */
+/** Only the path selects a directory: a body parameter could select another role. */
 export function directoryFields(prefix: string): typeof NAMES {
   const inPath = Object.entries(NAMES).filter(([name]) => prefix.includes(`:${name}`));
   return Object.fromEntries(inPath) as typeof NAMES;
@@ -35,7 +35,7 @@ export interface Directory {
   readonly config: AcmeConfig;
   /** Below the mount, such as `roles/web/acme`. Accounts belong to it. */
   readonly name: string;
-  /** Address of the directory, without a slash at its end. */
+  /** Without a trailing slash. */
   readonly url: string;
   readonly role: Role;
   /** "": none. */
@@ -66,7 +66,7 @@ export function directoryOf(cachedStorage: ReadStorageView, names: DirectoryName
   return { config, name, url: `${withoutLastSlashes(path)}/${name}`, role, roleName, issuer };
 }
 
-/** "": no role's limits. */
+/** "": no role applies. */
 function defaultRole({ default_directory_policy: policy }: AcmeConfig): string {
   if (policy !== "forbid") return policy.startsWith("role:") ? policy.slice("role:".length) : "";
   throw new AcmeProblem("malformed", "this directory is closed: default_directory_policy = forbid", 404);

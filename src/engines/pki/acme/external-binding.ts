@@ -1,4 +1,4 @@
-// External account bindings (RFC 8555 §7.3.4): an operator makes a key, with which a client registers.
+// External account bindings (RFC 8555 §7.3.4): operator-issued keys with which clients register.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { isJwsAuthenticated, type Jwk, plainJwk, thumbprintOf } from "#lib/crypto/jws.ts";
@@ -64,7 +64,7 @@ function described({ directory, createdMs }: Binding): JsonObject {
   return { key_type: "hs", acme_directory: `${directory}/directory`, created_on: formatRfc3339(createdMs) };
 }
 
-/** In base64url, never with a hyphen first: programs would take it for an option. */
+/** Base64url without a leading hyphen, which CLIs would parse as a flag. */
 export function keyText([first = 0, ...rest]: Uint8Array): string {
   return Buffer.from([first & 0x7f, ...rest]).toString("base64url");
 }
@@ -87,7 +87,7 @@ export function writeBinding(storage: StorageView, id: string, binding: Binding)
   storage.write(bindingRecord, FOLDER + id, binding);
 }
 
-/** The id of the binding, which is used up. @throws AcmeProblem */
+/** Consumes the binding. @returns its ID. @throws AcmeProblem */
 export async function useBinding(
   storage: StorageView,
   directory: Directory,

@@ -1,4 +1,4 @@
-// acme/mgmt/account/keyid: the accounts of ACME for operators, who may shut one out.
+// acme/mgmt/account/keyid: operators list and revoke ACME accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,5 +1,5 @@
-// Nonces of ACME: each is good for one request (RFC 8555 §6.5). Any node makes them without writing, and
-// knows others' by their authentication code; only used ones are stored, until they are too old.
+// Single-use ACME nonces (RFC 8555 §6.5). Any node creates them without a write and verifies them by their
+// MAC. Only used ones are stored, until they expire.
 import { utf8 } from "#lib/base/bytes.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
@@ -35,7 +35,7 @@ function codeOf(key: Uint8Array, text: string): string {
     .slice(0, 32);
 }
 
-/** @returns whether the nonce was good. From then on it is not. */
+/** Consumes the nonce. @returns whether it was valid */
 export function useNonce(
   cachedStorage: ReadStorageView,
   storage: StorageView,

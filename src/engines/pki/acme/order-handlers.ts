@@ -108,7 +108,7 @@ function requireAddress({ role, roleName }: AcmeCall["directory"], address: Uint
 
 function newAuthorization({ type, value }: Identifier, expiresMs: number): Authorization {
   const isWildcard = value.startsWith("*.");
-  // Only the DNS can prove all names below a domain, and it has no names for addresses.
+  // Only dns-01 can validate a wildcard, and it cannot validate an IP address.
   const types: readonly ChallengeType[] = isWildcard
     ? ["dns-01"]
     : type === "ip"
@@ -159,7 +159,7 @@ export async function finalizeOrder(call: AcmeCall): Promise<AcmeResponse> {
   const { id: accountId } = accountOf(call);
   const { csr } = signed.payload ?? {};
   const csrText = typeof csr === "string" ? csr : "";
-  // A client that has lost the first answer asks again.
+  // A client that lost the first response retries.
   if (isSignedFor(order, csrText)) return shown(call, order);
   const status = statusOf(storage, accountId, order, nowMs);
   if (status !== "ready") throw new AcmeProblem("orderNotReady", `the order is ${status}, not ready`);
@@ -176,10 +176,10 @@ export function showCertificate(call: AcmeCall): AcmeResponse {
   return { pem: `${pem.join("\n")}\n` };
 }
 
-// Signs the request that ends an order, with the names of the order and no others (GHSA-x8fg-h69x-p28f).
+// Finalizing signs only the order's names (GHSA-x8fg-h69x-p28f).
 const MAX_COMMON_NAME = 64;
 
-/** DER of the certificate, then of those above it. @throws AcmeProblem */
+/** @returns the DER chain, leaf first. @throws AcmeProblem */
 async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise<readonly Uint8Array[]> {
   const { mount, cachedStorage, storage, directory, warn } = call;
   const account = accountOf(call);
@@ -214,7 +214,7 @@ async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise
     const intermediates = chainOf(cachedStorage, issuer)
       .map(certificateOf)
       .filter((one) => !isSelfIssued(one));
-    // Certbot takes no chain of one certificate, so below a root the root is in it.
+    // Certbot rejects a chain of one certificate, so a root issuer is included.
     const above = intermediates.length > 0 ? intermediates : [certificateOf(issuer)];
     return [leaf.der, ...above.map(({ der }) => der)];
   } catch (error) {
@@ -224,7 +224,7 @@ async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise
   }
 }
 
-/** Whether the order has a certificate for the key of this signing request. */
+/** Whether the order has a certificate for this CSR's key. */
 function isSignedFor({ chain: [leaf] }: Order, csrText: string): boolean {
   const certificate = leaf === undefined ? undefined : readCertificate(decodeBase64(leaf) ?? "");
   const csr = certificate && readCertificateRequest(Buffer.from(csrText, "base64url"));
@@ -244,12 +244,12 @@ function requireNamesOf({ identifiers }: Order, csr: CertificateRequest): void {
   throw new AcmeProblem("badCSR", "csr must contain exactly the names in the order");
 }
 
-/** The longest life of a certificate, in seconds. */
+/** The maximum certificate TTL, in seconds. */
 function longestOrder({ limits }: PkiMount, { role, config }: Directory): number {
   return Math.min(longestLife(role, limits), config.max_ttl);
 }
 
-/** @throws AcmeProblem for other times than the directory gives (RFC 8555 §7.4) */
+/** @throws AcmeProblem if the requested validity exceeds the directory's limits (RFC 8555 §7.4) */
 function timesOf(
   { mount, directory }: AcmeCall,
   notBefore: JsonValue,

@@ -1,4 +1,4 @@
-// Orders and their authorizations (RFC 8555 §7.1). Both lie below their account: nobody finds another's.
+// Orders and authorizations (RFC 8555 §7.1), stored under their account so no other account can find them.
 
 import type { Extension } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
@@ -13,7 +13,7 @@ export interface Identifier {
   readonly value: string;
 }
 
-/** The names in a certificate or signing request, as identifiers have them. */
+/** The names in a certificate or CSR, in identifier form. */
 export function namesIn({ extensions }: { readonly extensions: readonly Extension[] }): readonly string[] {
   const { dns, addresses } = subjectNamesOf(extensions);
   return [
@@ -43,7 +43,7 @@ export interface Challenge {
   readonly type: ChallengeType;
   readonly token: string;
   readonly status: ChallengeStatus;
-  /** How often the host was asked, and when last. */
+  /** Number of validation attempts, and time of the last. */
   readonly tries: number;
   readonly triedMs: number;
   readonly error?: ProblemDocument;
@@ -136,7 +136,7 @@ export function statusOf(storage: ReadStorageView, accountId: string, order: Ord
 const FOLDER = "acme/certificate/";
 interface Issued {
   readonly accountId: string;
-  /** Id of the last order that takes the certificate's place. Absent: there was none. */
+  /** ID of the latest replacement order. Absent: none. */
   readonly replacedBy?: string;
 }
 

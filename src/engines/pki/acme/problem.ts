@@ -1,4 +1,4 @@
-// Refusals of ACME (RFC 8555 §6.7).
+// ACME errors (RFC 8555 §6.7).
 import { utf8 } from "#lib/base/bytes.ts";
 import { SIGNATURE_ALGORITHMS } from "#lib/crypto/jws.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,7 +32,7 @@ export interface ProblemDocument {
   readonly type: string;
   readonly detail: string;
   readonly status: number;
-  /** Of signatures that would be taken (§6.2). */
+  /** Supported signature algorithms (§6.2). */
   readonly algorithms?: readonly string[];
 }
 

@@ -9,16 +9,16 @@ import { findOrder, type Identifier, issuedTo, namesIn, noteIssued, statusOf } f
 import { AcmeProblem } from "./problem.ts";
 import { type AcmeCall, type AcmeResponse, accountOf } from "./signed-request.ts";
 
-/** Of a certificate's name: two numbers of 20 bytes in base64url, with a dot. */
+/** A certificate ID is two 20-byte numbers in base64url, joined by a dot. */
 const MAX_ID_LENGTH = 100;
 
-/** The serial number in the name by which renewal information knows a certificate. */
+/** The serial number in a renewal information certificate ID. */
 function serialIn(id: string): string | undefined {
   const [, serialText = ""] = id.split(".");
   return plainSerial(Buffer.from(serialText, "base64url").toString("hex"));
 }
 
-/** In the last third of its life, at once when it is revoked. @param id key id and serial number */
+/** Due in the last third of the validity, or immediately if revoked. @param id key ID and serial number */
 export function renewalInfo(storage: ReadStorageView, id: string): AcmeResponse {
   const serial = serialIn(id);
   const stored = serial === undefined ? undefined : findCertificate(storage, serial);
@@ -51,7 +51,7 @@ export function replacedBy(call: AcmeCall, id: JsonValue, identifiers: readonly 
     );
   const issued = issuedTo(storage, serial);
   const { id: accountId } = accountOf(call);
-  // One that was not stored, or was tidied, may be anybody's.
+  // A certificate that was not stored, or was tidied, has no known owner.
   if (issued && issued.accountId !== accountId)
     throw new AcmeProblem("unauthorized", "replaces names a certificate of another account");
   const stored = findCertificate(storage, serial);
@@ -66,7 +66,7 @@ export function replacedBy(call: AcmeCall, id: JsonValue, identifiers: readonly 
   return { id, serial };
 }
 
-/** Until the order fails, no other one may take the certificate's place. */
+/** Blocks other replacements unless this order fails. */
 export function noteReplaced(storage: StorageView, { serial }: Replaced, orderId: string): void {
   const issued = issuedTo(storage, serial);
   if (issued) noteIssued(storage, serial, { ...issued, replacedBy: orderId });

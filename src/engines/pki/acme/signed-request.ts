@@ -20,7 +20,7 @@ export type JwsValues = FieldValues<typeof jwsFields>;
 
 export interface SignedRequest {
   readonly jwk: Jwk;
-  /** Absent: the request brings its key. */
+  /** Absent: the request embeds its key. */
   readonly account: Account | undefined;
   /** `undefined`: a read (POST-as-GET). */
   readonly payload: JsonObject | undefined;
@@ -28,7 +28,7 @@ export interface SignedRequest {
 
 interface SignedCall extends Pick<WriteCall, "cachedStorage" | "storage" | "nowMs"> {
   readonly directory: Directory;
-  /** Of this request. */
+  /** The request URL. */
   readonly url: string;
 }
 
@@ -91,7 +91,7 @@ function payloadOf(text: string): JsonObject | undefined {
   return payload;
 }
 
-/** The JSON object in a text of base64url. */
+/** Decodes a base64url JSON object. */
 export function jsonInBase64url(text: string): JsonObject | undefined {
   try {
     const value = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
@@ -121,7 +121,7 @@ export interface AcmeResponse {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Refuses before it writes: what was written stays, whatever the answer. @throws AcmeProblem */
+/** Must reject before writing: writes are committed even for an error response. @throws AcmeProblem */
 export type AcmeHandler = (call: AcmeCall) => MaybePromise<AcmeResponse>;
 
 /** @throws AcmeProblem when the request was not signed by an account */

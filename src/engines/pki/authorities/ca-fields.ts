@@ -1,4 +1,4 @@
-// Parameters of paths that make CAs, and the pseudo role that they stand for.
+// Parameters of paths that create CAs, and the pseudo role that they imply.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
 import type { KeyUsage, NameLimits } from "#lib/crypto/x509/extensions.ts";
@@ -28,7 +28,7 @@ export const caFields = {
   use_pss: boolean("Use PSS signatures with an RSA key."),
 };
 
-// Names to which a new CA is restricted, or which it must not vouch for (RFC 5280 §4.2.1.10).
+// Name constraints (RFC 5280 §4.2.1.10).
 const limitFields = {
   permitted_dns_domains: narrowing(textList("Permitted DNS domains of certificates issued under this CA.")),
   excluded_dns_domains: narrowing(textList("Excluded DNS domains.")),
@@ -47,7 +47,7 @@ const limitFields = {
 };
 type Values = FieldValues<typeof limitFields>;
 
-/** For certificates only: in a signing request the CA above decides these. */
+/** For certificates only: for a CSR, the parent CA decides these. */
 export const constraintFields = {
   issuer_name: text("Name of the new issuer."),
   max_path_length: narrowing(integer("Maximum number of CAs below this one; -1 for no limit (default).")),
@@ -57,7 +57,7 @@ export const constraintFields = {
   ext_key_usage_oids: textList("The same, as OIDs."),
 };
 
-/** For paths that make or choose a key. */
+/** For paths that generate or select a key. */
 export const newKeyFields = {
   exported: text(
     "internal: the key is not returned. exported: it is returned once. existing: use key_ref. kms: a managed key.",

@@ -1,4 +1,4 @@
-// root/generate, issuers/generate/root, root/rotate: a CA that signs itself.
+// root/generate, issuers/generate/root, root/rotate: self-signed CAs.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
@@ -117,7 +117,7 @@ async function generateRoot(mount: PkiMount, call: RootCall, issuerName: string)
   };
 }
 
-/** Addresses of its own matter little to a root, so templates that need its id are no obstacle. */
+/** A root does not need URLs, so templates that need its ID cause no error. */
 function rootUrls(cachedStorage: ReadStorageView, warn: (warning: string) => void): UrlSettings {
   try {
     const urls = urlsFor(cachedStorage, undefined);
@@ -130,7 +130,7 @@ function rootUrls(cachedStorage: ReadStorageView, warn: (warning: string) => voi
   }
 }
 
-// intermediate/generate, cross-sign: a signing request for a CA above; set-signed takes its answer.
+// intermediate/generate, cross-sign: a CSR for a parent CA. set-signed imports the result.
 const intermediateFields = {
   ...caFields,
   ...newKeyFields,
@@ -156,7 +156,7 @@ export const newIntermediatePaths = [
   }),
 );
 
-/** Another CA is to sign a key that the mount has. */
+/** Cross-signing uses an existing key. */
 function withExistingKey(call: IntermediateCall): IntermediateCall {
   return { ...call, fields: { ...call.fields, exported: "existing" } };
 }
@@ -212,9 +212,7 @@ async function caKeyFor(
   }
 }
 
-/**
- * With the private key if it is to be shown: beside the certificate or request, and before it in a bundle.
- */
+/** Adds an exported private key to the response, and to the start of a bundle. */
 function besideKey(
   { key, isExported }: CaKey,
   { format, isPkcs8 }: ResponseFormat,

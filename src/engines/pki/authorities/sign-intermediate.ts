@@ -1,4 +1,4 @@
-// root/sign-intermediate, issuer/:ref/sign-intermediate: certificates for CAs below.
+// root/sign-intermediate, issuer/:ref/sign-intermediate
 import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
@@ -51,7 +51,7 @@ const signFields = {
 };
 type SignCall = WriteCall<typeof signFields>;
 
-/** These make a certificate a CA. They come from the parameters, not from the signing request. */
+/** These CA extensions come from the parameters, never from the CSR. */
 const FROM_PARAMETERS: readonly string[] = [
   EXTENSIONS.basicConstraints,
   EXTENSIONS.keyUsage,
@@ -128,7 +128,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
   };
 }
 
-/** A CA may have fewer CAs below it than its issuer. */
+/** A CA's path length must be less than its issuer's. */
 export function constraintsBelow({ maxPathLength: most }: Certificate, ca: CaConstraints): CaConstraints {
   if (most === 0) throwInvalidRequest("the issuer has max_path_length = 0, so it cannot have intermediates");
   if (!Number.isFinite(most)) return ca;

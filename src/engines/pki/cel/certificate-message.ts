@@ -1,5 +1,4 @@
-// The messages by which programs in CEL say what a certificate is to be, with the names of OpenBao, and their
-// parts as the rest of the engine has them.
+// The messages in which CEL programs describe a certificate (with OpenBao's names), and their conversion.
 import { EXTENSIONS } from "#lib/crypto/x509/certificate.ts";
 import { extension, KEY_USAGES, type KeyUsage, type Policy } from "#lib/crypto/x509/extensions.ts";
 import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
@@ -90,7 +89,7 @@ export const CERTIFICATE_TYPES: MessageTypes = {
     "url.URL": { Scheme: "string", Opaque: "string", Host: "string", Path: "string", RawQuery: "string" },
   },
   enums: {
-    // Bits, so that a sum of them says several, as in Go.
+    // Bit flags, as in Go.
     KeyUsage: {
       KeyUsageUnspecified: 0,
       ...Object.fromEntries(USAGES.map((name, bit) => [`KeyUsage${name}`, 1 << bit])),

@@ -1,4 +1,4 @@
-// cel/issue/:role and cel/sign/:role: certificates as a role's program makes them.
+// cel/issue/:role and cel/sign/:role
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
@@ -128,7 +128,7 @@ async function outputOf(
   );
 }
 
-/** The issuer's own rule about certificates that outlive it holds here too. */
+/** The issuer's leaf_not_after_behavior applies here too. */
 function validityOf(
   mount: PkiMount,
   { warn }: IssueCall,
@@ -160,7 +160,7 @@ function store(
   storeCertificate(storage, { serial, notAfterMs, holder, issuerId, der });
 }
 
-// A signing request as programs see it: `parsed_csr`, with the names of Go's crypto/x509.
+// Programs see a CSR as `parsed_csr`, with the names of Go's crypto/x509.
 const ALGORITHMS = { rsa: "RSA", ec: "ECDSA", ed25519: "Ed25519" } as const;
 
 function describeRequest(csr: CertificateRequest): Readonly<Record<string, unknown>> {

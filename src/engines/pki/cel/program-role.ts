@@ -1,4 +1,4 @@
-// cel/roles: roles whose program in CEL says what a certificate is to be. No other rule limits them.
+// cel/roles: roles whose CEL program defines the certificate. No other role rule limits them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { type CelProgram, checkedProgram, programField } from "#sdk/framework/cel/cel-program.ts";

@@ -43,11 +43,11 @@ export interface CertificatePlan extends Validity {
   readonly urls: UrlSettings;
   /** Absent: the certificate is no CA. */
   readonly ca?: CaConstraints | undefined;
-  /** Say of a certificate that it is no CA. */
+  /** Add basic constraints with CA:FALSE. */
   readonly deniesCa?: boolean;
   /** Default: the SHA-1 of the key. */
   readonly subjectKeyId?: Uint8Array | undefined;
-  /** DER of extensions that a signing request brings; they replace those of the same type. */
+  /** DER extensions from a CSR; they replace those of the same type. */
   readonly further?: ReadonlyMap<string, Uint8Array>;
 }
 

@@ -1,4 +1,4 @@
-// Signing requests (CSR) as clients send them, and the extensions that are taken from them.
+// Parses CSRs and selects the extensions to copy.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { EXTENSIONS, type Extension, extensionValue } from "#lib/crypto/x509/certificate.ts";
 import { derValue, derValues } from "#lib/crypto/x509/der.ts";
@@ -16,7 +16,7 @@ export function requireSigningRequest(pem: string): CertificateRequest {
   return request.isSigned ? request : throwInvalidRequest("csr: its signature does not match its key");
 }
 
-/** Whether the client wants a CA, which only those may make who may sign intermediates. */
+/** Whether the CSR requests a CA, which requires permission to sign intermediates. */
 export function requestsCa({ extensions }: CertificateRequest): boolean {
   const constraints = extensionValue(extensions, "basicConstraints");
   if (!constraints) return false;
@@ -37,17 +37,17 @@ export function copiedExtensions(
   return new Map(taken.map(({ oid, value, isCritical }) => [oid, extension(oid, value, isCritical)]));
 }
 
-/** The issuer decides about these in a certificate that is no CA. */
+/** The issuer sets these in a leaf certificate. */
 const OF_ISSUER: readonly string[] = [
   EXTENSIONS.basicConstraints,
   EXTENSIONS.authorityKeyId,
   EXTENSIONS.subjectKeyId,
   EXTENSIONS.nameConstraints,
 ];
-/** Bits for signing certificates and revocation lists, in the first byte (RFC 5280 §4.2.1.3). */
+/** The keyCertSign and cRLSign bits of the first byte (RFC 5280 §4.2.1.3). */
 const CA_USAGES = 0x06;
 
-/** For `sign-verbatim`, likewise. @throws VaultError when the request asks for rights of a CA */
+/** The extensions for `sign-verbatim`. @throws VaultError if the CSR requests CA capabilities */
 export function verbatimExtensions({ extensions }: CertificateRequest): ReadonlyMap<string, Uint8Array> {
   const usage = extensionValue(extensions, "keyUsage");
   if (usage && hasCaUsage(usage))

@@ -1,4 +1,4 @@
-// Certificates to read, of issuers and those that were issued: as JSON, PEM or DER, mostly without a token.
+// Serves issuer and leaf certificates as JSON, PEM or DER, mostly without a token.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -23,12 +23,11 @@ import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation } from "../revocation/revoked.ts";
 import { findCertificate, keyIdWithColons, plainSerial } from "./stored-certificates.ts";
 
-// Clients fetch certificates of CAs and revocation lists again and again. One that names the time of the copy
-// that it has (RFC 9110 §13.1.3) gets the content only if there is a newer one.
+// Clients poll CA certificates and CRLs, so conditional requests are supported (RFC 9110 §13.1.3).
 const IF_MODIFIED_SINCE = "if-modified-since";
 const LAST_MODIFIED = "Last-Modified";
 
-/** For the declaration of a path that answers so. */
+/** For paths that support conditional requests. */
 export const CONDITIONAL_HEADERS = {
   requestHeaders: [IF_MODIFIED_SINCE],
   responseHeaders: [LAST_MODIFIED],
@@ -42,7 +41,7 @@ const issuerField = { issuer_ref: text('Issuer ID, issuer name or "default".') }
 const DER_TYPE = "application/pkix-cert";
 const CHAIN_TYPE = "application/pem-certificate-chain";
 
-/** An open path that is only read. */
+/** An unauthenticated, read-only path. */
 function openPath(pattern: string, summary: string, read: (cachedStorage: ReadStorageView) => Response) {
   return definePath<PkiMount>()({
     pattern,
@@ -58,7 +57,7 @@ function openPath(pattern: string, summary: string, read: (cachedStorage: ReadSt
   });
 }
 
-/** Any change of issuers may change what is shown of one: its name, its place as the default, its chain. */
+/** Any issuer change may affect another issuer's name, default status or chain. */
 function lastChange(cachedStorage: ReadStorageView): { modifiedMs: number | undefined } {
   return { modifiedMs: catalogueOf(cachedStorage).changedMs };
 }
@@ -69,7 +68,7 @@ export function rawResponse(contentType: string, body: Uint8Array | string): Res
 
 const NOTHING: Response = { status: 204 };
 
-/** These open paths answer without content while the mount has no CA, as in Vault. */
+/** Returns no content while the mount has no CA, as in Vault. */
 function ofDefault(cachedStorage: ReadStorageView, show: (issuer: Issuer) => Response): Response {
   const issuer = findIssuer(cachedStorage, "default");
   return issuer ? show(issuer) : NOTHING;
@@ -110,7 +109,7 @@ function shown(certificate: string): JsonObject {
   return { certificate, ...authorityOf(certificate), revocation_time: 0, revocation_time_rfc3339: "" };
 }
 
-/** Nothing for a text of several certificates. */
+/** Empty for a bundle of several certificates. */
 function authorityOf(certificate: string): JsonObject {
   const authorityKeyId = readCertificate(certificate)?.authorityKeyId;
   return authorityKeyId ? { authority_key_id: keyIdWithColons(authorityKeyId) } : {};
@@ -214,18 +213,18 @@ export const fetchPaths = [...caPaths, ...rawPaths, certificatePath, ...issuerFo
 interface LastChange {
   /** Log time; `undefined`: it is not known. */
   readonly modifiedMs: number | undefined;
-  /** Changes of an earlier time may still come during this time. */
+  /** How long changes with an earlier timestamp may still commit. */
   readonly lateMs?: number;
 }
 
-/** @param make the whole answer */
+/** @param make builds the full response */
 export function unlessNotModified(
   { request, nowMs }: Pick<ReadCall, "request" | "nowMs">,
   { modifiedMs, lateMs = 0 }: LastChange,
   make: () => MaybePromise<Response | undefined>,
 ): MaybePromise<Response | undefined> {
   const shownMs = Math.ceil((modifiedMs ?? 0) / SECOND_MS) * SECOND_MS;
-  // Within its second the content may change once more, which the time could not tell.
+  // The header has one-second resolution, and the content may change again within that second.
   if (modifiedMs === undefined || nowMs <= shownMs + lateMs) return make();
   const headers = { [LAST_MODIFIED]: new Date(shownMs).toUTCString() };
   const knownMs = Date.parse(request.headers.get(IF_MODIFIED_SINCE) ?? "");

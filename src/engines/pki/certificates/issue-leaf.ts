@@ -1,4 +1,4 @@
-// Issues a certificate that is no CA, within the limits of a role.
+// Issues a leaf certificate within the limits of a role.
 
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { KeyUsage } from "#lib/crypto/x509/extensions.ts";
@@ -38,17 +38,14 @@ export interface LeafRequest {
   /** "": none. */
   readonly roleName: string;
   readonly issuer: Issuer;
-  /** The client's public key, or the type of one to make. */
+  /** The client's public key, or the type of key to generate. */
   readonly key: AsymmetricKey | KeyShape;
   readonly csr?: CertificateRequest | undefined;
-  /** Take subject and extensions from the signing request as they are. */
+  /** Copy the subject and extensions from the CSR. */
   readonly isVerbatim?: boolean;
-  /** Shown as the one who got the certificate; default: the caller. */
+  /** The recorded requester; default: the caller. */
   readonly requestedBy?: string;
-  /**
-   * A certificate that would outlive its issuer ends with it instead of being refused. For clients that
-   * cannot ask for a shorter life.
-   */
+  /** Truncate to the issuer's expiration instead of rejecting, for clients that cannot set a TTL. */
   readonly endsWithIssuer?: boolean;
 }
 
@@ -59,7 +56,7 @@ export interface Leaf extends Validity {
   readonly serial: string;
 }
 
-/** A certificate takes a part of a millisecond. Reads of the same turn do not wait for it. */
+/** Signing takes under a millisecond, but reads of the same event loop turn respond first. */
 const othersResponded = () => new Promise<void>((resolve) => process.nextTick(resolve));
 
 /** It is stored unless the role says otherwise. @throws VaultError invalid_request, naming the rule */
@@ -116,7 +113,7 @@ function storeLeaf(
   const holder = {
     common_name: commonName || (names.dns[0] ?? ""),
     role: roleName,
-    // Only a node comes without a token, for its listener.
+    // Only a node that requests its listener certificate has no token.
     requested_by: requestedBy ?? caller?.displayName ?? "tls_issuer",
     entity_id: caller?.entityId ?? "",
   };
@@ -133,10 +130,7 @@ const IMPOSSIBLE: Readonly<Record<PublicKeyType, readonly KeyUsage[]>> = {
   ed25519: ["keyencipherment", "dataencipherment", "keyagreement", "encipheronly", "decipheronly"],
 };
 
-/**
- * Roles name usages for keys of all types. A certificate may only have those that its key is capable of (RFC
- * 3279 §2.3.1, RFC 5480 §3, RFC 8410 §5).
- */
+/** Keeps the role's usages that the key type supports (RFC 3279 §2.3.1, RFC 5480 §3, RFC 8410 §5). */
 function usagesForKey(usages: readonly KeyUsage[], type: PublicKeyType | undefined): KeyUsage[] {
   const impossible = type ? IMPOSSIBLE[type] : [];
   return usages.filter((usage) => !impossible.includes(usage));

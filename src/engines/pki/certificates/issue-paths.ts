@@ -1,4 +1,4 @@
-// issue/:role makes key and certificate, sign/:role signs a client's key, sign-verbatim whatever is asked.
+// issue/:role generates a key and certificate; sign/:role and sign-verbatim sign a CSR.
 
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
@@ -95,7 +95,7 @@ const verbatimPaths = [
 
 export const issuingPaths = [...issuePaths, ...signPaths, ...verbatimPaths];
 
-/** Only the path may name another issuer than the role's: policies know paths. `undefined`: none. */
+/** Only the path may override the role's issuer, since policies match paths. `undefined`: none. */
 function issuerChoice(pattern: string, { fields }: CommonCall): string | undefined {
   return pattern.startsWith("issuer/") ? (fields.issuer_ref ?? "") : undefined;
 }
@@ -139,7 +139,7 @@ function signVerbatim(
   return respondWith(mount, call, { role, roleName, issuer, key: csr.key, csr, isVerbatim: true });
 }
 
-/** Of a role only times, storage and issuer count. */
+/** Only the role's validity, storage and issuer settings apply. */
 function verbatimRole(role: Role | undefined, fields: WriteCall<typeof verbatimFields>["fields"]): Role {
   return {
     ...FREE_ROLE,
@@ -185,7 +185,7 @@ async function respondWith(mount: PkiMount, call: CommonCall, request: LeafReque
 interface IssuedLeaf {
   readonly issuer: Issuer;
   readonly leaf: Leaf;
-  /** The key was made here. */
+  /** The key was generated here. */
   readonly showsKey: boolean;
   readonly hasLease: boolean;
   readonly removesRoots: boolean;

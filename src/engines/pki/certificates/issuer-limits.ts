@@ -1,10 +1,10 @@
-// Name constraints of the issuer (RFC 5280 §4.2.1.10), by which clients refuse what it signs for other names.
+// Enforces the issuer's name constraints (RFC 5280 §4.2.1.10), since clients would reject the certificate.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { allowsNames, describeConstraints } from "#lib/crypto/x509/name-constraints.ts";
 import { certificateOf, type Issuer } from "../issuers/stored-issuers.ts";
 
-/** @param der of a new certificate. @throws VaultError when the issuer may not vouch for its names */
+/** @param der the new certificate. @throws VaultError if its names violate the constraints */
 export function requireNamesOfIssuer(issuer: Issuer, der: Uint8Array): void {
   const ca = certificateOf(issuer);
   if (!extensionValue(ca.extensions, "nameConstraints")) return;

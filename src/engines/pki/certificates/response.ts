@@ -1,4 +1,4 @@
-// Certificates and keys in the forms that requests ask for.
+// Encodes certificates and keys in the requested format.
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
@@ -34,7 +34,7 @@ export function certificateText(der: Uint8Array, { format }: Pick<ResponseFormat
   return format === "der" ? encodeBase64(der) : pemOf("CERTIFICATE", der);
 }
 
-/** Of certificates above the issued one: each of them is part of many answers. */
+/** Caches CA certificates, which appear in many responses. */
 const knownTexts = new WeakMap<Uint8Array, string>();
 
 function caText(der: Uint8Array, format: ResponseFormat): string {
@@ -44,7 +44,7 @@ function caText(der: Uint8Array, format: ResponseFormat): string {
   return known;
 }
 
-/** PKCS #1 or SEC 1 where the key has such a form, as Vault answers. */
+/** PKCS #1 or SEC 1 where the key has such a form, as in Vault. */
 export function privateKeyText(key: AsymmetricKey, { format, isPkcs8 }: ResponseFormat): string {
   const isTraditional = !isPkcs8 && shapeOf(key)?.type !== "ed25519";
   const pem = isTraditional ? key.traditionalPem().trim() : pemOf("PRIVATE KEY", key.toBytes().secret);
@@ -63,7 +63,7 @@ export interface Issued {
   readonly key?: AsymmetricKey | undefined;
 }
 
-/** The parts of an answer that depend on the format. */
+/** The response fields that depend on the format. */
 export function issuedResponse(
   { certificate, issuingCa, chain, key }: Issued,
   format: ResponseFormat,

@@ -1,4 +1,4 @@
-// Certificates that the mount has issued: by serial number, and by their end with who got them.
+// Issued certificates, indexed by serial number and by expiration.
 import { encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { bytesCodec, jsonRecord } from "#sdk/logical/record.ts";
 import type { Caller } from "#sdk/logical/request.ts";
@@ -10,7 +10,7 @@ export interface StoredCertificate {
   readonly der: Uint8Array;
 }
 
-/** The facts that the list of soon ending certificates shows beside their times. */
+/** Details shown in the list of expiring certificates. */
 export interface Requester {
   readonly common_name: string;
   readonly role: string;
@@ -90,11 +90,11 @@ export interface ExpiryRange {
   readonly fromMs: number;
   readonly untilMs: number;
   readonly limit: number;
-  /** The last certificate of the page before, which ended at `fromMs`. */
+  /** The last certificate of the previous page, which expires at `fromMs`. */
   readonly afterSerial?: string;
 }
 
-/** Certificates that end within a period, the first to end first. */
+/** Certificates that expire within a period, earliest first. */
 export async function listExpiring(storage: ReadStorageView, range: ExpiryRange): Promise<ExpiryEntry[]> {
   const { fromMs, untilMs, limit, afterSerial } = range;
   const keys = await storage.list(ENDS, { after: endKey(fromMs, afterSerial), limit });
@@ -111,10 +111,7 @@ export function requesterOf(storage: ReadStorageView, { key }: ExpiryEntry): Req
   return storage.read(requesterRecord, ENDS + key);
 }
 
-/**
- * Serial numbers as people write them (17:a4:…) and as they are stored (17-a4-…). Hexadecimal without leading
- * zeros, in lower case; `undefined`: `text` is no serial number.
- */
+/** Normalizes 17:a4:… or 17-a4-… to lowercase hex without leading zeros. `undefined`: invalid. */
 export function plainSerial(text: string): string | undefined {
   const digits = text.trim().replaceAll(/[:-]/g, "").toLowerCase();
   if (!/^[0-9a-f]{1,64}$/.test(digits)) return undefined;
@@ -126,7 +123,6 @@ function wholeBytes(serial: string): string {
   return serial.length % 2 === 0 ? serial : `0${serial}`;
 }
 
-/** @param serial hexadecimal, here as in all functions below */
 export function serialBytes(serial: string): Uint8Array {
   return Uint8Array.fromHex(wholeBytes(serial));
 }
@@ -140,7 +136,7 @@ export function keyIdWithColons(keyId: Uint8Array): string {
   return keyId.length === 0 ? "" : serialWithColons(encodeHex(keyId));
 }
 
-/** The name of a record: it holds no colon, and numbers of one length are in their order. */
+/** A storage key without colons. Numbers of equal length sort in order. */
 export function serialKey(serial: string): string {
   return serialWithColons(serial).replaceAll(":", "-");
 }

@@ -1,4 +1,4 @@
-// When a certificate begins and ends.
+// Computes a certificate's validity period.
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -73,7 +73,7 @@ function endFor(request: ValidityRequest): number {
   return withinBound(role, withinLife(request, timeOf("not_after", requested)));
 }
 
-/** A role's max_ttl holds however a request names the end, unless the role names a latest end. */
+/** max_ttl applies however the request sets the expiration, unless the role sets a latest one. */
 function withinLife(request: ValidityRequest, requestedMs: number): number {
   const { role, nowMs, warn } = request;
   const { wanted, most } = ttlFor(request);
@@ -96,7 +96,7 @@ function ttlFor({ fields, role, limits }: ValidityRequest): { wanted: number; mo
   };
 }
 
-/** In seconds. A role may have more than the server's standard, but not more than its mount. */
+/** In seconds. A role may exceed the server's default, but not its mount's limit. */
 export function longestLife({ max_ttl: ofRole }: Pick<Role, "max_ttl">, limits: MountLimits): number {
   return ofRole > 0 ? Math.min(ofRole, limits.ownMaxTtlSeconds ?? ofRole) : limits.maxTtlSeconds;
 }
@@ -119,7 +119,7 @@ function withinIssuer(request: ValidityRequest, notAfterMs: number): number {
   if (issuer.behavior === "truncate") return issuer.notAfterMs;
   const end = new Date(issuer.notAfterMs).toISOString().slice(0, 19);
   if (!(fields.ttl || fields.not_after || role.ttl || role.not_after)) {
-    // The mount's default is nobody's wish: a root and its first certificate both have it.
+    // Not an error: by default, a root and its first certificate get the same TTL.
     warn(`The certificate expires with its issuer, at ${end}Z`);
     return issuer.notAfterMs;
   }

@@ -1,4 +1,4 @@
-// Addresses in certificates at which clients find the issuer, its revocation lists and its OCSP responder.
+// The issuer, CRL and OCSP URLs in certificates.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -53,7 +53,7 @@ export function writeCluster(cachedStorage: StorageView, cluster: ClusterSetting
   cachedStorage.write(clusterRecord, "config/cluster", cluster);
 }
 
-/** Settings with what a request changes. @throws VaultError invalid_request for what is no address */
+/** Applies a request's changes. @throws VaultError invalid_request for an invalid URL */
 export function changedUrls(
   before: UrlSettings | null,
   fields: FieldValues<typeof urlFields>,
@@ -77,8 +77,8 @@ export function hasUrls(urls: UrlSettings | null): urls is UrlSettings {
 }
 
 /**
- * The addresses for certificates of an issuer, templates filled in.
- * @param issuer absent: a root that is being made
+ * An issuer's URLs with templates filled in.
+ * @param issuer absent: a root that is being created
  * @throws VaultError invalid_request when a template lacks its value
  */
 export function urlsFor(
@@ -98,7 +98,7 @@ export function urlsFor(
   return { ...urls, ...Object.fromEntries(filled) };
 }
 
-/** Why no certificate can have these addresses now. */
+/** Why the templates cannot be filled in now. */
 export function faultOfTemplates(cachedStorage: ReadStorageView, urls: UrlSettings): string | undefined {
   try {
     urlsFor(cachedStorage, { id: EXAMPLE_ID, urls });
@@ -121,7 +121,7 @@ function fill(field: string, url: string, values: Readonly<Record<string, string
   return isAddress(text) ? text : throwInvalidRequest(`${field}: a template does not produce a URL`);
 }
 
-// config/urls and config/cluster: the addresses that certificates name, and that of the mount.
+// config/urls and config/cluster
 const allUrlFields = {
   ...urlFields,
   enable_templating: boolean("The URLs contain templates, such as {{cluster_path}} and {{issuer_id}}."),

@@ -1,5 +1,4 @@
-// The names of the mount's issuers and keys, in one record: to find one by its name is one lookup, and two
-// requests cannot give one name twice.
+// All issuer and key names in one record: a lookup is one read, and concurrent requests cannot share a name.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -22,13 +21,13 @@ export interface Catalogue {
   readonly changedMs?: number;
 }
 
-/** The reference to the default one, which nothing may have as its name. */
+/** Reserved: not allowed as a name. */
 export const DEFAULT_REFERENCE = "default";
-/** Name of a root that follows another, until `root/replace` makes it the default. */
+/** Name of a rotated root until `root/replace` makes it the default. */
 export const NEXT_REFERENCE = "next";
 const KEY = "catalogue";
 const NAME = /^\w(?:[\w.-]*\w)?$/;
-/** All of them are in one record, and each change looks at all certificates. */
+/** All entries share one record, and each change examines every certificate. */
 const MAX_ENTRIES = 1000;
 
 const catalogueRecord = jsonRecord<Catalogue>("pki-catalogue", 1);
@@ -59,7 +58,7 @@ export function resolve(entries: readonly Named[], defaultId: string, reference:
   return entries.find(({ id, name }) => id === reference || name === reference)?.id;
 }
 
-/** @throws VaultError invalid_request when another one has the name, or nothing may have it */
+/** @throws VaultError invalid_request if the name is taken or reserved */
 export function requireFreeName(field: string, entries: readonly Named[], { id, name }: Named): void {
   if (name === "") return;
   if (name === DEFAULT_REFERENCE)

@@ -1,4 +1,4 @@
-// Certificates of CAs, and their keys, that come from elsewhere.
+// Imports CA certificates and keys.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type PemBlock, pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -154,8 +154,8 @@ const OTHERS: readonly (readonly [label: RegExp, advice: string])[] = [
 ];
 
 /**
- * Certificates and keys in one text, as people have them: in any order, with descriptions between them. All
- * but revocation lists and parameters of keys. @throws VaultError invalid_request, naming the wrong block
+ * Parses a PEM bundle in any order, skipping other text, CRLs and key parameters.
+ * @throws VaultError invalid_request, naming the invalid block
  */
 export function bundleBlocks(field: string, pem = ""): readonly PemBlock[] {
   const at = readPem(pem).findIndex(({ der }) => der === undefined);

@@ -1,4 +1,4 @@
-// <mount>/issuers, issuer/:issuer_ref with all its settings, and DELETE root, the end of all of them.
+// <mount>/issuers, issuer/:issuer_ref, and DELETE root, which deletes all issuers.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -54,7 +54,7 @@ const issuerFields = {
     "The URLs contain templates, such as {{cluster_path}} and {{issuer_id}}.",
   ),
   ...urlFields,
-  // Terraform's provider sends these, and Vault without a licence drops them.
+  // The Terraform provider sends these, and Vault Community ignores them.
   disable_critical_extension_checks: ignored(LICENSED),
   disable_path_length_checks: ignored(LICENSED),
   disable_name_checks: ignored(LICENSED),
@@ -144,7 +144,7 @@ export function describeIssuer(cachedStorage: ReadStorageView, issuer: Issuer): 
   };
 }
 
-/** @param isPatch what is absent stays; else it gets its default */
+/** @param isPatch omitted fields are kept instead of reset */
 async function changeIssuer(
   { cachedStorage, storage, fields }: IssuerWrite,
   isPatch: boolean,
@@ -167,7 +167,7 @@ async function changeIssuer(
   };
   writeIssuer(cachedStorage, issuer);
   rotateAfterChange(storage, before.urls, issuer.urls);
-  // Clients that keep the chain ask whether it has changed.
+  // Updates the modification time for clients that cache the chain.
   writeCatalogue(cachedStorage, catalogueOf(cachedStorage));
   return { data: describeIssuer(cachedStorage, issuer), warnings };
 }
@@ -194,7 +194,7 @@ function chainFrom(
   return ids;
 }
 
-/** @throws VaultError invalid_request for what the issuer is not capable of, or not any more */
+/** @throws VaultError invalid_request for a usage that the issuer cannot have */
 function usageFor(issuer: Issuer, names: readonly string[] | undefined, isPatch: boolean): readonly Usage[] {
   const wanted = usageOf(names ?? (isPatch ? issuer.usage : USAGES));
   const possible = usagesOfCertificate(certificateOf(issuer));

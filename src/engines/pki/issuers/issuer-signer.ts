@@ -1,4 +1,4 @@
-// How an issuer signs certificates with its key, and revocation lists with an algorithm that may be chosen.
+// An issuer's signers for certificates and for CRLs, whose algorithm is configurable.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
@@ -28,7 +28,7 @@ export function authorityOf(
   };
 }
 
-/** For revocation lists and OCSP answers, with the issuer's algorithm for them. @throws as above */
+/** For CRLs and OCSP responses, with the issuer's revocation algorithm. @throws as above */
 export function revocationAuthorityOf(
   mount: PkiMount,
   cachedStorage: ReadStorageView,

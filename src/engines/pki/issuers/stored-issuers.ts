@@ -37,7 +37,7 @@ export interface Issuer {
   readonly manualChain: readonly string[];
   readonly usage: readonly Usage[];
   readonly leafNotAfterBehavior: LeafNotAfterBehavior;
-  /** Name of the algorithm for revocation lists; "": as the key suggests. */
+  /** CRL signature algorithm; "": the key's default. */
   readonly revocationAlgorithm: string;
   /** Absent: those of the mount. */
   readonly urls: UrlSettings | null;
@@ -82,7 +82,7 @@ export function findIssuer(cachedStorage: ReadStorageView, reference: string): I
   return id === undefined ? undefined : issuerById(cachedStorage, id);
 }
 
-/** Terraform's provider knows by this status and text that an issuer was deleted, and makes it anew. */
+/** The Terraform provider recognizes a deleted issuer by this status and message, and recreates it. */
 export function unknownIssuer(): never {
   throw new VaultError(
     "internal",
@@ -114,10 +114,10 @@ export function requireIssuer(
   return issuer;
 }
 
-/** Bits of the extension for what a key may do, in its first byte (RFC 5280 §4.2.1.3). */
+/** Bits in the first byte of the key usage extension (RFC 5280 §4.2.1.3). */
 const KEY_USAGE_BITS = { "issuing-certificates": 0x04, "crl-signing": 0x02 } as const;
 
-/** The usages that the certificate of a CA allows. Clients refuse signatures of any other use. */
+/** The usages that a CA certificate allows. Clients reject signatures for any other. */
 export function usagesOfCertificate(certificate: Certificate | undefined): readonly Usage[] {
   const usage = certificate && extensionValue(certificate.extensions, "keyUsage");
   if (!usage) return USAGES;

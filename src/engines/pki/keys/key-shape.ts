@@ -18,7 +18,7 @@ type KeyType = keyof typeof SIZES;
 export function newKeyShape(type: string, bits: number): KeyShape {
   const known = type === "" ? "rsa" : type;
   if (!isKeyType(known)) return throwInvalidRequest("key_type must be rsa, ec or ed25519");
-  // Ed25519 has one size, whatever was asked for.
+  // Ed25519 has only one size.
   if (bits === 0 || known === "ed25519") return { type: known, bits: SIZES[known][0] };
   if ((SIZES[known] as readonly number[]).includes(bits)) return { type: known, bits };
   return throwInvalidRequest(
@@ -30,7 +30,7 @@ function isKeyType(type: string): type is KeyType {
   return Object.hasOwn(SIZES, type);
 }
 
-/** @returns `undefined` for 0: as the key suggests. */
+/** @returns `undefined` for 0, the key's default */
 export function signatureBits(bits = 0): SignatureBits | undefined {
   if (bits === 0) return undefined;
   return (
@@ -39,7 +39,7 @@ export function signatureBits(bits = 0): SignatureBits | undefined {
   );
 }
 
-/** How a certificate is signed by its role, or by the answer of a role's program. */
+/** The signature algorithm that a role or a CEL program selects. */
 export function signatureChoice({
   signature_bits: bits,
   use_pss: isPss = false,
@@ -72,7 +72,7 @@ interface KeyValues {
   readonly key_bits?: number;
 }
 
-/** The key that `issue` makes. A role for keys of any type leaves the choice to the request. */
+/** The key that `issue` generates. With key_type "any", the request chooses. */
 export function keyForRole(role: Role, fields: KeyValues, warn: (warning: string) => void): KeyShape {
   if (role.key_type === "any") {
     if (!fields.key_type)

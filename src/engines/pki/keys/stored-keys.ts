@@ -14,7 +14,7 @@ export interface StoredKey {
   readonly id: string;
   /** PKCS #8 in base64; "" for a managed key. */
   readonly secret: string;
-  /** Of a managed key: its id, and the public half in base64. */
+  /** A managed key's ID, and its public key in base64. */
   readonly managed?: { readonly id: string; readonly publicKey: string };
 }
 
@@ -61,7 +61,7 @@ export async function loadKeys(cachedStorage: ReadStorageView): Promise<void> {
   await mapInSlices(catalogueOf(cachedStorage).keys, ({ id }) => publicKeyOf(cachedStorage, id));
 }
 
-/** By digest, because a transaction decodes the records that it wrote anew on every read. */
+/** By digest, because a transaction decodes the records that it wrote again on every read. */
 const publicKeys = new Map<string, string>();
 const MAX_PUBLIC_KEYS = 10_000;
 

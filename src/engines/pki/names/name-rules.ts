@@ -16,9 +16,9 @@ export interface NameRules {
 }
 
 interface ParsedName {
-  /** In lower case, as all comparisons are made. */
+  /** Lowercase, for comparisons. */
   readonly whole: string;
-  /** Without what stands before an `@`, and without a label that has a wildcard. */
+  /** Without the local part or a wildcard label. */
   readonly domain: string;
   readonly isEmail: boolean;
   readonly isWildcard: boolean;
@@ -34,14 +34,14 @@ export function rejectByRule({ roleName }: NameRules, what: string, rule: string
   );
 }
 
-/** Without rules for host names or domains, subjects may be called as people are: "Ann Example". */
+/** Without hostname or domain rules, a common name may be free text, such as "Build Server". */
 export function faultOfCommonName(rules: NameRules, name: string): string | undefined {
   const { allow_any_name, enforce_hostnames } = rules.role;
   const isFree = allow_any_name && !enforce_hostnames && !/[*@]|\p{C}/u.test(name);
   return isFree ? undefined : faultOfName(rules, name);
 }
 
-/** The rule that refuses the name, as `setting = value`. `undefined`: the name is allowed. */
+/** The rule that rejects the name, as `setting = value`. `undefined`: the name is allowed. */
 export function faultOfName(rules: NameRules, name: string): string | undefined {
   const { role } = rules;
   const parsed = parse(name);
@@ -56,7 +56,7 @@ export function faultOfName(rules: NameRules, name: string): string | undefined 
   return isWithin(role, parsed, domains) ? undefined : rejectingRule(role, parsed, domains);
 }
 
-/** The name's parts, or why no name has them. */
+/** The name's parts, or why it is invalid. */
 function parse(name: string): ParsedName | string {
   if (UNPRINTABLE.test(name)) return "names consist of visible ASCII characters";
   const whole = name.toLowerCase();
@@ -113,9 +113,7 @@ function domainsOf(rules: NameRules): Domains {
   return domains;
 }
 
-/**
- * A list of the role with the caller's values. One without a value, or with a pattern as it, allows nothing.
- */
+/** Fills identity templates. An entry whose value is missing or is a pattern allows nothing. */
 export function filledList(
   { role, caller }: NameRules,
   list: "allowed_domains" | "allowed_uri_sans",
@@ -125,7 +123,7 @@ export function filledList(
   return role[list].flatMap((text) => filledTemplate(text, caller, isAllowed) ?? []);
 }
 
-/** The switch that would allow the name, if there is one. */
+/** The setting that would allow the name, if any. */
 function rejectingRule(role: Role, name: ParsedName, domains: Domains): string {
   const switches = ["allow_bare_domains", "allow_subdomains", "allow_glob_domains"] as const;
   const missing = switches.find((flag) => !role[flag] && isWithin({ ...role, [flag]: true }, name, domains));

@@ -1,4 +1,4 @@
-// The names that a certificate gets, by parameters or a signing request, as far as the role allows.
+// The names that a certificate gets from parameters or a CSR, checked against the role.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
@@ -127,7 +127,7 @@ function namesOfFields(fields: NameValues): SubjectNames {
   };
 }
 
-/** @param isStrict refuse what is neither a host nor an email address, instead of leaving it out */
+/** @param isStrict reject names that are neither hosts nor email addresses, instead of omitting them */
 function namesOf(field: string, names: readonly string[], isStrict: boolean): SubjectNames {
   const emails = names.filter((name) => name.includes("@"));
   const hosts = names.filter((name) => name !== "" && !name.includes("@"));

@@ -1,5 +1,4 @@
-// Makes the revocation lists of a mount's issuers, and keeps the last ones of this thread. A list of 100,000
-// entries is not made anew for one more: entries that cannot change any more are kept as DER.
+// Builds CRLs and caches them per thread. Entries that can no longer change are kept as DER.
 import { concatBytes } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { crlPointsExtension } from "#lib/crypto/x509/extensions.ts";
@@ -25,7 +24,7 @@ import {
   readEntryName,
 } from "./revoked.ts";
 
-/** A revocation may commit after later ones. One leader makes all of them, in seconds: this is far more. */
+/** A revocation may commit after later ones, but only by seconds, since one leader creates them all. */
 export const LATE_MS = 60_000;
 const PAGE = 5000;
 const MAX_CHUNKS = 64;
@@ -41,7 +40,7 @@ interface ListRequest {
 export interface ListContents extends ListTimes {
   /** Ids of the CAs whose certificates are in them. */
   readonly caIds: readonly string[];
-  /** Another text after each revocation. */
+  /** Changes with each revocation. */
   readonly change: string;
 }
 
@@ -51,7 +50,7 @@ export async function currentContents(request: Omit<ListRequest, "kind">): Promi
   const latest = caIds.map((caId) => latestChange(storage, caId));
   const latestMs = Math.max(...latest.map(({ atMs }) => atMs));
   const { rotatedMs, deltaRotatedMs } = lastRotated(storage);
-  // Another issuer, or the lack of one, may change what a list names.
+  // Adding or deleting an issuer may change a CRL's content.
   const changedMs = Math.max(rotatedMs, catalogueOf(cachedStorage).changedMs ?? 0);
   return {
     ...listTimes(crlConfigOf(cachedStorage), { nowMs, latestMs, rotatedMs: changedMs, deltaRotatedMs }),
@@ -60,7 +59,7 @@ export async function currentContents(request: Omit<ListRequest, "kind">): Promi
   };
 }
 
-/** The default issuer's lists also name certificates of CAs that have left the mount: no other list does. */
+/** The default issuer's CRL also covers removed CAs, which no other CRL does. */
 async function casInList({
   cachedStorage,
   storage,
@@ -73,7 +72,7 @@ async function casInList({
   return [...own, ...(await listCas(storage)).filter((caId) => !present.has(caId))];
 }
 
-/** DER of the list; `undefined`: there are no delta lists. @throws VaultError when the issuer cannot sign */
+/** The CRL as DER; `undefined`: delta CRLs are disabled. @throws VaultError if the issuer cannot sign */
 export function currentList(
   mount: PkiMount,
   request: ListRequest,
@@ -95,7 +94,7 @@ export function currentList(
   return der;
 }
 
-/** Where the short lists are (RFC 5280 §5.2.6). A list is made also while a template lacks its value. */
+/** Delta CRL URLs (RFC 5280 §5.2.6). An unfilled template does not block the CRL. */
 function deltaPoints({ cachedStorage, issuer, kind }: ListRequest): readonly string[] {
   if (kind === "delta") return [];
   try {
@@ -146,7 +145,7 @@ async function buildCrl(
   );
 }
 
-/** @throws VaultError internal: an operator has to tidy, or to allow more */
+/** @throws VaultError internal: an operator must tidy or raise the limit */
 function requireFewer(entries: readonly Entries[], { max_crl_entries: most }: CrlConfig): void {
   const count = entries.reduce((sum, { length }) => sum + length, 0);
   if (most <= 0 || count <= most) return;
@@ -186,14 +185,14 @@ async function* entryPages(
     yield names;
     if (names.length < PAGE) return;
     last = names.at(-1) ?? last;
-    // Others have their turn too.
+    // Yields to other requests.
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
 /**
- * All entries until a time. Those of the last minutes are looked for each time, since others may still come
- * between them, but a page with the same ends and the same length is the same page.
+ * All entries up to a time. Recent ones are listed on each call, since late commits may insert others, but a
+ * cached page with the same bounds and length is reused.
  */
 async function entriesUntil(
   { revocation }: PkiMount,

@@ -1,33 +1,33 @@
-// Keeps the parts of revocation lists in memory: one more revocation does not encode 100,000 entries again.
+// Caches encoded CRL parts, so one more revocation does not re-encode 100,000 entries.
 
 export interface Entries {
-  /** How many. */
+  /** Number of entries. */
   readonly length: number;
   readonly der: Uint8Array;
 }
 
-/** Entries one after another, among which others may still come. */
+/** Consecutive entries, between which late commits may still insert others. */
 export interface RecentPage extends Entries {
-  /** Names. */
+  /** Entry names. */
   readonly first: string;
   readonly last: string;
 }
 
 /** Entries of a CA that cannot change any more, as DER. */
 export interface Settled {
-  /** When expired entries were last removed: then all are read again. */
+  /** When expired entries were last removed. A change invalidates the cache. */
   readonly tidiedMs: number;
   /** Name of the last entry. */
   readonly after: string;
   /** How many are in `chunks`. */
   readonly length: number;
   readonly chunks: readonly Uint8Array[];
-  /** Those after them. */
+  /** The entries after `chunks`. */
   readonly recent: readonly RecentPage[];
 }
 
 export interface KeptList {
-  /** The settings and times that the list was made with, as text. A list with another state is made anew. */
+  /** The settings and times that the CRL was built with. It is rebuilt when they differ. */
   readonly state: string;
   readonly der: Promise<Uint8Array>;
 }

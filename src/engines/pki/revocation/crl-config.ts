@@ -1,4 +1,4 @@
-// config/crl: how long revocation lists and OCSP answers are good, and when lists are made.
+// config/crl: the validity of CRLs and OCSP responses, and when CRLs are rebuilt.
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
@@ -36,7 +36,7 @@ const DEFAULT: CrlConfig = firstValues(settingFields, {
   max_crl_entries: 100_000,
 });
 const KEY = "config/crl";
-/** Earlier releases had no limit unless one was set, and their lists must not end with an upgrade. */
+/** Earlier releases had no default limit, and an upgrade must not break their CRLs. */
 const UNWRITTEN: CrlConfig = { ...DEFAULT, max_crl_entries: -1 };
 const configRecord = jsonRecord<CrlConfig>("pki-crl-config", 1, { defaults: UNWRITTEN });
 
@@ -54,7 +54,7 @@ export const crlConfigPath = definePath<PkiMount>()(fields, {
     read: reads((_mount, { cachedStorage }) => ({ data: { ...writtenConfig(cachedStorage) } })),
     update: writes((_mount, { cachedStorage, storage, fields: given }) => {
       const config = changed(writtenConfig(cachedStorage), given);
-      // Clients that have a list made by the former settings must not keep it.
+      // Invalidates CRLs that were built with the old settings.
       rotateLists(storage, "complete");
       cachedStorage.write(configRecord, KEY, config);
       return { data: { ...config } };
@@ -133,7 +133,7 @@ export function lastRotated(storage: ReadStorageView): Rotated {
   return storage.read(rotatedRecord, ROTATION_KEY) ?? { rotatedMs: 0, deltaRotatedMs: 0 };
 }
 
-/** From now on all lists, or the short ones, are new ones. */
+/** Forces new CRLs: all, or only the delta CRLs. */
 export function rotateLists(storage: StorageView, kind: ListKind): void {
   const changed = kind === "delta" ? { deltaRotatedMs: storage.nowMs } : { rotatedMs: storage.nowMs };
   storage.write(rotatedRecord, ROTATION_KEY, { ...lastRotated(storage), ...changed });
@@ -143,7 +143,7 @@ interface DeltaPlaces {
   readonly delta_crl_distribution_points: readonly string[];
 }
 
-/** Complete lists tell where the short ones are. */
+/** Complete CRLs contain the delta CRL URLs. */
 export function rotateAfterChange(
   storage: StorageView,
   before: DeltaPlaces | null,

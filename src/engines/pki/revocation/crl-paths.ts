@@ -1,4 +1,4 @@
-// Serves revocation lists as DER, PEM or JSON, without a token.
+// Serves CRLs as DER, PEM or JSON, without a token.
 import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -100,7 +100,7 @@ async function showList(
 ): Promise<Response | undefined> {
   const { cachedStorage, storage, nowMs, fields, request: asked } = call;
   const reference = fields.issuer_ref ?? "default";
-  // Before there is an issuer, and without delta lists, there is nothing to tell.
+  // No content without an issuer, or if delta CRLs are disabled.
   if (reference === "default" && !findIssuer(cachedStorage, reference)) return { status: 204 };
   const issuer = issuerOfLists(cachedStorage, reference);
   const request = { cachedStorage, storage, nowMs, issuer, kind };
@@ -111,12 +111,12 @@ async function showList(
   const modifiedMs = changedMs && leadMs + (kind === "delta" ? deltaMs : completeMs);
   const now = { request: asked, nowMs: nowMs + leadMs };
   return unlessNotModified(now, { modifiedMs, lateMs: LATE_MS }, async () =>
-    // Issuers' own lists end with a line feed, as their certificates do: files of several are made of them.
+    // Per-issuer CRLs have a trailing newline, like certificates, so they can be concatenated.
     shown(await currentList(mount, request, contents), form, fields.issuer_ref === undefined ? "" : "\n"),
   );
 }
 
-/** By its first words `vault pki health-check` passes over issuers without lists. */
+/** `vault pki health-check` skips issuers without CRLs by this message's prefix. */
 function issuerOfLists(cachedStorage: ReadStorageView, reference: string): Issuer {
   try {
     return requireIssuer(cachedStorage, reference, "crl-signing");

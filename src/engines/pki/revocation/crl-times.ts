@@ -1,25 +1,25 @@
-// Which revocations a list holds follows from its time alone. So all threads and nodes make the same list, a
-// new leader has nothing to load, and the number of a list is the time up to which it is complete.
+// A CRL's content follows from its time alone. So all threads and nodes build the same CRL, a new leader has
+// nothing to load, and the CRL number is the time up to which it is complete.
 import { type CrlConfig, durationMs } from "./crl-config.ts";
 
 export interface ListTimes {
-  /** The complete list has all revocations until then. */
+  /** Cutoff of the complete CRL. */
   readonly completeMs: number;
-  /** The short list has those until then; absent: there is none. */
+  /** Cutoff of the delta CRL; absent: there is none. */
   readonly deltaMs: number | undefined;
 }
 
 export interface Moments {
   /** Log time, as all others. */
   readonly nowMs: number;
-  /** Of the last revocation. */
+  /** Time of the last revocation. */
   readonly latestMs: number;
-  /** The last request for new lists. */
+  /** Time of the last CRL rotation. */
   readonly rotatedMs: number;
   readonly deltaRotatedMs: number;
 }
 
-/** A list that nothing was added to is renewed after this part of its life. */
+/** An unchanged CRL is reissued this many times within its validity. */
 const RENEWALS = 8;
 
 export function listTimes(
@@ -41,8 +41,8 @@ export function listTimes(
 const MINUTE_MS = 60_000;
 
 /**
- * By which the time of day, by which clients judge, is ahead of log time, such as after the sleep of a
- * machine. In whole minutes, so that all nodes write the same times into their lists.
+ * How far the wall clock, which clients use, is ahead of log time, for example after a suspend. In whole
+ * minutes, so that all nodes write the same times into their CRLs.
  */
 export function clockSkewMs(wallMs: number, logMs: number): number {
   return Math.round((wallMs - logMs) / MINUTE_MS) * MINUTE_MS;

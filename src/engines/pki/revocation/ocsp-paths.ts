@@ -25,7 +25,7 @@ const requestField = { req: text("The OCSP request, in base64.") };
 type OcspCall = ReadCall<typeof requestField>;
 
 const RESPONSE_TYPE = "application/ocsp-response";
-/** A question about one certificate has about 100 bytes. */
+/** A request for one certificate has about 100 bytes. */
 const MAX_REQUEST_LENGTH = 2048;
 const MAX_CERTIFICATES = 10;
 
@@ -81,7 +81,7 @@ async function respond(mount: PkiMount, { cachedStorage, storage, fields }: Ocsp
   return rawResponse(RESPONSE_TYPE, der);
 }
 
-/** The issuer in question, if it may answer. For an unknown CA the default issuer says that it is unknown. */
+/** The named issuer, if it may respond. For an unknown CA, the default issuer responds "unknown". */
 async function responderFor(cachedStorage: ReadStorageView, id: CertificateId): Promise<Issuer | undefined> {
   const named = (await parsedIssuers(cachedStorage)).filter(
     (issuer) => issuer.keyId !== "" && isAbout(issuer, id),
@@ -95,7 +95,7 @@ function isAbout(issuer: Issuer, id: CertificateId): boolean {
   return isIssuedBy(id, { name: sequence(subject), publicKey: sequence(publicKey) });
 }
 
-/** Certificates that were not stored look like those that were never issued: what is not revoked is good. */
+/** Unstored and never-issued certificates look alike, so anything not revoked is "good". */
 function statusOf(storage: ReadStorageView, issuer: Issuer, id: CertificateId): CertificateStatus {
   if (!isAbout(issuer, id)) return { kind: "unknown" };
   const revocation = findRevocation(storage, id.serialNumber);

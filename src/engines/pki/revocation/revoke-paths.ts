@@ -129,8 +129,7 @@ function revocationResponse(revokedAtMs: number): JsonObject {
 }
 
 /**
- * Also for one that was revoked before.
- * @returns when it was revoked; `undefined`: it has expired
+ * Idempotent. @returns the revocation time; `undefined`: the certificate has expired
  * @throws VaultError invalid_request when the mount has not issued it
  */
 export function revokeCertificate(
@@ -174,7 +173,7 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
   if (issuer.revokedAtMs > 0) return { data: describeIssuer(cachedStorage, issuer) };
   const certificate = certificateOf(issuer);
   const above = issuerOf(cachedStorage, certificate);
-  // A root cannot be in its own list: clients remove it from those that they trust.
+  // A root cannot be in its own CRL: clients must remove it from their trust stores.
   const isInList = above !== undefined && caIdOf(certificateOf(above)) !== caIdOf(certificate);
   if (isInList) revokeCertificate(mount, call, { certificate, reason: 0 });
   const revoked: Issuer = {
@@ -189,14 +188,14 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
   return { data: describeIssuer(cachedStorage, revoked), warnings };
 }
 
-// Certificates with a lease (`generate_lease` of a role) are revoked with it, or when its token ends.
+// A leased certificate (`generate_lease`) is revoked with its lease or token.
 export const certificateSecret = defineStoredSecret<PkiMount>({
   name: "pki",
   async revoke(mount, { serial }, views) {
     await parsedIssuers(views.cachedStorage);
     const stored = findCertificate(views.storage, String(serial));
     const certificate = stored && readCertificate(stored.der);
-    // One that has ended by itself, or was tidied, needs no entry in a list.
+    // An expired or tidied certificate needs no CRL entry.
     if (certificate && certificate.notAfterMs > mount.wallMs())
       revokeCertificate(mount, views, { certificate, reason: 0 });
   },

@@ -1,6 +1,5 @@
-// Which certificates are revoked: by serial number, and by CA in the order of time, for its revocation lists.
-// A revocation writes three small records and reads none that another one writes, so that many of them can go
-// on at once.
+// Revocations, by serial number and by CA in time order for CRLs. A revocation writes three small records and
+// reads none that another one writes, so concurrent revocations do not conflict.
 import { encodeHex } from "#lib/base/bytes.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
@@ -39,13 +38,13 @@ const TIDIED = "crl-tidied/";
 const TIME_DIGITS = 15;
 
 const revocationRecord = jsonRecord<Revocation>("pki-revocation", 1);
-/** All that a revocation list needs is in the record's name. */
+/** The storage key holds everything that a CRL needs. */
 const entryRecord = jsonRecord<Record<string, never>>("pki-revoked-entry", 1);
 const latestRecord = jsonRecord<{ entry: string; atMs: number }>("pki-latest-revocation", 1);
 
 const tidiedRecord = jsonRecord<{ atMs: number }>("pki-crl-tidied", 1);
 
-/** Certificates of one name and key are one CA, with one revocation list. */
+/** Certificates with the same subject and key are one CA, with one CRL. */
 export function caIdOf({ subject, publicKey }: Certificate): string {
   return idOf(subject, publicKey);
 }
@@ -114,7 +113,7 @@ export function forgetRevocation(storage: StorageView, serial: string, atMs: num
   noteRemoval(storage, caId, atMs);
 }
 
-/** Entries are gone, or have other names: lists are put together anew. */
+/** Entries were removed or renamed, so CRLs must be rebuilt. */
 export function noteRemoval(storage: StorageView, caId: string, atMs: number): void {
   storage.write(tidiedRecord, TIDIED + caId, { atMs });
 }
@@ -124,7 +123,7 @@ export function lastTidied(storage: ReadStorageView, caId: string): number {
   return storage.read(tidiedRecord, TIDIED + caId)?.atMs ?? 0;
 }
 
-/** When the CA's list last changed, and a text that is another one after each change. */
+/** When the CA's CRL last changed, and a string that differs after each change. */
 export function latestChange(storage: ReadStorageView, caId: string): { entry: string; atMs: number } {
   return storage.read(latestRecord, LATEST + caId) ?? { entry: "", atMs: 0 };
 }

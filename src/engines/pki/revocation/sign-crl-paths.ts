@@ -1,4 +1,4 @@
-// Revocation lists with content that the request brings: sign-revocation-list and resign-crls.
+// sign-revocation-list and resign-crls: CRLs with content from the request.
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";

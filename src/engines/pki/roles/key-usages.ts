@@ -3,7 +3,7 @@ import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { KEY_USAGES, type KeyUsage } from "#lib/crypto/x509/extensions.ts";
 import type { Role } from "./role.ts";
 
-/** Names are those of Go's crypto/x509, without their beginning and in any case. */
+/** Names from Go's crypto/x509, without their prefix and case-insensitive. */
 const EXTENDED: Readonly<Record<string, string>> = {
   any: "2.5.29.37.0",
   serverauth: "1.3.6.1.5.5.7.3.1",
@@ -41,7 +41,7 @@ export function purposeNamed(name: string): string | undefined {
   return Object.hasOwn(EXTENDED, plain) ? EXTENDED[plain] : undefined;
 }
 
-/** Some write the whole names of Go's constants. */
+/** Accepts Go's full constant names too. */
 function plainName(name: string, beginning: string): string {
   const plain = name.trim().toLowerCase();
   return plain.startsWith(beginning) ? plain.slice(beginning.length) : plain;
@@ -52,7 +52,7 @@ export function keyUsagesOf(names: readonly string[]): KeyUsage[] {
   return names.flatMap((name) => keyUsageNamed(name) ?? []);
 }
 
-/** Likewise. @throws VaultError invalid_request for what is no object identifier */
+/** Omits unknown names too. @throws VaultError invalid_request for an invalid OID */
 export function extendedUsagesOf(names: readonly string[], oids: readonly string[]): string[] {
   if (!oids.every((oid) => OID.test(oid)))
     throwInvalidRequest("ext_key_usage_oids must contain OIDs like 1.3.6.1.5.5.7.3.1");
@@ -64,7 +64,7 @@ interface UsageNames {
   readonly ext_key_usage?: readonly string[] | undefined;
 }
 
-/** Vault passes over them in silence, so many a role that works there has "ServerAuth" in its key_usage. */
+/** Vault ignores them silently, so many working roles have "ServerAuth" in key_usage. */
 export function warnOfUnknownUsages(
   { key_usage: usages = [], ext_key_usage: purposes = [] }: UsageNames,
   warn: (warning: string) => void,

@@ -96,7 +96,7 @@ function checkedRole(before: Role, fields: FieldValues<typeof roleFields>): Role
   const hasNewKeyType = fields.key_type !== undefined && fields.key_bits === undefined;
   const role = withRightKey({
     ...changed,
-    // The size of another type's keys says nothing.
+    // The old size does not apply to a new key type.
     key_bits: hasNewKeyType ? 0 : changed.key_bits,
     issuer_ref: changed.issuer_ref || "default",
     serial_number_source: changed.serial_number_source || "json-csr",

@@ -1,4 +1,4 @@
-// A role says which certificates may be had. It is stored as the API shows it.
+// A role limits which certificates may be issued. It is stored as the API shows it.
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Policy } from "#lib/crypto/x509/extensions.ts";
@@ -10,7 +10,7 @@ import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/sca
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
-// Certificate policies of a role: object identifiers, or objects with a notice or a statement's address.
+// Certificate policies are OIDs, or objects with a user notice or CPS URL.
 const OID = /^[0-2](?:\.\d{1,39}){1,64}$/;
 
 export const roleSettings = {
@@ -119,7 +119,7 @@ export function requireRole(cachedStorage: ReadStorageView, name: string): Role 
   );
 }
 
-/** For those who may choose all names themselves: who makes CAs, or signs verbatim. */
+/** For callers who may choose any name: CA creation and sign-verbatim. */
 export const FREE_ROLE: Role = {
   ...DEFAULT_ROLE,
   allow_any_name: true,
@@ -133,7 +133,7 @@ export const FREE_ROLE: Role = {
   key_bits: 0,
 };
 
-/** A list of identifiers, of JSON texts or of objects, or all of it as one JSON text. */
+/** A list of OIDs, JSON strings or objects, or the whole list as one JSON string. */
 function policyList(description: string): Field<readonly string[]> {
   const plain = textList(description);
   return {

@@ -1,4 +1,4 @@
-// The options of a tidy, and the settings of those that begin automatically.
+// Options of tidy and auto-tidy.
 import { describeDurationFault, formatDuration, parseDurationMs } from "#lib/base/duration.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
@@ -66,7 +66,7 @@ export const DEFAULT_AUTO: AutoTidy = firstValues(autoFields, {
   max_startup_backoff_duration: 900,
 });
 
-/** Options with what a request changes. */
+/** Applies a request's changes. */
 export function changedOptions<Options extends TidyOptions>(
   before: Options,
   { tidy_revocation_list: isOldName = false, ...given }: FieldValues<typeof tidyFields>,
@@ -109,7 +109,7 @@ export function writeAutoTidy(
   return config;
 }
 
-/** The part that is for each tidy. */
+/** The auto-tidy settings that apply to each run. */
 export function optionsIn(auto: AutoTidy): TidyOptions {
   const names = Object.keys(DEFAULT_OPTIONS) as (keyof TidyOptions)[];
   return { ...DEFAULT_OPTIONS, ...Object.fromEntries(names.map((name) => [name, auto[name]])) };

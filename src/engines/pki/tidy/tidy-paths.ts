@@ -62,7 +62,7 @@ const autoPath = definePath<PkiMount>()(autoTidyFields, {
 
 export const tidyPaths = [tidyPath, cancelPath, statusPath, autoPath];
 
-/** The first part is done at once: with few certificates that is all. */
+/** Runs the first step immediately, which completes a small tidy. */
 async function beginTidy(mount: PkiMount, call: WriteCall<typeof tidyFields>): Promise<Response> {
   const { storage, fields, nowMs } = call;
   if (tidyStatus(storage)?.state === "Running")
@@ -84,7 +84,7 @@ const ABSENT = null;
 type Views = Pick<ReadCall, "storage" | "cachedStorage">;
 
 async function shown({ storage, cachedStorage }: Views, status: TidyStatus | undefined): Promise<JsonObject> {
-  // Counting takes longer with each certificate, so it is done for those who asked for it.
+  // Counting is linear in the number of certificates, so it is opt-in.
   const areCounted = autoTidyOf(cachedStorage).maintain_stored_certificate_counts;
   const counts = {
     current_cert_store_count: areCounted ? (await listCertificates(storage)).length : ABSENT,

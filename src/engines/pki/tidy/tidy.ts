@@ -1,5 +1,4 @@
-// A tidy goes through what has expired, in parts that are one proposal each. Where it stands is stored, so
-// that the next leader goes on with it.
+// Removes expired records, one proposal per step. Progress is stored, so a new leader resumes it.
 
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { EngineJob, TaskViews } from "#sdk/logical/engine.ts";
@@ -22,7 +21,7 @@ export interface TidyStatus {
   readonly state: TidyState;
   readonly options: TidyOptions;
   readonly phase: Phase;
-  /** Where the phase goes on. */
+  /** Cursor within the phase. */
   readonly after: string;
   readonly isAutomatic: boolean;
   readonly startedMs: number;
@@ -68,7 +67,7 @@ export function newTidy(
   };
 }
 
-/** As much as one proposal holds: a part of one phase, or several small ones. @returns the status then */
+/** Runs one proposal's worth: part of a phase, or several small ones. @returns the new status */
 export async function tidySome(mount: PkiMount, views: MountViews, before: TidyStatus): Promise<TidyStatus> {
   let status = before;
   let phase: Phase | undefined;
@@ -153,7 +152,7 @@ const ORDERS = 25;
 
 async function tidyAcme({ storage, nowMs }: MountViews, status: TidyStatus): Promise<TidyStatus> {
   const { safety_buffer: buffer, acme_account_safety_buffer: accountBuffer } = status.options;
-  // With an order, the last part has ended in the middle of an account.
+  // A cursor with an order means that the last step stopped within an account.
   const [accountBefore = "", orderBefore = ""] = status.after.split("/");
   const others = await listAccounts(storage, { after: accountBefore, limit: ACCOUNTS });
   const ids = orderBefore === "" ? others : [accountBefore, ...others];
@@ -168,7 +167,7 @@ async function tidyAcme({ storage, nowMs }: MountViews, status: TidyStatus): Pro
     if (names.length === ORDERS)
       return { ...status, acmeOrders, acmeAccounts, after: `${accountId}/${names.at(-1)}` };
     const account = accountById(storage, accountId);
-    // One of which an earlier part has seen orders is left to the next tidy.
+    // An account whose orders an earlier step saw is left to the next tidy.
     const isBusy = after !== "" || ended.length < orders.length;
     if (!account || isBusy || account.createdMs > nowMs - accountBuffer * 1000) continue;
     deleteAccount(storage, account);
@@ -178,7 +177,7 @@ async function tidyAcme({ storage, nowMs }: MountViews, status: TidyStatus): Pro
   return others.length < ACCOUNTS ? ended(counted, "Finished", nowMs) : counted;
 }
 
-/** Goes on with a tidy until it has ended, or was cancelled. */
+/** Continues a tidy until it finishes or is canceled. */
 export const tidyJob: EngineJob<PkiMount> = {
   name: "tidy",
   async step(mount, views) {
@@ -190,7 +189,7 @@ export const tidyJob: EngineJob<PkiMount> = {
   },
 };
 
-/** The step of the periodic task: begins what is due. */
+/** The periodic task: starts a tidy that is due. */
 export async function tidyStep(_mount: PkiMount, views: TaskViews): Promise<string | undefined> {
   const { storage, cachedStorage, nowMs } = views;
   if (await forgetNonces(storage, nowMs)) return "more";
@@ -203,7 +202,7 @@ export async function tidyStep(_mount: PkiMount, views: TaskViews): Promise<stri
     if (!(auto.enabled && isDue && removesSomething(auto))) return undefined;
     writeTidyStatus(storage, newTidy(storage, optionsIn(auto), nowMs, true));
   }
-  // Also for a tidy that an earlier release has begun, which knew no jobs of engines.
+  // Also resumes a tidy started by an earlier release, which had no engine jobs.
   views.beginJob(tidyJob.name);
   return undefined;
 }

@@ -72,7 +72,7 @@ function rejectNoNames({ default_user: user }: CaRole, type: CertificateType): n
   throwInvalidRequest(`missing valid_principals: name the users, ${way}`);
 }
 
-/** A role with a default user alone is for that user; if its template gives no name, for nobody. */
+/** A role with only a default user allows that user, or none if its template yields no name. */
 function isForDefault({ allowed_users: allowed }: CaRole, type: CertificateType): boolean {
   return type === "user" && itemsIn(allowed).length === 0;
 }
@@ -96,8 +96,8 @@ function hostRules(
 }
 
 /**
- * The names in a list of the role. A value with a comma is no name, unless the role says that it is a list:
- * people may choose values of their identities, and could add names to the list.
+ * Expands a role's list. A templated value with a comma is dropped unless the role allows lists: users may
+ * control their identity values, and could inject names.
  */
 function namesIn(
   role: CaRole,

@@ -1,4 +1,4 @@
-// <mount>/sign/:role signs the client's key, <mount>/issue/:role makes one for it.
+// <mount>/sign/:role signs the client's key; <mount>/issue/:role also generates it.
 import { encodeBase64, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -152,11 +152,11 @@ function asText({ publicKey }: Issuer): Response {
 
 async function showDefault(_mount: SshMount, { cachedStorage }: ReadCall): Promise<Response> {
   const issuer = await findIssuer(cachedStorage, DEFAULT_REFERENCE);
-  // By this text, Vault's, Terraform's provider knows that it has to make the issuer again.
+  // The Terraform provider recognizes Vault's message and recreates the issuer.
   return issuer ? shown(issuer) : throwInvalidRequest("keys haven't been configured yet");
 }
 
-/** Scripts run again, and hosts that trust the first key would refuse all certificates of a second one. */
+/** Scripts get rerun, and hosts that trust the first key would reject certificates of a second. */
 function addFirst(mount: SshMount, call: WriteCall<typeof newIssuerFields>): Promise<Response> {
   if (defaultIssuerId(call.cachedStorage) !== undefined)
     throwInvalidRequest("keys are already configured; delete them before reconfiguring");

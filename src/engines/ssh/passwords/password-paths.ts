@@ -47,7 +47,7 @@ const verifyPath = definePath<SshMount>()(verifyFields, {
   operations: { update: writes(verifyPassword) },
 });
 
-/** Vault's answer since roles with keys of their own on each host are gone. */
+/** Matches Vault's response since it removed dynamic keys. */
 const tidyPath = definePath<SshMount>()({
   pattern: "tidy/dynamic-keys",
   summary: "Does nothing: there are no dynamic keys.",
@@ -159,8 +159,7 @@ export function forgetZeroAddressRole(cachedStorage: StorageView, name: string):
   else cachedStorage.delete(KEY);
 }
 
-// One-time passwords for hosts that run vault-ssh-helper, with a lease each. They are stored under their
-// hashes: names of records are not encrypted.
+// A leased one-time password, stored under its hash because storage keys are not encrypted.
 interface PasswordUse {
   username: string;
   ip: string;
@@ -181,7 +180,7 @@ export const passwordSecret = defineStoredSecret<unknown>({
   revoke: (_mount, { record }, { storage }) => storage.delete(String(record)),
 });
 
-/** For the lease of a password that a Vault has made. */
+/** For the lease of an imported password. */
 export function importedPassword(password: string): JsonObject {
   return { record: keyOf(password) };
 }
@@ -200,7 +199,7 @@ function makePassword(storage: StorageView, use: PasswordUse): NewPassword {
   return { password, internal: { record } };
 }
 
-/** Deletes the password. `undefined`: there is none, or its time is over. */
+/** Deletes the password. `undefined`: missing or expired. */
 function takePassword(storage: StorageView, password: string, nowMs: number): PasswordUse | undefined {
   const key = keyOf(password);
   const use = storage.read(passwordRecord, key);

@@ -1,4 +1,4 @@
-// A role says what may be signed or which one-time passwords may be had. It is stored as the API shows it.
+// A role limits certificates or one-time passwords. It is stored as the API shows it.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -20,7 +20,7 @@ export interface OtpRole {
   port: number;
 }
 
-/** Of a role that signs keys. */
+/** Defaults of a CA role. */
 export const NEW_CA_ROLE = {
   allow_user_certificates: false,
   allow_host_certificates: false,

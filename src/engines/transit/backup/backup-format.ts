@@ -1,5 +1,4 @@
-// Reads members of a backup's JSON. An absent member reads as an empty value, and one of a wrong type is
-// refused. Whole numbers keep all digits.
+// Reads a backup's JSON. Absent fields read as empty, wrong types are rejected, and integers keep all digits.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { EcNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
@@ -11,7 +10,7 @@ export function parseBackup(bytes: Uint8Array): BackupNode {
     const value: unknown = JSON.parse(utf8Text(bytes), keepDigits);
     if (typeof value === "object" && value !== null) return new BackupNode(value);
   } catch {
-    // Refused below, without repeating any content.
+    // Rejected below, without echoing any content.
   }
   return rejectForm();
 }

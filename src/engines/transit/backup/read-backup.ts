@@ -12,7 +12,7 @@ import { type BackupMaterial, type BackupNode, parseBackup } from "./backup-form
 const NANOSECONDS = 1_000_000_000n;
 const KDF_HKDF = 1;
 const CONVERGENT_VERSION = 3;
-/** Only keys for HMAC have a size, in Vault and OpenBao. OpenBao's XChaCha20 has Vault's number for them. */
+/** Only HMAC keys have a size. OpenBao uses Vault's HMAC type number for XChaCha20. */
 const HMAC_NUMBERS = [11, 10];
 
 export interface BackedUpKey {
@@ -76,7 +76,7 @@ function settingsOf(policy: BackupNode): KeySettings {
   };
 }
 
-/** Of a duration in nanoseconds. From 104 days on, these have more digits than a number keeps. */
+/** Converts nanoseconds, which exceed a number's precision from 104 days on. */
 function secondsIn(duration: BackupNode): number {
   return Number((duration.big() ?? 0n) / NANOSECONDS);
 }

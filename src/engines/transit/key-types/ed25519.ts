@@ -40,7 +40,7 @@ const signer: Signer = {
   derivedPublicKey: (use) => encodeBase64(rawEd25519Public(derivedKey(use).toBytes())),
 };
 
-/** Not Ed25519ph and Ed25519ctx of RFC 8032, which others could not verify as Ed25519. Nor has Vault them. */
+/** Rejects Ed25519ph and Ed25519ctx (RFC 8032): Vault lacks them, and they do not verify as Ed25519. */
 function requirePure({ isDigest, hash }: SignatureScheme, signatureContext: string): void {
   const problem =
     (isDigest && "prehashed must be false") ||

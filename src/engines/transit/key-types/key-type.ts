@@ -1,4 +1,4 @@
-// The properties of a key type, of which `key-types.ts` has a row each. It supports what its row contains.
+// The capabilities of a key type. `key-types.ts` has one row per type.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Random } from "#lib/base/random.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -12,7 +12,7 @@ export interface KeyType {
   readonly name: string;
   /** Number of the type in Vault's backups. */
   readonly backupNumber: number;
-  /** Name of a version in answers; "" for symmetric keys. */
+  /** Name of a version in responses; "" for symmetric keys. */
   readonly versionName: string;
   readonly material: MaterialRules;
   readonly cipher?: Cipher;
@@ -21,7 +21,7 @@ export interface KeyType {
   readonly canDerive: boolean;
   /** Two parties can agree on a shared secret. */
   readonly canAgree?: true;
-  /** A hardware module has the private half. */
+  /** The private key is in an HSM. */
   readonly isManaged?: true;
   /** Size of a symmetric key in bytes, where it is fixed. */
   readonly keyBytes?: number;
@@ -29,7 +29,7 @@ export interface KeyType {
   readonly sizes?: { readonly min: number; readonly max: number };
 }
 
-/** Work with private keys, here and in hardware modules. */
+/** Private key operations, in process or in an HSM. */
 export interface TransitWork extends KeyWork {
   managedKey: FindManagedKey;
 }
@@ -39,7 +39,6 @@ export interface MaterialSource {
   readonly work: TransitWork;
   /** Size in bytes, where the client chooses. */
   readonly keySize: number;
-  /** Which one a managed key is. */
   readonly managedKey: ManagedKeyReference;
 }
 
@@ -64,7 +63,7 @@ export interface KeyUse {
   /** Context of the derived key; empty where the key is not derived. */
   readonly context: Uint8Array;
   readonly work: TransitWork;
-  /** Of an encryption. Absent: OAEP, or none. */
+  /** Absent: OAEP, or none. */
   readonly padding?: EncryptionPadding | undefined;
 }
 
@@ -79,7 +78,7 @@ export interface Cipher {
   readonly takesPadding?: true;
   /** @throws VaultError invalid_request when the message is too long for the key */
   encrypt(use: KeyUse, plaintext: Uint8Array, associatedData: Uint8Array): Uint8Array;
-  /** `undefined`: the ciphertext was not made with this key, context and data. */
+  /** `undefined`: the ciphertext does not match this key, context and data. */
   decrypt(use: KeyUse, sealed: Uint8Array, associatedData: Uint8Array): MaybePromise<Uint8Array | undefined>;
 }
 
@@ -96,7 +95,7 @@ export interface SignatureScheme {
 }
 
 export interface Signer {
-  /** Refuses a scheme that this type has no signatures for. */
+  /** Rejects a scheme that this type does not support. */
   requireScheme?(scheme: SignatureScheme, signatureContext: string): void;
   /** @throws VaultError invalid_request when the input does not fit the scheme */
   sign(use: KeyUse, input: Uint8Array, scheme: SignatureScheme): MaybePromise<Uint8Array>;

@@ -29,7 +29,6 @@ export const DEFAULT_KEY_TYPE = "aes256-gcm96";
 
 const byName = new Map(KEY_TYPES.map((type) => [type.name, type]));
 
-/** Of the parameter that chooses one. */
 export const KEY_TYPE_HELP = `Type of the key: ${[...byName.keys()].map((name) => `"${name}"`).join(", ")}; default ${DEFAULT_KEY_TYPE}.`;
 
 export function findKeyType(name: string): KeyType | undefined {

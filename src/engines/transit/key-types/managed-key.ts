@@ -1,4 +1,4 @@
-// Keys that a hardware module keeps: a version has the public half, and names the private one.
+// HSM keys: a version stores the public key and a reference to the private one.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { curveOf } from "#lib/crypto/ecdsa/digest-signature.ts";

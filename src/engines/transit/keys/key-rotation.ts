@@ -28,7 +28,7 @@ export async function rotate(
   return written;
 }
 
-/** Whether a key has reached the age for automatic rotation. Nobody knows the next one of a managed key. */
+/** Whether automatic rotation is due. Never for a managed key, whose successor is unknown. */
 function isRotationDue(key: TransitKey, nowMs: number): boolean {
   const { autoRotateSeconds, imported, allowImportedRotation, softDeleted } = key.settings;
   if (autoRotateSeconds === 0 || softDeleted || key.type.isManaged || (imported && !allowImportedRotation))
@@ -36,7 +36,7 @@ function isRotationDue(key: TransitKey, nowMs: number): boolean {
   return nowMs >= newestOf(key).createdMs + autoRotateSeconds * 1000;
 }
 
-/** Keys that one step looks at. Making an RSA key takes seconds. */
+/** Keys checked per step. Generating an RSA key takes seconds. */
 const STEP_KEYS = 64;
 
 /**

@@ -1,5 +1,3 @@
-// Settings and key material of transit keys.
-
 /** Secret and public key of one version. */
 export interface KeyMaterial {
   /** The key itself, or PKCS #8. Empty when only the public key was imported. */
@@ -34,7 +32,7 @@ export interface KeySettings {
   readonly minDecryption: number;
   /** 0: only the newest version. */
   readonly minEncryption: number;
-  /** Older versions are deleted for good; 0: none are. */
+  /** Older versions are permanently deleted; 0: none are. */
   readonly minAvailable: number;
 }
 

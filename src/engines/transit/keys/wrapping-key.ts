@@ -1,4 +1,4 @@
-// The mount's RSA key for encrypting keys that are imported (BYOK). It is made when it is first needed.
+// The mount's RSA key for wrapping imported keys (BYOK), created on first use.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

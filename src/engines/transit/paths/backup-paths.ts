@@ -1,4 +1,4 @@
-// <mount>/backup/:name and <mount>/restore: a whole key as one unencrypted text.
+// <mount>/backup/:name and <mount>/restore: a whole key as one unencrypted string.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";

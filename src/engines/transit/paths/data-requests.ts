@@ -13,7 +13,7 @@ export const keyVersionField = integer("Version of the key to use; 0 is the late
 export const plaintextField = secretBase64("Plaintext; base64.");
 export const ciphertextField = versionedText("Ciphertext.");
 export const paddingField = text('RSA padding: "oaep" (default), or "pkcs1v15" for legacy applications.');
-/** Declared in order to be refused: only the server chooses nonces (CVE-2023-4680). */
+/** Declared only to be rejected: the server chooses nonces (CVE-2023-4680). */
 export const nonceField = base64("Not allowed: nonces are never chosen by a caller.");
 
 interface Nonce {

@@ -1,4 +1,4 @@
-// <mount>/datakey/:plaintext/:name: a new key for clients that encrypt themselves, encrypted by one of ours.
+// <mount>/datakey/:plaintext/:name: generates a data key for envelope encryption.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";

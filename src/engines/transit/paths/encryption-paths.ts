@@ -62,7 +62,7 @@ export const encryptPath = definePath<TransitMount>()(encryptFields, {
 });
 
 interface EncryptingKey extends KeyAccess {
-  /** Stores a key that was made for this request, once it has encrypted something. */
+  /** Stores a key created for this request, once it has encrypted something. */
   keep(): void;
 }
 

@@ -1,4 +1,4 @@
-// <mount>/hmac/:name: authentication codes, made with a separate key for HMAC.
+// <mount>/hmac/:name: computes HMACs with the version's separate HMAC key.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type HashName, hmacOf } from "#lib/crypto/hash-function.ts";

@@ -1,4 +1,4 @@
-// <mount>/wrapping_key, keys/:name/import and import_version: imports keys that were made elsewhere.
+// <mount>/wrapping_key, keys/:name/import and import_version: imports external keys.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { isOaepHash, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";

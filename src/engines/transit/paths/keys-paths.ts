@@ -122,7 +122,7 @@ export function findKey(call: NamesKey): TransitKey | undefined {
   return readKey(call.cachedStorage, nameOf(call));
 }
 
-/** @throws VaultError invalid_request with the message `refusal` when the key does not exist */
+/** @throws VaultError invalid_request with the message `rejection` when the key does not exist */
 export function requireKey(call: NamesKey, rejection: string): TransitKey {
   const key = findKey(call);
   if (key) return key;

@@ -67,7 +67,7 @@ function trimKey(_mount: TransitMount, call: WriteCall<typeof trimFields>): Resp
   return described(call, kept);
 }
 
-/** Refuses to delete versions that may still be used. */
+/** Rejects deleting versions that may still be used. */
 function trimProblem({ settings }: TransitKey, wanted: number): string | undefined {
   const { minAvailable, minEncryption, minDecryption } = settings;
   const what = "minimum available version cannot be";

@@ -104,8 +104,7 @@ function encode(signature: Uint8Array, { marshaling }: SignatureScheme): string 
     : signature.toBase64();
 }
 
-// <mount>/verify/:name: verifies signatures and authentication codes. Every invalid one that can be parsed is
-// answered with the same `valid: false`.
+// <mount>/verify/:name: every well-formed but invalid signature or HMAC gets the same `valid: false`.
 const verifyItemFields = {
   input: secretBase64("Signed input; base64."),
   context: contextField,
@@ -163,7 +162,7 @@ function areHmacs(items: readonly BatchItem<typeof verifyItemFields>[]): boolean
   return hasHmacs;
 }
 
-/** @throws VaultError invalid_request for a text that cannot be parsed */
+/** @throws VaultError invalid_request for malformed input */
 type Verifier = (values: Values) => MaybePromise<boolean>;
 
 function signatureVerifier(access: KeyAccess, fields: Parameters<typeof schemeOf>[0]): Verifier {

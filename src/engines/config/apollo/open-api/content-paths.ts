@@ -1,4 +1,4 @@
-// Items and releases by Apollo's open API.
+// Items and releases in Apollo's open API.
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -13,14 +13,14 @@ import { publish } from "../../releases/publish.ts";
 import { findHead, findRelease, type Release, readItems } from "../../releases/stored-release.ts";
 import { storedName } from "../client.ts";
 
-// Paths and answers that the parts of Apollo's open API share. Scripts send a token of Coffer in place of
-// Apollo's. The environment in a path has no meaning: a mount is one environment.
+// Scripts send a Coffer token instead of Apollo's. The environment in a path is ignored: a mount is one
+// environment.
 export const ROOT = "apollo/openapi/v1";
 export const CLUSTERS = `${ROOT}/envs/:env/apps/:application/clusters`;
 export const NAMESPACES = `${CLUSTERS}/:cluster/namespaces`;
 export const NAMESPACE = `${NAMESPACES}/:namespace`;
 
-/** Who changes something is known by his token. */
+/** The token identifies the author. */
 const operator = text("Accepted and ignored: the name of the token is recorded.");
 export const operatorFields = {
   dataChangeCreatedBy: operator,

@@ -1,4 +1,4 @@
-// Clusters and namespaces by Apollo's open API.
+// Clusters and namespaces in Apollo's open API.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";

@@ -25,7 +25,7 @@ interface CassandraSettings {
 }
 
 const DEFAULT_PORT = 9042;
-/** By the protocol's numbers. */
+/** Indexed by protocol number. */
 const CONSISTENCIES = [
   ...["ANY", "ONE", "TWO", "THREE", "QUORUM", "ALL"],
   ...["LOCAL_QUORUM", "EACH_QUORUM", "SERIAL", "LOCAL_SERIAL", "LOCAL_ONE"],
@@ -107,7 +107,7 @@ const USUAL = {
   drop: ["DROP USER '{{username}}'"],
   setPassword: ["ALTER USER '{{username}}' WITH PASSWORD '{{password}}'"],
 };
-/** Too few servers answer, or they have too much to do, or begin (native protocol v5 §9). */
+/** Unavailable, overloaded or bootstrapping (native protocol v5 §9). */
 const NOT_NOW = [0x1000, 0x1001, 0x1002];
 
 class CassandraSession extends StatementSession {
@@ -120,7 +120,7 @@ class CassandraSession extends StatementSession {
 
   override async create(account: NewAccount): Promise<void> {
     const { username } = account;
-    // Cassandra 5 itself forgets to escape it when it drops the user, so he would stay.
+    // Cassandra 5 fails to escape the quote when it drops the user, so the user would remain.
     if (username.includes("'"))
       throwInvalidRequest("username_template: names in Cassandra must not contain '");
     if (await this.exists(username))

@@ -1,4 +1,4 @@
-// One connection by Apache's driver, on a socket of ours. Its own client connects to all servers.
+// A single driver connection on Coffer's socket. The driver's client would connect to all servers.
 import type { Duplex } from "node:stream";
 
 interface QueryResponse {
@@ -7,7 +7,7 @@ interface QueryResponse {
 
 type Done = (error?: Error | null) => void;
 
-/** Of the package's own class, which declares no types. The version is pinned. */
+/** The package declares no types for this class. Its version is pinned. */
 interface Connection {
   netClient: Duplex;
   bindSocketListeners(): void;
@@ -28,7 +28,7 @@ export interface Login {
   readonly password: string;
   /** As "127.0.0.1:9042". */
   readonly address: string;
-  /** The number that the protocol has for it. */
+  /** The protocol's number. */
   readonly consistency: number;
 }
 
@@ -43,7 +43,7 @@ export class DriverConnection {
     this.#consistency = consistency;
   }
 
-  /** @param event of a socket, after which it can be written to */
+  /** @param event the socket event that signals it is writable */
   static async open(
     login: Login,
     openSocket: () => Duplex,
@@ -52,7 +52,7 @@ export class DriverConnection {
     const { auth } = (await import("cassandra-driver")).default;
     const modules = await load();
     class PlacedConnection extends modules.Connection {
-      /** Again with each older version of the protocol, until the server knows one. */
+      /** Retries with older protocol versions until the server accepts one. */
       open(done: Done): void {
         const socket = openSocket();
         this.netClient = socket;
@@ -67,9 +67,9 @@ export class DriverConnection {
       contactPoints: [login.address],
       localDataCenter: "any",
       authProvider: new auth.PlainTextAuthProvider(login.username, login.password),
-      // The pool ends sessions that nobody uses.
+      // The pool closes idle sessions.
       pooling: { heartBeatInterval: 0 },
-      // And the time of an act ends its sockets.
+      // The external call's deadline closes the socket.
       socketOptions: { readTimeout: 0 },
     });
     const connection = new PlacedConnection(login.address, null, options);

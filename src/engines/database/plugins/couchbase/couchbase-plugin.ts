@@ -1,4 +1,4 @@
-// Couchbase: its own users, by the cluster's REST API (docs.couchbase.com/server/current/rest-api/rbac.html).
+// Couchbase local users, through the REST API (docs.couchbase.com/server/current/rest-api/rbac.html).
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
@@ -18,7 +18,7 @@ import {
 import { basicLogin, callServer, readStatement, type WebCall } from "../web-server.ts";
 
 interface CouchbaseSettings {
-  /** Each knows all of the cluster. */
+  /** Any one can serve the whole cluster. */
   readonly servers: readonly ApiServer[];
   readonly username: string;
 }
@@ -87,7 +87,7 @@ function authoritiesIn(details: ConnectionDetails): string {
     : throwInvalidRequest("base64pem: expected certificates as PEM, in base64");
 }
 
-/** Of a role without statements, as in Vault. */
+/** For a role without statements, as in Vault. */
 const DEFAULTS = ['{"roles": [{"role": "ro_admin"}]}'];
 
 interface Role {
@@ -115,7 +115,7 @@ class CouchbaseSession implements Session {
   async create({ username, credential, statements }: NewAccount): Promise<void> {
     const field = "creation_statements";
     const sent = readStatement(field, statements.length > 0 ? statements : DEFAULTS);
-    // Names in any case, as Vault takes them.
+    // Keys are case-insensitive, as in Vault.
     const { roles = [], groups = [] } = Object.fromEntries(
       Object.entries(sent).map(([name, value]) => [name.toLowerCase(), value]),
     ) as { roles?: Role[]; groups?: string[] };

@@ -1,4 +1,4 @@
-// Redis of Amazon ElastiCache: passwords of existing users. New ones take AWS minutes, so none are made.
+// Amazon ElastiCache for Redis: rotates passwords only, since AWS takes minutes to create a user.
 
 import { type AwsApi, elasticacheApi, numbered, queryAws } from "#integrations/clouds/aws/aws-query.ts";
 import { type StaticKeys, staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
@@ -42,11 +42,11 @@ export const elasticachePlugin: DatabasePlugin<ElasticacheSettings> = {
       throwInvalidRequest("region is missing: set the region of the cluster, such as eu-west-1");
     if (!/^[a-z]{2,4}(-[a-z]+)+-\d$/.test(region))
       throwInvalidRequest("region: expected an AWS region, such as eu-west-1");
-    // The second names are those of older versions.
+    // The fallbacks are legacy field names.
     const id = textIn(details, "access_key_id") || textIn(details, "username");
     return { api: elasticacheApi(region), keys: { id, secret: textIn(details, "secret_access_key") } };
   },
-  // The key only signs.
+  // The key signs requests and is never sent.
   serversOf: () => [],
   async connect({ api, keys }, password, line) {
     const secret = keys.secret || password;

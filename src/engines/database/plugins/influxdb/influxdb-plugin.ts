@@ -1,4 +1,4 @@
-// InfluxDB 1.x, whose users are made by InfluxQL (docs.influxdata.com/influxdb/v1/administration).
+// InfluxDB 1.x, whose users are managed with InfluxQL (docs.influxdata.com/influxdb/v1/administration).
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";

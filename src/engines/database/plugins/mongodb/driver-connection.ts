@@ -1,5 +1,5 @@
-// One connection by parts of MongoDB's driver, on a socket of ours. Its own client opens several sockets for
-// each server, to whatever places an answer names.
+// A single driver connection on Coffer's socket. The driver's client would open several per server, to any
+// address that a response names.
 import type { Duplex } from "node:stream";
 import type { MongoClientOptions } from "mongodb";
 import type { SocketPlace } from "#sdk/logical/egress.ts";
@@ -32,7 +32,7 @@ export interface DriverConnection {
   destroy(): void;
 }
 
-/** Of the package's module that makes connections. The version is pinned, and the tests use real servers. */
+/** The driver's internal connect module. The version is pinned, and tests use real servers. */
 interface ConnectModule {
   makeSocket(options: object): Promise<Duplex>;
   makeConnection(options: object, socket: Duplex): DriverConnection;

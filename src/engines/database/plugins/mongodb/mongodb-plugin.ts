@@ -26,7 +26,7 @@ import { MongodbSession, readWriteConcern, type WriteConcern } from "./mongodb-s
 
 interface MongodbSettings extends MongodbAddress {
   readonly caPem: string;
-  /** Certificate and key, which then are the login. */
+  /** Certificate and key, for X.509 authentication. */
   readonly pairPem: string;
   readonly writeConcern: WriteConcern | undefined;
 }
@@ -54,7 +54,7 @@ export const mongodbPlugin: DatabasePlugin<MongodbSettings> = {
     try {
       return await logIn(settings, password, line);
     } catch (error) {
-      // Vault puts the password into the address as it is, so those who come from there have escaped it.
+      // Vault inserts the password into the URL verbatim, so migrated passwords may be escaped.
       if (!(error instanceof LoginRejected) || !ESCAPED.test(password)) throw error;
       return logIn(settings, unescaped(password), line);
     }
@@ -176,7 +176,7 @@ interface MongodbAddress extends LoginTemplate {
 const FORM =
   /^(?<scheme>mongodb(?:\+srv)?):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^@/]*))?@)?(?<hosts>[^/?@]+)(?<rest>(?:\/[^?]*)?(?:\?.*)?)$/;
 const MECHANISMS = ["DEFAULT", "SCRAM-SHA-1", "SCRAM-SHA-256", "MONGODB-X509", "PLAIN"];
-/** Options that name files of this machine, or another way out, and what takes their place. */
+/** Options that name local files or bypass egress, with their replacements. */
 const REJECTED: Readonly<Record<string, string>> = {
   tlscafile: "pass the certificates as tls_ca",
   tlscertificatekeyfile: "pass the certificate and its key as tls_certificate_key",

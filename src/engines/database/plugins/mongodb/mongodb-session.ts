@@ -16,13 +16,13 @@ import type { DriverConnection } from "./driver-connection.ts";
 const ADMIN = "admin";
 /** https://github.com/mongodb/mongo/blob/master/src/mongo/base/error_codes.yml */
 const [USER_NOT_FOUND, UNAUTHORIZED, USER_EXISTS] = [11, 13, 51_003];
-/** The server is no primary any more, or stops. */
+/** The server is no longer the primary, or is shutting down. */
 const NOT_NOW = [91, 189, 10_107, 11_600, 11_602, 13_435, 13_436];
 
 export interface MongodbAccounts {
   /** The database of the engine's own account. */
   readonly ownDatabase: string;
-  /** That of the address, where static accounts are. */
+  /** The URL's database, which holds static accounts. */
   readonly database: string;
   readonly ownName: string;
   readonly writeConcern: WriteConcern | undefined;
@@ -47,7 +47,7 @@ export class MongodbSession implements Session {
   async create({ username, credential, statements }: NewAccount, remainingMs: number): Promise<void> {
     const { db: database = ADMIN, roles } = readStatement("creation_statements", statements);
     const secret = passwordOf(credential, "mongodb");
-    // Names are unique in a database only, and an account is dropped by its name.
+    // Names are unique only per database, but accounts are dropped by name.
     if (await this.exists(username))
       throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     const command = { createUser: username, pwd: secret, roles: rolesOf(roles) };
@@ -97,7 +97,7 @@ export class MongodbSession implements Session {
     return found.includes(database) || others.length > 0 ? database : only;
   }
 
-  /** An engine's account that may not see all users still sees those of its own database. */
+  /** Without permission to see all users, the root account still sees those of its database. */
   async #databasesOf(username: string): Promise<string[]> {
     const { ownDatabase } = this.#accounts;
     const everywhere = { usersInfo: { forAllDBs: true }, filter: { user: username } };
@@ -133,7 +133,7 @@ function databasesIn({ users }: Readonly<Record<string, unknown>>): string[] {
   return (users as { db: string }[]).map(({ db }) => db);
 }
 
-/** Roles as Vault takes them, objects, and as MongoDB itself does, names too. */
+/** Accepts objects, as Vault does, and names, as MongoDB does. */
 function rolesOf(sent: unknown): unknown[] {
   if (!Array.isArray(sent) || sent.length === 0)
     throwInvalidRequest("roles array is required in creation statement");
@@ -158,10 +158,7 @@ function failureOf(error: unknown, { field, secret = "" }: { field: string; secr
   return new RejectedCallError(code === USER_EXISTS ? "taken" : "refused", report, { cause: error });
 }
 
-/**
- * `write_concern`: how many servers must store a change of an account, as JSON or as JSON in base64. As
- * MongoDB's commands take it.
- */
+/** `write_concern` (JSON, optionally in base64) in the form that MongoDB commands take. */
 export interface WriteConcern {
   readonly w: number | string;
   readonly j?: true;
@@ -173,7 +170,7 @@ export function readWriteConcern(sent: string): WriteConcern | undefined {
   const given = objectIn(sent) ?? objectIn(decodedText(sent));
   if (!given)
     throwInvalidRequest('write_concern: expected JSON such as {"wmode": "majority", "wtimeout": 5000}');
-  // Names in any case, as Vault takes them.
+  // Keys are case-insensitive, as in Vault.
   const known = Object.fromEntries(Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]));
   const { w, wmode, wtimeout, j, fsync } = known;
   return {

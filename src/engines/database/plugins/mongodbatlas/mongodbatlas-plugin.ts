@@ -43,7 +43,7 @@ export const mongodbatlasPlugin: DatabasePlugin<AtlasSettings> = {
       throwInvalidRequest("project_id: expected the 24 hexadecimal digits of a project");
     return { name, key, project };
   },
-  // The key only signs.
+  // The key signs requests and is never sent.
   serversOf: () => [],
   async connect({ name, key, project }, _password, line) {
     const server = {
@@ -127,12 +127,12 @@ function pathOf(username: string, database = ADMIN): string {
   return `/${encodeURIComponent(database)}/${encodeURIComponent(username)}`;
 }
 
-// Logins by HTTP digest (RFC 7616), with the one algorithm that Atlas uses.
+// HTTP Digest authentication (RFC 7616), with the one algorithm that Atlas uses.
 type Exchange = Pick<EgressExchange, "exchange">;
 
 const FIRST_USE = "00000001";
 
-/** Each request is first sent without a login: the response has the nonce that the login must contain. */
+/** Each request is first sent unauthenticated, to get the nonce. */
 function withDigestLogin(web: Exchange, { name, key }: { name: string; key: string }): Exchange {
   return {
     async exchange(request) {

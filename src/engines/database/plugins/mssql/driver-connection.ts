@@ -1,4 +1,4 @@
-// A connection by the driver `tedious`, with promises instead of events.
+// A promise wrapper for a `tedious` connection.
 import { once } from "node:events";
 import type { Duplex } from "node:stream";
 import type { Connection } from "tedious";
@@ -49,7 +49,7 @@ export class DriverConnection {
         },
       },
     });
-    // A connection that is lost while it is idle is noticed by its socket.
+    // The socket detects the loss of an idle connection.
     connection.on("error", () => {});
     await settled((done) => connection.connect(done));
     return new DriverConnection(connection, driver);
@@ -78,7 +78,7 @@ export class DriverConnection {
     return settled((done) => this.#connection.rollbackTransaction(done));
   }
 
-  /** Back to the first database, whatever statements have used since. */
+  /** Returns to the initial database. */
   reset(): Promise<void> {
     return settled((done) => this.#connection.reset(done));
   }

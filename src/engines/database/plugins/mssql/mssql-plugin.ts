@@ -69,12 +69,12 @@ function failureOf(error: unknown, { host, port, encryption }: ServerAddress, li
 const SYNTAX = { hasBackslashes: false, isPostgresql: false, isTransact: true } as const;
 const LOGINS = "master.sys.server_principals";
 const USERS = "sys.database_principals";
-/** Login, database and user. Azure lacks the procedure: there only the database at hand can be asked. */
+/** Lists login, database and user. Azure lacks it, so only the current database is queried there. */
 const USERS_EVERYWHERE = "EXEC master.dbo.sp_msloginmappings N'{{name}}'";
 const USERS_HERE = `SELECT l.name, DB_NAME(), u.name FROM sys.server_principals l JOIN ${USERS} u ON l.sid = u.sid WHERE l.name = N'{{name}}'`;
 /** learn.microsoft.com/en-us/sql/relational-databases/errors-events/database-engine-events-and-errors */
 const EXISTS = [15_023, 15_025];
-/** The database is read-only or a secondary, the server stops, or a cloud has no resources for it now. */
+/** The database is read-only, a secondary, shutting down or out of resources. */
 const NOT_NOW = [976, 978, 3906, 6005, 10_928, 10_929, 40_197, 40_501, 40_613];
 
 class MssqlSession extends StatementSession {
@@ -118,7 +118,7 @@ class MssqlSession extends StatementSession {
     if (first && (await this.exists(username))) throw first;
   }
 
-  /** Logins end first; then what the login holds is looked for: sessions, and users in all databases. */
+  /** Disables the login first, then finds its sessions and its users in all databases. */
   async #removalOf(username: string): Promise<string[]> {
     const values = { name: username };
     const fill = (statement: string, more: StatementValues = {}) =>
@@ -154,7 +154,7 @@ class MssqlSession extends StatementSession {
     try {
       for (const statement of statements) await this.#query(field, statement, secret);
     } catch (error) {
-      // The session ends now, and with it the transaction, unless the server has ended that itself.
+      // Closing the session rolls back any transaction that is still open.
       await this.#connection.rollback().catch(() => {});
       throw error;
     }

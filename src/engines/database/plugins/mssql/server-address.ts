@@ -6,7 +6,7 @@ import { type ConnectionDetails, decodedPart, type LoginTemplate, loginOf, textI
 export interface ServerAddress extends LoginTemplate {
   readonly host: string;
   readonly port: number;
-  /** "": that of the account. */
+  /** "": the account's default. */
   readonly database: string;
   /** "strict": TLS from the first byte on. */
   readonly encryption: "off" | "on" | "strict";
@@ -54,7 +54,7 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
     port: Number(port),
     database: words.get("database") ?? "",
     encryption: ENCRYPTION[encrypt] ?? "on",
-    // Like Vault's driver: who says nothing of encryption wants no certificate either.
+    // Like Vault's driver, skips certificate verification if encryption is unspecified.
     isUnverified:
       trust === undefined ? !TRUE.includes(encrypt) && encrypt !== "strict" : TRUE.includes(trust),
     certifiedName: words.get("hostnameincertificate") ?? "",

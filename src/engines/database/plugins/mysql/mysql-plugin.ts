@@ -28,11 +28,11 @@ interface MysqlSettings extends ServerAddress {
 
 /** Access denied, by password, host or plugin. */
 const LOGIN_ERRORS = [1045, 1130, 1698, 1251];
-/** It has no connection left, for anybody or for this account, or it stops. */
+/** Too many connections, globally or for this account, or shutting down. */
 const BUSY_ERRORS = [1040, 1053, 1203, 1226];
 const NO_TLS = "HANDSHAKE_NO_SSL_SUPPORT";
 const WANTS_CLEAR_PASSWORD = "MYSQL_CLEAR_PASSWORD_NOT_ENABLED";
-/** Of the driver, about an account whose way of logging in it does not know. */
+/** The driver's error for an unknown authentication plugin. */
 const UNKNOWN_METHOD = /unknown plugin (\w+)/;
 
 function mysql(names: readonly string[], defaultName: string): DatabasePlugin<MysqlSettings> {
@@ -90,7 +90,7 @@ async function logIn(settings: MysqlSettings, given: string, line: Line): Promis
     user: username,
     password,
     ...(database !== "" && { database }),
-    // These two only tell the driver what the line is: the line itself knows the place.
+    // Informational only: the supplied socket is already bound to its address.
     host: certifiedName,
     ...("path" in place && { socketPath: place.path }),
     stream: () => namedForMysql(line.open(place), certifiedName),
@@ -100,7 +100,7 @@ async function logIn(settings: MysqlSettings, given: string, line: Line): Promis
     ...MYSQL_OPTIONS,
     connectTimeout: Math.max(1, Math.floor(line.remainingMs())),
   });
-  // A session that is lost while it is idle is noticed by its socket.
+  // The socket detects the loss of an idle session.
   connection.on("error", () => {});
   const wait = Math.max(1, Math.ceil(line.remainingMs() / 1000));
   // The quoting of values depends on the first one.
@@ -155,7 +155,7 @@ function failureOf(error: unknown, { place }: MysqlSettings): Error {
 
 const NONCE_BYTES = 32;
 
-/** By the names that servers have for them. */
+/** By server plugin name. */
 function loginMethods(password: string): Record<string, AuthPlugin> {
   return {
     client_ed25519: () => async (nonce) => {

@@ -15,9 +15,9 @@ const DROP_UNSEEN = ["DROP USER IF EXISTS '{{name}}'@'%'"];
 const CANNOT_USER = 1396;
 const CANNOT_REVOKE_ALL = 1269;
 const SELECT_DENIED = 1142;
-/** The first one is also said of other options, such as --skip-grant-tables. */
+/** The first also covers other options, such as --skip-grant-tables. */
 const PREVENTED = [1290, 1836];
-/** Also asked behind a proxy that sends questions to replicas and changes to the primary. */
+/** Also detects a proxy that routes reads to replicas and writes to the primary. */
 const IS_REPLICA = "CONCAT(@@global.read_only) NOT IN ('0', 'OFF')";
 
 export class MysqlSession extends StatementSession {
@@ -35,7 +35,7 @@ export class MysqlSession extends StatementSession {
     return (await this.#find(username)) ?? "unknown";
   }
 
-  /** The list of a replica is an old one. */
+  /** A replica's list may be stale. */
   async names(): Promise<readonly string[] | undefined> {
     const text = `SELECT DISTINCT user AS name FROM mysql.user WHERE NOT ${IS_REPLICA}`;
     try {
@@ -63,7 +63,7 @@ export class MysqlSession extends StatementSession {
         return await super.drop(username, statements);
       } catch (error) {
         const { errno = 0 } = ((error as Error).cause ?? {}) as Partial<QueryError>;
-        // Where a replica answers questions, only the attempt shows that the account is gone already.
+        // If a replica serves reads, only the attempt shows that the account is already gone.
         const mayBeGone = errno === CANNOT_USER || errno === CANNOT_REVOKE_ALL;
         if (!mayBeGone || (await this.#find(username)) !== undefined) throw error;
       }

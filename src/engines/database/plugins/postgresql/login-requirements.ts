@@ -24,7 +24,7 @@ const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
 export interface LoginRequirements {
   /** Undefined: any. */
   readonly methods: readonly LoginMethod[] | undefined;
-  /** The password is proved for this server's certificate only (RFC 5929 §4). */
+  /** Requires channel binding to the server's certificate (RFC 5929 §4). */
   readonly bindsChannel: boolean;
   readonly minTls?: TlsVersion;
   readonly maxTls?: TlsVersion;
@@ -108,7 +108,7 @@ export class WatchedLogin {
     });
   }
 
-  /** Called when the server has asked for the password, and when it has let us in. @throws LoginRejected */
+  /** Called at the password request and after authentication. @throws LoginRejected */
   requireAllowed(isIn = false): void {
     const { methods, bindsChannel } = this.#requirements;
     if (methods && !methods.includes(this.#method)) {

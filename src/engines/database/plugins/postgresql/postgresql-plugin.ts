@@ -32,11 +32,11 @@ export interface PostgresqlSettings extends ServerAddress {
 const LOGIN_CODES = ["28P01", "28000"];
 /** pg_hba.conf allows no connections, or none over TLS. */
 const NOT_ADMITTED = "28000";
-/** Of a password's hash. The driver's own limit is below what some operators set as scram_iterations. */
+/** SCRAM iterations. The driver's default limit is below some operators' scram_iterations. */
 const MAX_ITERATIONS = 10_000_000;
 /** The last server that responded. It is tried first, since others may not respond at all. */
 const received = new WeakMap<PostgresqlSettings, PostgresqlPlace>();
-/** It starts or stops, or has no connection left. */
+/** The server is starting, shutting down or out of connections. */
 const BUSY_CODES = /^(?:57P0[123]|53...)$/;
 
 export const postgresqlPlugin: DatabasePlugin<PostgresqlSettings> = {
@@ -83,7 +83,6 @@ export const postgresqlPlugin: DatabasePlugin<PostgresqlSettings> = {
   },
 };
 
-/** One of the places. */
 interface OneServer extends PostgresqlSettings {
   readonly place: PostgresqlPlace;
 }
@@ -97,7 +96,7 @@ async function connectTo(server: OneServer, password: string, line: Line): Promi
   } catch (error) {
     if (isPlainAllowed && (error instanceof NoTls || isNotAdmitted(error))) {
       return logIn(server, password, line, false).catch((second: unknown) => {
-        // It admits nobody at all: the first answer says why, as if there were no other way.
+        // If both attempts are denied, the first error explains why.
         throw isNotAdmitted(second) && !(error instanceof NoTls) ? error : second;
       });
     }
@@ -120,7 +119,7 @@ async function logIn(server: OneServer, given: string, line: Line, isSecure: boo
   const { Client } = await import("pg");
   const watched = new WatchedLogin(server.requirements);
   const client = new Client({
-    // The driver asks the environment for whatever is missing.
+    // The driver falls back to environment variables for missing values.
     host: place.certifiedName ?? ("path" in place ? "localhost" : place.host),
     port: "path" in place ? 0 : place.port,
     user: username,
@@ -137,7 +136,7 @@ async function logIn(server: OneServer, given: string, line: Line, isSecure: boo
     connectionTimeoutMillis: connectMs,
     stream: () => line.open(place) as Duplex,
   });
-  // A session that is lost while it is idle is noticed by its socket.
+  // The socket detects the loss of an idle session.
   client.on("error", () => {});
   watched.watch(client.connection);
   try {
@@ -170,7 +169,7 @@ function tlsOf({ caPem, certificatePem, keyPem, sslMode, requirements }: Postgre
     ...(requirements.maxTls && { maxVersion: requirements.maxTls }),
     ...(caPem !== "" && trustOnly(caPem)),
     ...(certificatePem !== "" && { cert: cleanPem(certificatePem), key: cleanPem(keyPem) }),
-    // As in libpq: with an authority of its own, `require` checks the certificate too.
+    // As in libpq, `require` verifies the certificate if a CA is configured.
     rejectUnauthorized: sslMode.startsWith("verify") || (sslMode === "require" && caPem !== ""),
     ...(sslMode !== "verify-full" && { checkServerIdentity: () => undefined }),
   };
@@ -185,7 +184,7 @@ function failureOf(error: unknown, server: OneServer): Error {
   if (error instanceof EgressError || error instanceof LoginRejected) return error;
   const { code = "", message } = error as Partial<DatabaseError>;
   if (message === "The server does not support SSL connections") return new NoTls(message);
-  // Of the driver, which has nothing to send.
+  // The driver has no password to send.
   if (message?.includes("client password must be"))
     return new LoginRejected("password: the server requires one, but none is set", { cause: error });
   if (LOGIN_CODES.includes(code))
@@ -198,7 +197,7 @@ function failureOf(error: unknown, server: OneServer): Error {
       cause: error,
     });
   }
-  // Five characters: the server itself has answered, such as that there is no such database.
+  // An SQLSTATE code means that the server responded, for example "no such database".
   if (/^[0-9A-Z]{5}$/.test(code) && "severity" in (error as object))
     return new RejectedCallError("refused", `connection_url: the server reports: ${message}`, {
       cause: error,

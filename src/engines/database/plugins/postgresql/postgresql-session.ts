@@ -1,4 +1,4 @@
-// Accounts of PostgreSQL.
+// PostgreSQL accounts. Each change is sent as one message and one transaction, so it is atomic.
 import type { Client, DatabaseError } from "pg";
 import { scramVerifier } from "#lib/crypto/scram-verifier.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -16,18 +16,17 @@ import {
 } from "../plugin.ts";
 
 /**
- * PostgreSQL fails when two transactions write the same row of its catalog, as GRANT and REVOKE … ON do with
- * the row of their table, schema or database. Those wait for each other here; making and dropping roles, and
- * memberships, need not. The number is Coffer's own, for all its threads and nodes.
+ * Transactions fail if they write the same catalog row, as GRANT and REVOKE … ON do for their object. This
+ * cluster-wide advisory lock serializes them; role and membership changes do not need it.
  */
 const ONE_AT_A_TIME = "SELECT pg_advisory_xact_lock(7161970018)";
 const CHANGES_OBJECTS = /\b(?:GRANT|REVOKE)\b[\s\S]*\bON\b|\bOWNED\s+BY\b|\bOWNER\s+TO\b/i;
-/** Others may change the same rows, without the lock. */
+/** Other clients may change the same rows without the lock. */
 const MAX_TRIES = 5;
 const [DEADLOCK, SERIALIZATION, INTERNAL, IN_TRANSACTION] = ["40P01", "40001", "XX000", "25001"];
 
 interface AccountChange {
-  /** Single ones, with their values. */
+  /** Single statements, with values filled in. */
   readonly statements: readonly string[];
   readonly remainingMs: number;
 }
@@ -42,20 +41,20 @@ class PartialChange extends Error {
   }
 }
 
-/** @throws DatabaseError when the server refuses, PartialChange, and errors that mean no answer */
+/** @throws DatabaseError for a rejection, PartialChange, or a connection error */
 async function changeAccount(client: Client, change: AccountChange): Promise<void> {
   const { statements } = change;
   let lockedFrom = statements.findIndex((statement) => CHANGES_OBJECTS.test(statement));
   for (let tries = 1; ; tries++) {
     try {
-      // The line ends: a comment ends with its statement.
+      // The newline terminates a trailing comment.
       await client.query(transactionOf(change, lockedFrom).join("\n;\n"));
       return;
     } catch (error) {
       const { code, severity } = error as Partial<DatabaseError>;
       const isAgain = severity !== undefined && tries < MAX_TRIES && isConflict(error as DatabaseError);
       if (!isAgain && code !== IN_TRANSACTION) throw error;
-      // Nothing has changed, since the server has refused the whole transaction.
+      // The server rejected the whole transaction, so nothing changed.
       await client.query("ROLLBACK");
       if (!isAgain) return changeStepByStep(client, change);
       lockedFrom = 0;
@@ -105,7 +104,7 @@ const EXTEND = [`ALTER ROLE "{{username}}" VALID UNTIL '{{expiration}}'`];
 const LOCK = [`ALTER ROLE "{{username}}" NOLOGIN`];
 /** No account can be changed now: the server has become a standby, or has no memory or disk left. */
 const UNABLE_CODES = /^(?:25006|53...)$/;
-/** Also asked behind a proxy that sends questions to standbys and changes to the primary. */
+/** Also detects a proxy that routes reads to standbys and writes to the primary. */
 const IS_STANDBY = "current_setting('transaction_read_only') = 'on'";
 
 const DEPENDENT_OBJECTS = "2BP01";
@@ -142,7 +141,7 @@ export class PostgresqlSession implements Session {
     return rows[0]?.standby ? "unknown" : rows[0]?.found === true;
   }
 
-  /** The list of a standby is an old one. */
+  /** A standby's list may be stale. */
   async names(): Promise<readonly string[] | undefined> {
     const text = `SELECT rolname FROM pg_roles WHERE NOT ${IS_STANDBY}`;
     const { rows } = await this.#client.query<{ rolname: string }>(text);
@@ -161,7 +160,7 @@ export class PostgresqlSession implements Session {
       const { code } = ((error as Error).cause ?? {}) as Partial<DatabaseError>;
       if (statements.length > 0 && code === UNDEFINED_OBJECT) {
         await this.#client.query("ROLLBACK");
-        // Where a standby answers questions, only the attempt shows that the account is gone already.
+        // If a standby serves reads, only the attempt shows that the account is already gone.
         if ((await this.exists(username)) === "unknown") return this.drop(username, [], remainingMs);
       }
       const isLocked = error instanceof RejectedCallError && (await this.#lock(username, remainingMs));
@@ -181,7 +180,7 @@ export class PostgresqlSession implements Session {
       return false;
     }
     const rights = await grantsOf(this.#client, username);
-    // For sessions that are open. One of them may be the cause of the refusal.
+    // Restricts open sessions, one of which may have caused the rejection.
     await this.#run({ field: "", statements: rights, values: {} }, remainingMs).catch(() => {});
     return true;
   }
@@ -250,10 +249,9 @@ function rejectionOf(error: unknown, field: string, secrets: readonly string[]):
 }
 
 /**
- * Writes the statements that take away what keeps a role from being dropped: its rights in this database and
- * on the whole server, those on later objects, and its own defaults for these. A default that says what
- * PostgreSQL does anyway is no entry any more. Memberships that the role has granted stay: others live by
- * them.
+ * Generates statements that remove what blocks DROP ROLE: privileges in this database and on shared objects,
+ * default privileges granted to the role, and those it defined. A default equal to the built-in one leaves no
+ * entry. Memberships that the role granted stay, since other roles depend on them.
  */
 const REMOVALS = `
   WITH held AS (

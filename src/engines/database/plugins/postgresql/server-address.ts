@@ -24,7 +24,7 @@ export interface ServerAddress extends LoginTemplate {
   readonly database: string;
   readonly sslMode: SslMode;
   readonly requirements: LoginRequirements;
-  /** Of the session, such as `search_path`. */
+  /** Session parameters, such as `search_path`. */
   readonly parameters: Readonly<Record<string, string>>;
 }
 

@@ -8,7 +8,7 @@ const SECRET =
   /password|private|secret|credential|token|certificate_key|service_account|api_key|client_key|pem_bundle|pem_json/;
 const SCALARS = ["string", "number", "boolean"];
 
-/** In no answer. */
+/** Secret details appear in no response. */
 export function isSecretDetail(name: string): boolean {
   return SECRET.test(name) && name !== "password_authentication";
 }

@@ -1,4 +1,4 @@
-// A database whose driver is a registered plugin, with settings of its own. It names new accounts.
+// A database served by an external plugin, which defines its settings and names new accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -29,7 +29,7 @@ export function programPlugin(name: string): DatabasePlugin<ConnectionDetails> {
     namesAccounts: true,
     defaultName: "",
     settingsOf: (details) => details,
-    // What an address means is known to the program alone.
+    // Only the plugin can interpret an address.
     serversOf: (details) =>
       Object.entries(details)
         .filter(([name]) => /url|uri|host|server|address|endpoint/i.test(name))

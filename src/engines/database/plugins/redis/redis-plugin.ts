@@ -26,7 +26,7 @@ const SILENT_MS = 1000;
 
 interface RedisSettings extends LoginTemplate {
   readonly place: SocketPlace & { readonly host: string };
-  /** The command after each change that makes the server keep it; absent: none. */
+  /** The command that persists each change; absent: none. */
   readonly persist: readonly string[] | undefined;
 }
 
@@ -90,8 +90,8 @@ async function open(place: SocketPlace, line: Line): Promise<Redis> {
 }
 
 /**
- * A server without TLS takes the client's greeting for the beginning of a command, and waits. So without an
- * answer, a connection without TLS and secrets is tried: an answer there ends `secured`.
+ * A plaintext server treats the ClientHello as an incomplete command and waits. So after a delay, probe
+ * without TLS or secrets, and close `secured` if the server responds.
  */
 function endIfPlain(secured: Duplex, openPlain: () => Duplex): void {
   let plain: Duplex | undefined;

@@ -1,4 +1,4 @@
-// Amazon Redshift: PostgreSQL's protocol, and accounts of its own kind.
+// Amazon Redshift: PostgreSQL's protocol with a different account model.
 import type { Client, DatabaseError } from "pg";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -25,13 +25,13 @@ const USUAL = {
   setPassword: [`ALTER USER "{{name}}" WITH PASSWORD '{{password}}'`],
   extend: [`ALTER USER "{{name}}" VALID UNTIL '{{expiration}}'`],
 };
-/** Schemas in which the user has rights. */
+/** Schemas in which the user has privileges. */
 const SCHEMAS = "SELECT DISTINCT table_schema FROM information_schema.role_column_grants WHERE grantee = $1";
 const SESSIONS = "SELECT process FROM stv_sessions WHERE user_name = $1";
 const EXISTS = "42710";
 const CONFLICTS = ["40001", "40P01", "XX000"];
 const MAX_TRIES = 100;
-/** It stops, or has nothing left for anybody. */
+/** The server is shutting down or out of resources. */
 const NOT_NOW = /^(?:57P0[123]|53...)$/;
 
 class RedshiftSession extends StatementSession {

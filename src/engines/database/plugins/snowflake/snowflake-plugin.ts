@@ -58,7 +58,7 @@ export const snowflakePlugin: DatabasePlugin<SnowflakeSettings> = {
       },
     };
   },
-  // The key only signs.
+  // The key signs requests and is never sent.
   serversOf: () => [],
   async connect(settings, _password, line) {
     return SnowflakeSession.open(settings, line);
@@ -69,7 +69,7 @@ interface SnowflakeSettings {
   readonly host: string;
   readonly username: string;
   readonly keyPem: string;
-  /** In which statements are executed; "": as the user has it. */
+  /** Context of statements; "": the user's default. */
   readonly place: Readonly<Record<"database" | "schema" | "warehouse" | "role", string>>;
 }
 
