@@ -158,7 +158,7 @@ function pathOf(id: string): string {
   return `/${encodedPath(id.replace(/^\/+/, ""))}`;
 }
 
-/** Finds ids by names, and names by ids. @throws VaultError invalid_request, RejectedCallError, EgressError */
+/** Resolves names and IDs. @throws VaultError invalid_request, RejectedCallError, EgressError */
 async function resolved({ graph, manager, config }: AzureClients, role: RoleRecord): Promise<RoleRecord> {
   const one = (what: string, found: readonly Record<string, unknown>[]) => {
     const [first] = found;
