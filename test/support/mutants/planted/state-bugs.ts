@@ -62,9 +62,9 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: NODE,
-        find: "    if (follows || this.proposals.isOpen) this.pendingReads.add(answers, gate);",
+        find: "    if (follows || this.proposals.isOpen) this.pendingReads.add(listener, gate);",
         replace:
-          "    if (follows) answers.gate(gate, true);\n    else if (this.proposals.isOpen) this.pendingReads.add(answers, gate);",
+          "    if (follows) listener.gate(gate, true);\n    else if (this.proposals.isOpen) this.pendingReads.add(listener, gate);",
       },
     ],
   },

@@ -188,7 +188,7 @@ test("a handshake may take longer than the connection before it, and not for eve
 
 test("R16 idle handshakes make room for new ones, and strangers for strangers", async () => {
   await listener.close();
-  listener = await listening({ maxHandshakes: 4, maxStrangers: 2, strangersPerSecond: 1000 });
+  listener = await listening({ maxHandshakes: 4, maxUnknown: 2, unknownPerSecond: 1000 });
   port = await listener.listen();
   const idle = Array.from({ length: 50 }, () => connectTcp({ host: "127.0.0.1", port }));
   for (const socket of idle) socket.on("error", () => {});
@@ -218,7 +218,7 @@ test("strangers who say nothing hold up no stop", async () => {
 
 test("strangers begin only so many handshakes a second; an address from which a member called is free", async () => {
   await listener.close();
-  listener = await listening({ strangersPerSecond: 3 });
+  listener = await listening({ unknownPerSecond: 3 });
   port = await listener.listen();
   let rejections = 0;
   for (let at = 0; at < 10; at++) {
