@@ -143,11 +143,11 @@ export function checkFurtherHeaders({ mfa, policyOverride }: PickedHeaders): voi
   if (policyOverride && parseBoolean(policyOverride) === undefined) {
     throwInvalidRequest("failed to parse X-Vault-Policy-Override header: expected a boolean");
   }
-  for (const value of mfa) checkSecondFactor(value);
+  for (const value of mfa) checkMfaHeader(value);
 }
 
 /** `method` or `method:credentials`. */
-function checkSecondFactor(value: string): void {
+function checkMfaHeader(value: string): void {
   const colon = value.indexOf(":");
   if (colon < 0) return;
   const what = colon === 0 ? "method name or ID" : "method value";

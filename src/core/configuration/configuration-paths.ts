@@ -2,7 +2,7 @@
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../model/system-path.ts";
 import { corsPaths } from "./cors-paths.ts";
-import { pageHeaderPaths } from "./ui-header-paths.ts";
+import { uiHeaderPaths } from "./ui-header-paths.ts";
 
 /** SIGHUP reloads the configuration (docs/reference/configuration.md). */
 export function reloadPaths(): AnyPath<unknown>[] {
@@ -16,5 +16,5 @@ export function reloadPaths(): AnyPath<unknown>[] {
 }
 
 export function configurationPaths(): AnyPath<unknown>[] {
-  return [...corsPaths(), ...pageHeaderPaths(), ...reloadPaths()];
+  return [...corsPaths(), ...uiHeaderPaths(), ...reloadPaths()];
 }

@@ -14,7 +14,7 @@ import {
   systemWrites,
 } from "../model/system-path.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { PAGE_HEADERS_KEY, type PageHeaders, pageHeadersRecord } from "./ui-headers.ts";
+import { PAGE_HEADERS_KEY, pageHeadersRecord, type UiHeaders } from "./ui-headers.ts";
 
 /** Every response for the web UI contains all of them, and clients accept about 16 KiB of headers. */
 const MAX_HEADERS = 50;
@@ -39,7 +39,7 @@ const FIELDS = {
 type ReadCall = SystemReadCall<typeof FIELDS>;
 type WriteCall = SystemWriteCall<typeof FIELDS>;
 
-export function pageHeaderPaths(): AnyPath<unknown>[] {
+export function uiHeaderPaths(): AnyPath<unknown>[] {
   return [
     systemPath({
       pattern: "config/ui/headers",
@@ -69,7 +69,7 @@ function inAnyCase<C extends ReadCall>(call: C): C {
   return call;
 }
 
-function stored(transaction: Pick<Transaction, "read">): PageHeaders {
+function stored(transaction: Pick<Transaction, "read">): UiHeaders {
   return transaction.read(pageHeadersRecord, PAGE_HEADERS_KEY) ?? {};
 }
 

@@ -3,7 +3,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
 /** Values by header name, in the form `X-Frame-Options`. */
-export type PageHeaders = Readonly<Record<string, readonly string[]>>;
+export type UiHeaders = Readonly<Record<string, readonly string[]>>;
 
-export const pageHeadersRecord = jsonRecord<PageHeaders>("page-headers", 1);
+export const pageHeadersRecord = jsonRecord<UiHeaders>("page-headers", 1);
 export const PAGE_HEADERS_KEY = clusterKey("core", "page-headers");

@@ -34,7 +34,7 @@ import { IdentityTemplates } from "./identity-templates.ts";
 import { idRecord } from "./indexed-records.ts";
 import type { Metadata } from "./metadata.ts";
 import { missingFactor } from "./mfa/missing-factor.ts";
-import { FactorServices } from "./mfa/services/factor-services.ts";
+import { MfaServices } from "./mfa/services/factor-services.ts";
 
 const MAX_KNOWN = 16_384;
 
@@ -108,12 +108,12 @@ export interface IdentityOptions extends Pick<CoreThread, "cache" | "pause"> {
 export class Identity implements IdentityService {
   readonly #options: IdentityOptions;
   readonly #known: KnownIdentities;
-  readonly #services: FactorServices;
+  readonly #services: MfaServices;
 
   constructor(options: IdentityOptions) {
     this.#options = options;
     this.#known = new KnownIdentities(options.cache);
-    this.#services = new FactorServices(options);
+    this.#services = new MfaServices(options);
   }
 
   find(namespace: string, entityId: string): CallerIdentity | undefined {

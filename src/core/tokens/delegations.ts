@@ -198,8 +198,8 @@ export class Delegations {
     if (isTokenRoleDeleted(delegator, transaction) || this.#hasLostAncestor(delegator, transaction))
       return undefined;
     // Version 0.1.0 stored no token. Any other giver without a login depends on the token.
-    const lasting = login || !delegator.token ? current.filter(({ isConfirmed }) => isConfirmed) : [];
-    if (!isValid && lasting.length === 0) return undefined;
+    const confirmed = login || !delegator.token ? current.filter(({ isConfirmed }) => isConfirmed) : [];
+    if (!isValid && confirmed.length === 0) return undefined;
     const ofLogin = current.flatMap((one) => one.policies);
     const isKept = (name: string) => !login?.policies.includes(name) || ofLogin.includes(name);
     const ofToken = isValid ? delegator.policies.filter(isKept) : [];

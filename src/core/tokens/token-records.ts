@@ -89,11 +89,11 @@ export class TokenRecords {
 
   /** Whether the token never made a child. If so, the transaction commits only while that stays true. */
   async isChildless(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
-    const guard = childrenGenerationKey(name);
+    const generationKey = childrenGenerationKey(name);
     // The guard is listed, not read: a transaction that finds children must not depend on a record that
     // changes all the time.
-    if ((await transaction.keys(guard, 1)).length > 0) return false;
-    transaction.require(guard, 0);
+    if ((await transaction.keys(generationKey, 1)).length > 0) return false;
+    transaction.require(generationKey, 0);
     return true;
   }
 

@@ -68,8 +68,8 @@ export class TokenRemoval {
   ): Promise<boolean> {
     const prefix = this.#options.cubbyholes.of(entry);
     if (prefix === undefined) return true;
-    const guard = prefix.slice(0, -1);
-    transaction.requireUnchanged(guard);
+    const generationKey = prefix.slice(0, -1);
+    transaction.requireUnchanged(generationKey);
     const keys = await transaction.keys(prefix, CUBBYHOLE_PAGE);
     for (const key of keys) {
       budget.cubbyholeBytes -= key.length;
@@ -77,7 +77,7 @@ export class TokenRemoval {
       transaction.delete(key);
     }
     if (keys.length === CUBBYHOLE_PAGE) return false;
-    transaction.delete(guard);
+    transaction.delete(generationKey);
     return true;
   }
 }

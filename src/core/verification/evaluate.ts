@@ -38,7 +38,7 @@ const MIN_FREE_BYTES = 1024 ** 3;
 const REPLACE_NODE =
   "Replace the node's data: remove it from the cluster (operator raft remove-peer), empty its data directory, and restart it.";
 
-export function judge(verification: Verification, facts: ClusterFacts): readonly Check[] {
+export function evaluate(verification: Verification, facts: ClusterFacts): readonly Check[] {
   const reports = Object.entries(verification.reports).filter(([node]) => facts.members.has(node));
   return [
     ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs)),

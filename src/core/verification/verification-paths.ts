@@ -10,7 +10,7 @@ import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type ClusterFacts, judge } from "./evaluate.ts";
+import { type ClusterFacts, evaluate } from "./evaluate.ts";
 import { awaitedMembers, silentMembers } from "./missing-reports.ts";
 import {
   type NodeReport,
@@ -110,14 +110,14 @@ export async function compareAccounts(
 
 /** How many findings of each severity the last check has left. */
 export function countFindings(last: Verification, facts: ClusterFacts): Record<"warn" | "fail", number> {
-  const all = judge(last, facts);
+  const all = evaluate(last, facts);
   const countOf = (status: CheckStatus): number => all.filter((one) => one.status === status).length;
   return { warn: countOf("warn"), fail: countOf("fail") };
 }
 
 function describe(last: Verification, facts: ClusterFacts): JsonObject {
   const silent = silentMembers(last, facts);
-  const { status, children = [] } = groupOf("", [...judge(last, facts), ...silent]);
+  const { status, children = [] } = groupOf("", [...evaluate(last, facts), ...silent]);
   return {
     id: last.id,
     started_time: formatRfc3339(last.startedAtMs),

@@ -5,9 +5,9 @@ import {
   allMethods,
   type Enforcement,
   type FactorSettings,
-  readFactorSettings,
+  readMfaSettings,
   type TotpMethod,
-  writeFactorSettings,
+  writeMfaSettings,
 } from "#core/identity/mfa/factor-settings.ts";
 import type { ServiceMethod } from "#core/identity/mfa/services/service-method.ts";
 import { decodeBase32 } from "#lib/base/base32.ts";
@@ -30,7 +30,7 @@ export async function importMfa(part: ImportPart): Promise<void> {
   const now = await storedSettings(vault, report);
   const former = vault.before && (await storedSettings(vault.before));
   await core.run((transaction) => {
-    const present = readFactorSettings(transaction, core.namespace);
+    const present = readMfaSettings(transaction, core.namespace);
     const merged = {
       methods: merge(part, "MFA method", [present.methods, now.methods, former?.methods]),
       serviceMethods: merge(part, "MFA method", [
@@ -45,7 +45,7 @@ export async function importMfa(part: ImportPart): Promise<void> {
       ]),
     };
     checkMethodsInUse(part, present, merged);
-    if (!isDeepStrictEqual(merged, present)) writeFactorSettings(transaction, core.namespace, merged);
+    if (!isDeepStrictEqual(merged, present)) writeMfaSettings(transaction, core.namespace, merged);
   });
 }
 

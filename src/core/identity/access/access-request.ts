@@ -9,7 +9,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
 /** The requester. Their entity may belong to an ancestor of the namespace of the request. */
-export interface Person {
+export interface Requester {
   readonly entityId: string;
   readonly namespace: string;
   /** With trailing slash; "": the root. */
@@ -17,7 +17,7 @@ export interface Person {
   readonly name: string;
 }
 
-export interface Wish {
+export interface RequestedAccess {
   /** As the namespace of the request sees them. A final `*` stands for everything below. */
   readonly paths: readonly string[];
   readonly capabilities: readonly Capability[];
@@ -34,7 +34,7 @@ export interface Decision {
   readonly group?: string;
 }
 
-export interface AccessRequest extends Wish {
+export interface AccessRequest extends RequestedAccess {
   readonly id: string;
   readonly askedMs: number;
   /** Log time. Of a grant: its end; 0: it has none. Of an open request: nobody waits any more. */
@@ -42,14 +42,14 @@ export interface AccessRequest extends Wish {
   readonly decision?: Decision;
 }
 
-interface RequestsOfPerson {
-  readonly person: Person;
+interface UserRequests {
+  readonly person: Requester;
   /** Number of the newest. */
   readonly last: number;
   readonly requests: readonly AccessRequest[];
 }
 
-const requestsRecord = jsonRecord<RequestsOfPerson>("access-requests", 1);
+const requestsRecord = jsonRecord<UserRequests>("access-requests", 1);
 export const REQUEST_FOLDER = "access-request/";
 const DAY_MS = 24 * 60 * 60_000;
 const OPEN_MS = 7 * DAY_MS;
@@ -59,11 +59,11 @@ const MAX_OPEN = 10;
 /** Open requests and grants in force. They are never dropped. */
 const MAX_LIVE = 100;
 const MAX_FINISHED = 30;
-const MAX_PEOPLE = 1000;
+const MAX_USERS = 1000;
 
 /** A request with the person who asks. */
-export interface Asked {
-  readonly person: Person;
+export interface FoundRequest {
+  readonly person: Requester;
   readonly request: AccessRequest;
 }
 
@@ -72,31 +72,31 @@ export function isOpen({ decision, untilMs }: AccessRequest, nowMs: number): boo
 }
 
 /** Short, since people type it: the key of the person's record, and a number. */
-function keyOf({ namespace, entityId }: Pick<Person, "namespace" | "entityId">): string {
+function keyOf({ namespace, entityId }: Pick<Requester, "namespace" | "entityId">): string {
   return encodeHex(sha256(`${namespace} ${entityId}`)).slice(0, 16);
 }
 
-const readAt = (storage: ReadStorageView, key: string): RequestsOfPerson | undefined =>
+const readAt = (storage: ReadStorageView, key: string): UserRequests | undefined =>
   storage.read(requestsRecord, REQUEST_FOLDER + key);
 
 /** The newest first. */
-export function requestsOf(storage: ReadStorageView, person: Person): readonly AccessRequest[] {
+export function requestsOf(storage: ReadStorageView, person: Requester): readonly AccessRequest[] {
   return readAt(storage, keyOf(person))?.requests ?? [];
 }
 
-export function findRequest(storage: ReadStorageView, id: string): Asked | undefined {
+export function findRequest(storage: ReadStorageView, id: string): FoundRequest | undefined {
   const known = readAt(storage, id.slice(0, id.indexOf("-")));
   const request = known?.requests.find((one) => one.id === id);
   return known && request && { person: known.person, request };
 }
 
 /** The user whose record an ID belongs to, even if the request itself is no longer in it. */
-export function requesterOf(storage: ReadStorageView, id: string): Person | undefined {
+export function requesterOf(storage: ReadStorageView, id: string): Requester | undefined {
   return readAt(storage, id.slice(0, id.indexOf("-")))?.person;
 }
 
-export async function allRequests(storage: ReadStorageView): Promise<Asked[]> {
-  const keys = await storage.list(REQUEST_FOLDER, { limit: MAX_PEOPLE });
+export async function allRequests(storage: ReadStorageView): Promise<FoundRequest[]> {
+  const keys = await storage.list(REQUEST_FOLDER, { limit: MAX_USERS });
   return keys.flatMap((key) => {
     const known = readAt(storage, key);
     return known ? known.requests.map((request) => ({ person: known.person, request })) : [];
@@ -110,14 +110,14 @@ export async function allRequests(storage: ReadStorageView): Promise<Asked[]> {
 export async function addRequest(
   storage: StorageView,
   namespace: string,
-  person: Person,
-  wish: Wish,
+  person: Requester,
+  wish: RequestedAccess,
 ): Promise<AccessRequest> {
   const { nowMs } = storage;
   const key = keyOf(person);
   const known = readAt(storage, key);
   const open = known?.requests.filter((one) => isOpen(one, nowMs)) ?? [];
-  const same = open.find((one) => isSameWish(one, wish));
+  const same = open.find((one) => isSameAccess(one, wish));
   if (same) return same;
   if (open.length >= MAX_OPEN)
     throwInvalidRequest(`${MAX_OPEN} of your requests are open: withdraw one first`);
@@ -125,8 +125,8 @@ export async function addRequest(
   const finished = earlier.filter((one) => nowMs >= one.untilMs);
   if (earlier.length - finished.length >= MAX_LIVE)
     throwInvalidRequest(`you have ${MAX_LIVE} open requests and grants: withdraw one first`);
-  if (!known && (await storage.list(REQUEST_FOLDER, { limit: MAX_PEOPLE })).length >= MAX_PEOPLE)
-    throwInvalidRequest(`at most ${MAX_PEOPLE} users can have access requests in a namespace`);
+  if (!known && (await storage.list(REQUEST_FOLDER, { limit: MAX_USERS })).length >= MAX_USERS)
+    throwInvalidRequest(`at most ${MAX_USERS} users can have access requests in a namespace`);
   // The record is deleted with its last request, so a plain counter would reuse an ID that was reviewed.
   const last = Math.max((known?.last ?? 0) + 1, Math.floor(nowMs));
   // Each namespace counts separately, but the grants of all of them are stored in one entity.
@@ -138,15 +138,15 @@ export async function addRequest(
   return request;
 }
 
-function isSameWish(one: Wish, other: Wish): boolean {
-  const textOf = ({ paths, capabilities }: Wish) => JSON.stringify([paths, capabilities]);
+function isSameAccess(one: RequestedAccess, other: RequestedAccess): boolean {
+  const textOf = ({ paths, capabilities }: RequestedAccess) => JSON.stringify([paths, capabilities]);
   return textOf(one) === textOf(other);
 }
 
 /** @param change returns undefined: it is forgotten */
 export function changeRequest(
   storage: StorageView,
-  { person, request }: Asked,
+  { person, request }: FoundRequest,
   change: (request: AccessRequest) => AccessRequest | undefined,
 ): void {
   const key = keyOf(person);

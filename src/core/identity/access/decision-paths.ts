@@ -14,15 +14,15 @@ import {
 import { shownName } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import {
-  type Asked,
   allRequests,
   changeRequest,
+  type FoundRequest,
   findRequest,
   isOpen,
   requesterOf,
 } from "./access-request.ts";
 import { describeRequest, responseOf } from "./describe-request.ts";
-import { give, takeBack } from "./grant-access.ts";
+import { grantAccess, revokeGrant } from "./grant-access.ts";
 import { requireText, requireTtl } from "./requested-access.ts";
 
 const listFields = { open: boolean("List only requests that await a decision.") };
@@ -75,8 +75,8 @@ export function decisionPaths(identity: Identity): AnyPath<unknown>[] {
 function withCurrentName(
   identity: Identity,
   { transaction }: SystemAccess,
-  { person, request }: Asked,
-): Asked {
+  { person, request }: FoundRequest,
+): FoundRequest {
   const entity = identity.currentEntity(transaction, person.namespace, person.entityId);
   return { person: entity ? { ...person, name: shownName(entity) } : person, request };
 }
@@ -90,7 +90,7 @@ function decide(identity: Identity, call: WriteDecision): Response | undefined {
   if (!asked) {
     // Version 0.1.0 dropped old requests even while their grants were in force.
     const requester = decision === "deny" ? requesterOf(storage, id) : undefined;
-    if (requester && takeBack(identity, call, requester, id)) return undefined;
+    if (requester && revokeGrant(identity, call, requester, id)) return undefined;
     throw new VaultError("not_found", "access request not found");
   }
   const { namespace, entityId } = asked.person;
@@ -105,8 +105,8 @@ function decide(identity: Identity, call: WriteDecision): Response | undefined {
   if (asked.request.decision?.isGranted && asked.request.untilMs === 0)
     throwInvalidRequest("this grant is permanent: remove the policy or group membership from the entity");
   const ttlSeconds = given.ttl === 0 ? 0 : requireTtl(given.ttl ?? asked.request.ttlSeconds);
-  if (isGranted) give(identity, call, asked, { ttlSeconds, policy, group });
-  else takeBack(identity, call, asked.person, id);
+  if (isGranted) grantAccess(identity, call, asked, { ttlSeconds, policy, group });
+  else revokeGrant(identity, call, asked.person, id);
   const untilMs = !isGranted ? nowMs : ttlSeconds === 0 ? 0 : nowMs + ttlSeconds * 1000;
   const by = own.caller.displayName;
   const request = { ...asked.request, untilMs, decision: { isGranted, by, note, policy, group } };

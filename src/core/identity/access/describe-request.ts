@@ -4,12 +4,12 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
-import { type Asked, isOpen } from "./access-request.ts";
+import { type FoundRequest, isOpen } from "./access-request.ts";
 import { isStopped } from "./grant-access.ts";
 
 type State = "open" | "granted" | "stopped" | "denied" | "ended";
 
-function stateOf(identity: Identity, call: SystemReadCall, asked: Asked): State {
+function stateOf(identity: Identity, call: SystemReadCall, asked: FoundRequest): State {
   const { decision, untilMs } = asked.request;
   if (!decision) return isOpen(asked.request, call.nowMs) ? "open" : "ended";
   if (!decision.isGranted) return "denied";
@@ -18,7 +18,7 @@ function stateOf(identity: Identity, call: SystemReadCall, asked: Asked): State 
   return isStopped(identity, call, asked) ? "stopped" : "granted";
 }
 
-export function describeRequest(identity: Identity, call: SystemReadCall, asked: Asked): JsonObject {
+export function describeRequest(identity: Identity, call: SystemReadCall, asked: FoundRequest): JsonObject {
   const { person, request } = asked;
   const { id, paths, capabilities, reason, ttlSeconds, askedMs, untilMs, decision } = request;
   return {
@@ -42,7 +42,7 @@ export function describeRequest(identity: Identity, call: SystemReadCall, asked:
 export function responseOf(
   identity: Identity,
   call: SystemReadCall,
-  all: readonly Asked[],
+  all: readonly FoundRequest[],
 ): Response | undefined {
   const others = call.subRequests();
   const shown = all.filter(({ request }) => !others.denies(call.request.path + request.id));

@@ -11,9 +11,9 @@ import { groupsAbove, unitedPolicies } from "../group.ts";
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";
 import { policiesOf } from "../metadata.ts";
-import type { Asked, Person, Wish } from "./access-request.ts";
+import type { FoundRequest, RequestedAccess, Requester } from "./access-request.ts";
 
-export interface Gift {
+export interface Approval {
   /** 0: permanently. */
   readonly ttlSeconds: number;
   /** One of them is given in place of the paths themselves. "": neither. */
@@ -22,34 +22,48 @@ export interface Gift {
 }
 
 /** @throws VaultError */
-export function give(identity: Identity, call: SystemWriteCall, asked: Asked, gift: Gift): void {
+export function grantAccess(
+  identity: Identity,
+  call: SystemWriteCall,
+  asked: FoundRequest,
+  approval: Approval,
+): void {
   const { person, request } = asked;
-  if (gift.policy && gift.group) throwInvalidRequest("expected a policy or a group, not both");
+  if (approval.policy && approval.group) throwInvalidRequest("expected a policy or a group, not both");
   // Version 0.1.0 accepted such requests.
   if (!(call.request.namespacePath ?? "").startsWith(person.namespacePath))
     throwInvalidRequest("the requester's namespace is neither this one nor an ancestor of it");
-  if ((gift.policy || gift.group) && person.namespace !== call.request.namespace)
+  if ((approval.policy || approval.group) && person.namespace !== call.request.namespace)
     throwInvalidRequest("the policies and groups of this user belong to another namespace");
   const records = identity.records(call.transaction, person.namespace);
   const entity = identity.currentEntity(call.transaction, person.namespace, person.entityId);
   if (!entity) throw new VaultError("not_found", "the entity of the requester no longer exists");
   const grants = otherGrants(entity, call, person, request.id);
   const changed =
-    gift.ttlSeconds === 0
-      ? { ...withGiftForGood(records, call, { entity, gift }), grants }
-      : { ...entity, grants: [...grants, grantOf(records, call, asked, gift)] };
+    approval.ttlSeconds === 0
+      ? { ...withGiftForGood(records, call, { entity, approval }), grants }
+      : { ...entity, grants: [...grants, grantOf(records, call, asked, approval)] };
   records.entities.save(entity, { ...changed, updatedAtMs: call.nowMs });
 }
 
 /** Whether the temporary grant of a request allows nothing, because its giver has lost the access. */
-export function isStopped(identity: Identity, call: SystemReadCall, { person, request }: Asked): boolean {
+export function isStopped(
+  identity: Identity,
+  call: SystemReadCall,
+  { person, request }: FoundRequest,
+): boolean {
   const entity = identity.currentEntity(call.transaction, person.namespace, person.entityId);
   const grant = entity?.grants?.find((one) => isGrantOf(one, call, person, request.id));
   return !grant || call.reachOf(grant, person) === "none";
 }
 
 /** Revokes the temporary grant of a request. @returns whether there was one */
-export function takeBack(identity: Identity, call: SystemWriteCall, person: Person, id: string): boolean {
+export function revokeGrant(
+  identity: Identity,
+  call: SystemWriteCall,
+  person: Requester,
+  id: string,
+): boolean {
   const entity = identity.currentEntity(call.transaction, person.namespace, person.entityId);
   if (!entity?.grants?.some((grant) => isGrantOf(grant, call, person, id))) return false;
   const { entities } = identity.records(call.transaction, person.namespace);
@@ -60,7 +74,7 @@ export function takeBack(identity: Identity, call: SystemWriteCall, person: Pers
 function otherGrants(
   { grants = [] }: Entity,
   call: SystemWriteCall,
-  person: Person,
+  person: Requester,
   id: string,
 ): readonly AccessGrant[] {
   return grants.filter((grant) => !isGrantOf(grant, call, person, id) && call.nowMs < grant.untilMs);
@@ -70,27 +84,27 @@ function otherGrants(
 function isGrantOf(
   { request, within }: AccessGrant,
   call: SystemReadCall,
-  person: Person,
+  person: Requester,
   id: string,
 ): boolean {
   return request === id && within === withinOf(call, person);
 }
 
-function withinOf({ request }: SystemReadCall, person: Person): string {
+function withinOf({ request }: SystemReadCall, person: Requester): string {
   return (request.namespacePath ?? "").slice(person.namespacePath.length);
 }
 
 function grantOf(
   records: IdentityRecords,
   call: SystemWriteCall,
-  { person, request }: Asked,
-  { ttlSeconds, ...gift }: Gift,
+  { person, request }: FoundRequest,
+  { ttlSeconds, ...approval }: Approval,
 ): AccessGrant {
   const within = withinOf(call, person);
-  const policies = givenPolicies(records, gift);
+  const policies = givenPolicies(records, approval);
   const { capabilities, paths } = request;
-  if (policies) requirePolicies(call, policies, gift.group !== "");
-  else requireRights(call, request);
+  if (policies) requirePolicies(call, policies, approval.group !== "");
+  else requirePermissions(call, request);
   const own = call.subRequests();
   const untilMs = call.nowMs + ttlSeconds * 1000;
   const { expiresAtMs } = own.caller;
@@ -115,7 +129,7 @@ function grantOf(
 /** Those that the group has now. `undefined`: the paths themselves are given. */
 function givenPolicies(
   records: IdentityRecords,
-  { policy, group }: Pick<Gift, "policy" | "group">,
+  { policy, group }: Pick<Approval, "policy" | "group">,
 ): readonly string[] | undefined {
   if (policy) return policiesOf([policy]);
   if (!group) return undefined;
@@ -137,7 +151,7 @@ function internalGroup(records: IdentityRecords, name: string): string {
 function withGiftForGood(
   records: IdentityRecords,
   call: SystemWriteCall,
-  { entity, gift: { policy, group } }: { entity: Entity; gift: Gift },
+  { entity, approval: { policy, group } }: { entity: Entity; approval: Approval },
 ): Entity {
   if (policy) {
     const policies = [...new Set([...entity.policies, ...policiesOf([policy])])].sort();
@@ -176,7 +190,7 @@ function requirePolicies(
   rejectGift(isGroup ? "all policies of the group" : `the policies ${lacking.join(", ")}`);
 }
 
-function requireRights({ ownAcl }: SystemWriteCall, { paths, capabilities }: Wish): void {
+function requirePermissions({ ownAcl }: SystemWriteCall, { paths, capabilities }: RequestedAccess): void {
   const own = requireToken(ownAcl);
   for (const path of paths) {
     const stem = path.replace(/\*$/, "");

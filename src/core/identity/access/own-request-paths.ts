@@ -16,22 +16,24 @@ import {
 import { shownName } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import {
-  type Asked,
   addRequest,
   changeRequest,
+  type FoundRequest,
   findRequest,
-  type Person,
+  type Requester,
   requestsOf,
 } from "./access-request.ts";
 import { describeRequest, responseOf } from "./describe-request.ts";
-import { takeBack } from "./grant-access.ts";
-import { wishFields, wishOf } from "./requested-access.ts";
+import { revokeGrant } from "./grant-access.ts";
+import { accessFields, readAccess } from "./requested-access.ts";
 
 const idFields = { id: text("ID of the request.") };
 
 export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
-  const ownRequest = (call: SystemReadCall<typeof idFields> | SystemWriteCall<typeof idFields>): Asked => {
-    const person = personOf(identity, call);
+  const ownRequest = (
+    call: SystemReadCall<typeof idFields> | SystemWriteCall<typeof idFields>,
+  ): FoundRequest => {
+    const person = userOf(identity, call);
     const found = findRequest(call.storage, call.fields.id ?? "");
     if (found?.person.entityId !== person.entityId)
       throw new VaultError("not_found", "access request not found");
@@ -39,13 +41,13 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
   };
   const access = { access: "self" } as const;
   return [
-    systemPath(wishFields, {
+    systemPath(accessFields, {
       ...access,
       pattern: "access/own",
       summary: "Request access, and list the caller's requests.",
       operations: {
         list: systemReads((call) => {
-          const person = personOf(identity, call);
+          const person = userOf(identity, call);
           return responseOf(
             identity,
             call,
@@ -53,8 +55,13 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
           );
         }),
         update: systemWrites(async (call) => {
-          const person = personOf(identity, call);
-          const request = await addRequest(call.storage, call.request.namespace, person, wishOf(call.fields));
+          const person = userOf(identity, call);
+          const request = await addRequest(
+            call.storage,
+            call.request.namespace,
+            person,
+            readAccess(call.fields),
+          );
           // A repeated request emits no event.
           if (request.askedMs === call.nowMs)
             call.emitEvent("identity/access-asked", { dataPath: `access/request/${request.id}` });
@@ -78,7 +85,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
               throwInvalidRequest(
                 "permanent access cannot be withdrawn: ask an administrator to remove the policy or group",
               );
-            takeBack(identity, call, asked.person, asked.request.id);
+            revokeGrant(identity, call, asked.person, asked.request.id);
             changeRequest(call.storage, asked, () => undefined);
           },
           { summary: "Withdraw the request, or return its temporary grant." },
@@ -89,7 +96,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
 }
 
 /** @throws VaultError permission_denied */
-function personOf(identity: Identity, call: SystemReadCall): Person {
+function userOf(identity: Identity, call: SystemReadCall): Requester {
   const { caller, token, acl, request, transaction } = call;
   if (!caller || !token || !acl) throw permissionDenied("no token");
   const { operation, path } = request;

@@ -5,9 +5,9 @@ import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
-import type { Wish } from "./access-request.ts";
+import type { RequestedAccess } from "./access-request.ts";
 
-export const wishFields = {
+export const accessFields = {
   paths: textList("API paths, such as secret/data/shop. A trailing * matches everything below."),
   capabilities: textList("create, read, update, patch, delete, list, scan. Default: read."),
   reason: text("Reason, shown to approvers."),
@@ -15,7 +15,7 @@ export const wishFields = {
 };
 
 /** `sudo` and the like are given by policies. */
-const ASKABLE: readonly Capability[] = ["create", "read", "update", "patch", "delete", "list", "scan"];
+const REQUESTABLE: readonly Capability[] = ["create", "read", "update", "patch", "delete", "list", "scan"];
 const MAX_PATHS = 10;
 const MAX_PATH_LENGTH = 512;
 const MAX_REASON_LENGTH = 500;
@@ -26,22 +26,22 @@ const MISLEADING = /[\p{Cc}\p{Bidi_Control}]/u;
 const UNSEEN = /[\p{C}\p{Default_Ignorable_Code_Point}]/u;
 
 /** @throws VaultError invalid_request */
-export function wishOf({
+export function readAccess({
   paths = [],
   capabilities = [],
   reason = "",
   ttl,
-}: FieldValues<typeof wishFields>): Wish {
+}: FieldValues<typeof accessFields>): RequestedAccess {
   if (paths.length === 0) throwInvalidRequest("paths must be supplied");
   if (paths.length > MAX_PATHS) throwInvalidRequest(`more than ${MAX_PATHS} paths`);
   const ttlSeconds = requireTtl(ttl || DEFAULT_TTL_SECONDS);
   requireText("reason", reason);
   const words = capabilities.length > 0 ? capabilities : ["read"];
-  const unknown = words.find((word) => !ASKABLE.includes(word as Capability));
-  if (unknown !== undefined) throwInvalidRequest(`capabilities: expected some of ${ASKABLE.join(", ")}`);
+  const unknown = words.find((word) => !REQUESTABLE.includes(word as Capability));
+  if (unknown !== undefined) throwInvalidRequest(`capabilities: expected some of ${REQUESTABLE.join(", ")}`);
   return {
     paths: [...new Set(paths.map(pathOf))],
-    capabilities: ASKABLE.filter((word) => words.includes(word)),
+    capabilities: REQUESTABLE.filter((word) => words.includes(word)),
     reason,
     ttlSeconds,
   };

@@ -19,9 +19,9 @@ import type { Identity } from "../identity.ts";
 import {
   allMethods,
   type Enforcement,
-  factorSettingsFor,
-  readFactorSettings,
-  writeFactorSettings,
+  mfaSettingsFor,
+  readMfaSettings,
+  writeMfaSettings,
 } from "./factor-settings.ts";
 
 const FIELDS = {
@@ -45,7 +45,7 @@ const listPath = systemPath({
   summary: "List the names of all login enforcements.",
   operations: {
     list: systemReads(({ transaction, request }) => {
-      const { enforcements } = readFactorSettings(transaction, request.namespace);
+      const { enforcements } = readMfaSettings(transaction, request.namespace);
       return namesWithInfo(enforcements.map((one) => [one.name, describe(one, request)]));
     }),
   },
@@ -67,9 +67,9 @@ const enforcementPath = (identity: Identity) =>
       delete: systemWrites((call) => {
         const { transaction, request, fields } = call;
         if (!enforcementOf(call)) return;
-        const settings = readFactorSettings(transaction, request.namespace);
+        const settings = readMfaSettings(transaction, request.namespace);
         const enforcements = settings.enforcements.filter(({ name }) => name !== fields.name);
-        writeFactorSettings(transaction, request.namespace, { ...settings, enforcements });
+        writeMfaSettings(transaction, request.namespace, { ...settings, enforcements });
       }),
     },
   });
@@ -79,17 +79,17 @@ function enforcementOf({
   request,
   fields,
 }: Pick<ReadEnforcement, "transaction" | "request" | "fields">): Enforcement | undefined {
-  const { enforcements } = readFactorSettings(transaction, request.namespace);
+  const { enforcements } = readMfaSettings(transaction, request.namespace);
   return enforcements.find(({ name }) => name === fields.name);
 }
 
 /** What is not sent stays as it was, as in Vault: whoever adds a group frees nobody from a code. */
 async function save(identity: Identity, call: WriteEnforcement): Promise<undefined> {
   const { transaction, request, fields } = call;
-  const settings = readFactorSettings(transaction, request.namespace);
+  const settings = readMfaSettings(transaction, request.namespace);
   const before = enforcementOf(call);
   const { mfa_method_ids: methodIds = [] } = fields;
-  const usable = factorSettingsFor(transaction, request.namespacePath);
+  const usable = mfaSettingsFor(transaction, request.namespacePath);
   const known = new Set(allMethods(usable).map(({ id }) => id));
   if (methodIds.length === 0) throwInvalidRequest("missing method ids");
   const unknown = methodIds.find((id) => !known.has(id));
@@ -114,7 +114,7 @@ async function save(identity: Identity, call: WriteEnforcement): Promise<undefin
   const others = settings.enforcements.filter(({ name }) => name !== enforcement.name);
   if (others.length >= MAX_ENFORCEMENTS)
     throwInvalidRequest(`at most ${MAX_ENFORCEMENTS} login enforcements are allowed`);
-  writeFactorSettings(transaction, request.namespace, {
+  writeMfaSettings(transaction, request.namespace, {
     ...settings,
     enforcements: [...others, enforcement],
   });

@@ -48,14 +48,14 @@ function keyOf(namespace: string): string {
   return storageKey("factor", namespace, "settings");
 }
 
-export function readFactorSettings(transaction: Transaction, namespace: string): FactorSettings {
+export function readMfaSettings(transaction: Transaction, namespace: string): FactorSettings {
   return transaction.read(settingsRecord, keyOf(namespace)) ?? NONE;
 }
 
 /** What concerns logins in the namespace at `path`: its own settings and those of all namespaces above it. */
-export function factorSettingsFor(transaction: Transaction, path: string | undefined): FactorSettings {
+export function mfaSettingsFor(transaction: Transaction, path: string | undefined): FactorSettings {
   const all = namespacesDownTo(transaction, path).map(({ namespace }) =>
-    readFactorSettings(transaction, namespace),
+    readMfaSettings(transaction, namespace),
   );
   return {
     methods: all.flatMap(({ methods }) => methods),
@@ -64,7 +64,7 @@ export function factorSettingsFor(transaction: Transaction, path: string | undef
   };
 }
 
-export function writeFactorSettings(
+export function writeMfaSettings(
   transaction: Transaction,
   namespace: string,
   settings: FactorSettings,
@@ -72,19 +72,19 @@ export function writeFactorSettings(
   transaction.write(settingsRecord, keyOf(namespace), settings);
 }
 
-export type FactorMethod = TotpMethod | ServiceMethod;
+export type MfaMethodRecord = TotpMethod | ServiceMethod;
 
 /** Whether another service, such as Duo, checks the factor. */
-export function isOfService(method: FactorMethod): method is ServiceMethod {
+export function isOfService(method: MfaMethodRecord): method is ServiceMethod {
   return "type" in method;
 }
 
 /** Methods of both kinds. */
-export function allMethods({ methods, serviceMethods }: FactorSettings): readonly FactorMethod[] {
+export function allMethods({ methods, serviceMethods }: FactorSettings): readonly MfaMethodRecord[] {
   return [...methods, ...serviceMethods];
 }
 
-export function findMethod(settings: FactorSettings, nameOrId: string): FactorMethod | undefined {
+export function findMethod(settings: FactorSettings, nameOrId: string): MfaMethodRecord | undefined {
   const all = allMethods(settings);
   return all.find(({ id }) => id === nameOrId) ?? all.find(({ name }) => name !== "" && name === nameOrId);
 }
@@ -94,7 +94,7 @@ export async function requireUnused(
   id: string,
 ): Promise<void> {
   for await (const namespace of idsFrom(transaction, request)) {
-    const { enforcements } = readFactorSettings(transaction, namespace);
+    const { enforcements } = readMfaSettings(transaction, namespace);
     const user = enforcements.find(({ methodIds }) => methodIds.includes(id));
     if (user)
       throwInvalidRequest(`login enforcement ${JSON.stringify(user.name)} uses this method: change it first`);

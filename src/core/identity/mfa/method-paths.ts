@@ -23,15 +23,15 @@ import type { Identity } from "../identity.ts";
 import { type AuthenticatorOwner, Authenticators } from "./authenticator.ts";
 import {
   allMethods,
-  type FactorMethod,
-  factorSettingsFor,
   findMethod,
   isOfService,
   MAX_METHODS,
-  readFactorSettings,
+  type MfaMethodRecord,
+  mfaSettingsFor,
+  readMfaSettings,
   requireUnused,
   type TotpMethod,
-  writeFactorSettings,
+  writeMfaSettings,
 } from "./factor-settings.ts";
 import { describeService, servicePaths } from "./services/service-paths.ts";
 
@@ -51,7 +51,7 @@ const methodFields = {
 };
 type MethodWrite = SystemWriteCall<typeof methodFields>;
 const idField = { method_id: text("ID of the method.") };
-const personFields = { ...idField, entity_id: text("ID of the entity.") };
+const userFields = { ...idField, entity_id: text("ID of the entity.") };
 
 export function methodPaths(identity: Identity): AnyPath<unknown>[] {
   return [
@@ -76,9 +76,7 @@ export function methodPaths(identity: Identity): AnyPath<unknown>[] {
         },
       }),
     ),
-    ...(["admin-generate", "admin-destroy", "generate"] as const).map((action) =>
-      personPath(identity, action),
-    ),
+    ...(["admin-generate", "admin-destroy", "generate"] as const).map((action) => userPath(identity, action)),
     methodPath("mfa/method/totp/:method_id"),
     methodPath("mfa/method/:method_id"),
     ...servicePaths(),
@@ -105,7 +103,7 @@ function methodPath(pattern: string): AnyPath<unknown> {
   });
 }
 
-function personPath(
+function userPath(
   identity: Identity,
   action: "admin-generate" | "admin-destroy" | "generate",
 ): AnyPath<unknown> {
@@ -114,15 +112,15 @@ function personPath(
     "admin-destroy": "Destroy a user's TOTP secret.",
     generate: "Generate a TOTP secret for the caller.",
   }[action];
-  return systemPath(personFields, {
+  return systemPath(userFields, {
     pattern: `mfa/method/totp/${action}`,
     summary,
     operations: {
       update: systemWrites((call) => {
-        const { methods } = factorSettingsFor(call.transaction, call.request.namespacePath);
+        const { methods } = mfaSettingsFor(call.transaction, call.request.namespacePath);
         const method = methods.find(({ id }) => id === call.fields.method_id);
         if (!method) throwInvalidRequest("method_id does not match an MFA method");
-        const person = personOf(identity, call, action === "generate");
+        const person = userOf(identity, call, action === "generate");
         const authenticators = new Authenticators(call.transaction, call.request.namespace);
         if (action === "admin-destroy") return void authenticators.remove(person, method.id);
         return enrol(call, authenticators, person, method);
@@ -134,13 +132,13 @@ function personPath(
 type AnyCall = Pick<SystemReadCall<typeof idField>, "transaction" | "request" | "fields">;
 
 function methodOf({ transaction, request, fields }: AnyCall): TotpMethod | undefined {
-  const { methods } = readFactorSettings(transaction, request.namespace);
+  const { methods } = readMfaSettings(transaction, request.namespace);
   return methods.find(({ id }) => id === fields.method_id);
 }
 
-function personOf(
+function userOf(
   identity: Identity,
-  { transaction, request, fields, caller }: SystemWriteCall<typeof personFields>,
+  { transaction, request, fields, caller }: SystemWriteCall<typeof userFields>,
   isOwn: boolean,
 ): AuthenticatorOwner {
   const id = isOwn ? (caller?.entityId ?? "") : (fields.entity_id ?? "");
@@ -167,25 +165,25 @@ function enrol(
   return { data: { url, barcode: png instanceof Uint8Array ? encodeBase64(png) : "" } };
 }
 
-function anyMethodOf({ transaction, request, fields }: AnyCall): FactorMethod | undefined {
-  const settings = readFactorSettings(transaction, request.namespace);
+function anyMethodOf({ transaction, request, fields }: AnyCall): MfaMethodRecord | undefined {
+  const settings = readMfaSettings(transaction, request.namespace);
   return allMethods(settings).find(({ id }) => id === fields.method_id);
 }
 
 function listMethods({ transaction, request }: SystemReadCall, isTotpAlone: boolean): Response | undefined {
-  const settings = readFactorSettings(transaction, request.namespace);
+  const settings = readMfaSettings(transaction, request.namespace);
   const methods = isTotpAlone ? settings.methods : allMethods(settings);
   return namesWithInfo(methods.map((method) => [method.id, describe(method, request)]));
 }
 
 function createMethod(call: MethodWrite): Response {
   const method = checked({ ...NEW_METHOD, id: randomUuid() }, call.fields);
-  const settings = readFactorSettings(call.transaction, call.request.namespace);
+  const settings = readMfaSettings(call.transaction, call.request.namespace);
   if (settings.methods.length >= MAX_METHODS)
     throwInvalidRequest(`at most ${MAX_METHODS} MFA methods are allowed`);
   if (method.name !== "" && findMethod(settings, method.name))
     throwInvalidRequest("method_name is already in use");
-  writeFactorSettings(call.transaction, call.request.namespace, {
+  writeMfaSettings(call.transaction, call.request.namespace, {
     ...settings,
     methods: [...settings.methods, method],
   });
@@ -195,21 +193,21 @@ function createMethod(call: MethodWrite): Response {
 function changeMethod(call: MethodWrite): undefined {
   const before = methodOf(call);
   if (!before) throw new VaultError("not_found", "MFA method not found");
-  const settings = readFactorSettings(call.transaction, call.request.namespace);
+  const settings = readMfaSettings(call.transaction, call.request.namespace);
   const after = checked(before, call.fields);
   const named = after.name === "" ? undefined : findMethod(settings, after.name);
   if (named && named.id !== after.id) throwInvalidRequest("method_name is already in use");
   const methods = settings.methods.map((one) => (one.id === after.id ? after : one));
-  writeFactorSettings(call.transaction, call.request.namespace, { ...settings, methods });
+  writeMfaSettings(call.transaction, call.request.namespace, { ...settings, methods });
 }
 
 async function deleteMethod(call: MethodWrite): Promise<undefined> {
-  const settings = readFactorSettings(call.transaction, call.request.namespace);
+  const settings = readMfaSettings(call.transaction, call.request.namespace);
   const { method_id: id = "" } = call.fields;
   await requireUnused(call, id);
   const methods = settings.methods.filter((method) => method.id !== id);
   if (methods.length === settings.methods.length) return;
-  writeFactorSettings(call.transaction, call.request.namespace, { ...settings, methods });
+  writeMfaSettings(call.transaction, call.request.namespace, { ...settings, methods });
 }
 
 const NEW_METHOD: Omit<TotpMethod, "id"> = {
@@ -255,7 +253,7 @@ function checked(before: TotpMethod, fields: MethodWrite["fields"]): TotpMethod 
   };
 }
 
-function describe(method: FactorMethod, request: Request): JsonObject {
+function describe(method: MfaMethodRecord, request: Request): JsonObject {
   if (isOfService(method)) return describeService(method, request);
   return {
     type: "totp",

@@ -16,20 +16,20 @@ import { Authenticators } from "./authenticator.ts";
 import {
   type Enforcement,
   type FactorSettings,
-  factorSettingsFor,
   findMethod,
   isOfService,
+  mfaSettingsFor,
   type TotpMethod,
 } from "./factor-settings.ts";
 import { loginBasis } from "./login-basis.ts";
-import type { FactorServices } from "./services/factor-services.ts";
+import type { MfaServices } from "./services/factor-services.ts";
 import type { ServiceMethod } from "./services/service-method.ts";
 import { beginWaiting } from "./waiting-login.ts";
 
 export interface FactorSources {
   /** Wall-clock time, which TOTP codes depend on. */
   wallMs(): number;
-  readonly services: FactorServices;
+  readonly services: MfaServices;
   /** For the names of people at other services. */
   templatesOf(entityId: string): TemplateContext | undefined;
 }
@@ -40,7 +40,7 @@ export function missingFactor(
   sources: FactorSources,
 ): MaybePromise<MissingFactor | undefined> {
   const { grant, origin, identity } = login;
-  const settings = factorSettingsFor(transaction, origin.mount.namespacePath);
+  const settings = mfaSettingsFor(transaction, origin.mount.namespacePath);
   const enforcements = settings.enforcements.filter((one) => appliesTo(one, login));
   if (enforcements.length === 0) return undefined;
   if (!identity) return rejected("MFA is required, but this login has no entity");

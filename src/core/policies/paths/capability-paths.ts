@@ -122,14 +122,14 @@ function requireReadable(
   );
 }
 
-interface AskedRights {
+interface CapabilityQuery {
   readonly fields: RequestedPaths;
   readonly request: Request;
 }
 
 type ResponseFor = (
   holder: PolicySubject | undefined,
-  asked: AskedRights,
+  asked: CapabilityQuery,
   missing: string,
 ) => Promise<Response>;
 
@@ -161,7 +161,7 @@ function requirePaths(fields: RequestedPaths): readonly string[] {
 
 /** One member for each path, in time slices, since each path may be compared with thousands of rules. */
 async function byPath(
-  { fields, request }: AskedRights,
+  { fields, request }: CapabilityQuery,
   valueAt: (path: string) => JsonValue,
 ): Promise<Record<string, JsonValue>> {
   const pause = timeSlices(() => requireAwaited(request));
@@ -177,7 +177,7 @@ async function byPath(
  * One member for each path, its capabilities sorted as in Vault. A request for one path also gets them as
  * `capabilities`.
  */
-async function respond(acl: Acl, asked: AskedRights): Promise<Response> {
+async function respond(acl: Acl, asked: CapabilityQuery): Promise<Response> {
   const paths = requirePaths(asked.fields);
   const data = await byPath(asked, (path) => acl.capabilities(path).sort());
   const [only] = paths;
@@ -188,7 +188,7 @@ async function respond(acl: Acl, asked: AskedRights): Promise<Response> {
 /** Only on request, since the keys of `data` are paths, and one of them might be called `rules`. */
 async function withReasons(
   response: Response,
-  asked: AskedRights,
+  asked: CapabilityQuery,
   reasonsOf: (path: string) => Reason[],
 ): Promise<Response> {
   let length = 0;

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { headerPaths } from "#core/audit/header-paths.ts";
-import { pageHeaderPaths } from "#core/configuration/ui-header-paths.ts";
+import { uiHeaderPaths } from "#core/configuration/ui-header-paths.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
-const paths = [...pageHeaderPaths(), ...headerPaths()];
+const paths = [...uiHeaderPaths(), ...headerPaths()];
 const engine = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
 const WRITE = 'capabilities = ["update", "sudo"]';
 

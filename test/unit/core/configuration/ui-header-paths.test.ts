@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { pageHeaderPaths } from "#core/configuration/ui-header-paths.ts";
+import { uiHeaderPaths } from "#core/configuration/ui-header-paths.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 
@@ -9,7 +9,7 @@ const engine = {
   type: "system",
   kind: "secret",
   isBuiltIn: true,
-  paths: pageHeaderPaths(),
+  paths: uiHeaderPaths(),
   open: () => undefined,
 } as const;
 

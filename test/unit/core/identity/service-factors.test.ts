@@ -1,7 +1,7 @@
 // Logins that people confirm on their phones: Duo, Okta and PingID check what they are sent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FactorServices } from "#core/identity/mfa/services/factor-services.ts";
+import { MfaServices } from "#core/identity/mfa/services/factor-services.ts";
 import { validatePath } from "#core/identity/mfa/validate-path.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
@@ -155,7 +155,7 @@ test("PingID: only an answer that is signed with the customer's key counts", asy
 test("the server asks no longer than the client waits", async () => {
   await using okta = await FakeOkta.start([{ ...ADA, phone: ["WAITING"] }]);
   let remainingMs = 5000.5;
-  const services = new FactorServices({
+  const services = new MfaServices({
     egress: connectOnlyTo([okta.address]),
     wallMs: () => 0,
     pause: async (ms) => {

@@ -1,7 +1,7 @@
 // What an operator is told after the nodes have checked themselves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ClusterFacts, judge } from "#core/verification/evaluate.ts";
+import { type ClusterFacts, evaluate } from "#core/verification/evaluate.ts";
 import { awaitedMembers, type CheckedMember, silentMembers } from "#core/verification/missing-reports.ts";
 import type { NodeReport } from "#core/verification/verification-record.ts";
 
@@ -34,7 +34,7 @@ function judged(changes: Record<string, Partial<NodeReport>>, of: ClusterFacts =
   const reports = Object.fromEntries(
     [...of.members.keys()].map((node) => [node, { ...HEALTHY, ...changes[node] }]),
   );
-  return judge({ id: "1", startedAtMs: NOW_MS, reports }, of).map(
+  return evaluate({ id: "1", startedAtMs: NOW_MS, reports }, of).map(
     ({ status, name, message }) => `${status} ${name}: ${message}`,
   );
 }
@@ -123,7 +123,7 @@ test("leases without accounts, and accounts without leases, are named, and a ser
     { ...well, connection: "plugin", compared: 0, isMute: true as const },
   ];
   const reports = { one: HEALTHY, two: HEALTHY, three: HEALTHY };
-  const findings = judge({ id: "1", startedAtMs: NOW_MS, reports, accounts }, facts);
+  const findings = evaluate({ id: "1", startedAtMs: NOW_MS, reports, accounts }, facts);
   assert.deepEqual(
     findings.map(({ status, name, message }) => `${status} ${name}: ${message}`),
     [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Authenticators } from "#core/identity/mfa/authenticator.ts";
-import { readFactorSettings, writeFactorSettings } from "#core/identity/mfa/factor-settings.ts";
+import { readMfaSettings, writeMfaSettings } from "#core/identity/mfa/factor-settings.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aStagedCore, aTotpMethod, aVault } from "#test/in-process-import.ts";
@@ -66,8 +66,8 @@ test("an import stops if it would delete a method that this cluster's enforcemen
   await importMfa({ core, vault: aVault(before), report });
   const targets = { mountAccessors: [], mountTypes: ["userpass"], groupIds: [], entityIds: [] };
   await core.run((transaction) =>
-    writeFactorSettings(transaction, core.namespace, {
-      ...readFactorSettings(transaction, core.namespace),
+    writeMfaSettings(transaction, core.namespace, {
+      ...readMfaSettings(transaction, core.namespace),
       enforcements: [{ id: "own", name: "own", methodIds: ["otp"], ...targets }],
     }),
   );

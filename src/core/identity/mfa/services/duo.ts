@@ -6,10 +6,10 @@ import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { jsonOf, type ServiceCalls } from "./service-calls.ts";
-import { type DuoMethod, FactorRejection, type VerificationInput } from "./service-method.ts";
+import { type DuoMethod, MfaRejection, type VerificationInput } from "./service-method.ts";
 
 /** @throws FactorRejection, EgressError */
-export async function askDuo(
+export async function verifyDuo(
   calls: ServiceCalls,
   method: DuoMethod,
   asked: VerificationInput,
@@ -46,8 +46,8 @@ export async function askDuo(
   if (decided.result !== "allow") throw rejection(decided.status_msg);
 }
 
-function rejection(reason: unknown): FactorRejection {
-  return new FactorRejection(plainReason(`Duo: ${reason ?? "denied"}`).trim());
+function rejection(reason: unknown): MfaRejection {
+  return new MfaRejection(plainReason(`Duo: ${reason ?? "denied"}`).trim());
 }
 
 interface DuoCall {

@@ -3,16 +3,16 @@ import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { askDuo } from "./duo.ts";
-import { askOkta } from "./okta.ts";
-import { askPingid } from "./pingid.ts";
+import { verifyDuo } from "./duo.ts";
+import { verifyOkta } from "./okta.ts";
+import { verifyPingid } from "./pingid.ts";
 import { ServiceCalls, type ServiceCallsOptions } from "./service-calls.ts";
-import { FactorRejection, type ServiceMethod, type VerificationInput } from "./service-method.ts";
+import { MfaRejection, type ServiceMethod, type VerificationInput } from "./service-method.ts";
 
 /** A request that logs in. The same object is passed each time the handler runs. */
 export type LoginRequest = Pick<Request, "remainingMs">;
 
-export class FactorServices {
+export class MfaServices {
   readonly #options: ServiceCallsOptions;
   /** A request runs again after a conflict, and nobody should have to confirm the same login twice. */
   readonly #responses = new WeakMap<LoginRequest, Map<string, Promise<string | undefined>>>();
@@ -46,7 +46,7 @@ export class FactorServices {
       await callService(calls, method, asked);
       return undefined;
     } catch (error) {
-      if (error instanceof FactorRejection) return error.message;
+      if (error instanceof MfaRejection) return error.message;
       if (!(error instanceof EgressError)) throw error;
       if (error.failure === "timed out") return error.message;
       throw new VaultError("upstream_failed", error.message, { cause: error });
@@ -58,10 +58,10 @@ function callService(calls: ServiceCalls, method: ServiceMethod, asked: Verifica
   if (asked.username === "") throw permissionDenied("no username for the MFA provider");
   switch (method.type) {
     case "duo":
-      return askDuo(calls, method, asked);
+      return verifyDuo(calls, method, asked);
     case "okta":
-      return askOkta(calls, method, asked);
+      return verifyOkta(calls, method, asked);
     case "pingid":
-      return askPingid(calls, method, asked);
+      return verifyPingid(calls, method, asked);
   }
 }

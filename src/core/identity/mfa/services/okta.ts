@@ -4,10 +4,10 @@ import { oktaAddress } from "#sdk/framework/okta-address.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { jsonOf, type ServiceCalls } from "./service-calls.ts";
-import { FactorRejection, type OktaMethod, type VerificationInput } from "./service-method.ts";
+import { MfaRejection, type OktaMethod, type VerificationInput } from "./service-method.ts";
 
 /** @throws FactorRejection, EgressError */
-export async function askOkta(
+export async function verifyOkta(
   calls: ServiceCalls,
   method: OktaMethod,
   { username }: VerificationInput,
@@ -16,18 +16,18 @@ export async function askOkta(
   const filter = new URLSearchParams({ filter: `${field} eq ${JSON.stringify(username)}`, limit: "2" });
   const [user, ...others] = listOf(await call(calls, method, "GET", `/api/v1/users?${filter}`));
   if (!user || others.length > 0) {
-    throw new FactorRejection(`Okta has ${user ? "several users" : "no user"} with this name`);
+    throw new MfaRejection(`Okta has ${user ? "several users" : "no user"} with this name`);
   }
   const factors = `/api/v1/users/${encodeURIComponent(String(user.id))}/factors`;
   const push = listOf(await call(calls, method, "GET", factors)).find(
     ({ factorType, status = "ACTIVE" }) => factorType === "push" && status === "ACTIVE",
   );
-  if (!push) throw new FactorRejection("Okta: this user has no push factor");
+  if (!push) throw new MfaRejection("Okta: this user has no push factor");
   const verify = `${factors}/${encodeURIComponent(String(push.id))}/verify`;
   const started = (await call(calls, method, "POST", verify)) as JsonObject;
   const links = started._links as { readonly poll?: { readonly href?: string } } | undefined;
   const result = await calls.until(() => resultOf(calls, method, started, links?.poll?.href));
-  if (result !== "SUCCESS") throw new FactorRejection(`Okta: the login was not confirmed (${result})`);
+  if (result !== "SUCCESS") throw new MfaRejection(`Okta: the login was not confirmed (${result})`);
 }
 
 /** @param poll the link that Okta returned. Only its path is used, at the configured address */

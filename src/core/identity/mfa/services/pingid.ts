@@ -7,12 +7,12 @@ import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { ServiceCalls } from "./service-calls.ts";
-import { FactorRejection, type PingidMethod, type VerificationInput } from "./service-method.ts";
+import { MfaRejection, type PingidMethod, type VerificationInput } from "./service-method.ts";
 
 const DONE = 200;
 
 /** PingID answers once the person has answered. @throws FactorRejection, EgressError */
-export async function askPingid(
+export async function verifyPingid(
   calls: ServiceCalls,
   method: PingidMethod,
   { username }: VerificationInput,
@@ -34,8 +34,7 @@ export async function askPingid(
   });
   const { responseBody } = await contentOf(method, text.trim());
   const { errorId, errorMsg } = (responseBody ?? {}) as JsonObject;
-  if (errorId !== DONE)
-    throw new FactorRejection(plainReason(`PingID: ${errorMsg ?? "denied"} (${errorId})`));
+  if (errorId !== DONE) throw new MfaRejection(plainReason(`PingID: ${errorMsg ?? "denied"} (${errorId})`));
 }
 
 /** The settings file uses either of the two base64 alphabets. */

@@ -22,7 +22,7 @@ export interface ServiceResponse {
   readonly text: string;
 }
 
-const PERSON_MS = 90_000;
+const APPROVAL_MS = 90_000;
 const PAUSE_MS = 1000;
 
 /** The calls for one login. They end when the client has stopped waiting. */
@@ -42,7 +42,7 @@ export class ServiceCalls {
 
   /** @throws EgressError */
   async send({ method, url, headers, body }: ServiceRequest): Promise<ServiceResponse> {
-    const timeoutMs = Math.floor(Math.min(PERSON_MS, this.#remainingMs()));
+    const timeoutMs = Math.floor(Math.min(APPROVAL_MS, this.#remainingMs()));
     if (timeoutMs <= 0) throw new EgressError("given up", "the client has disconnected");
     const sent = body === undefined ? undefined : utf8(body);
     const response = await this.#options.egress.exchange({ method, url, headers, body: sent, timeoutMs });

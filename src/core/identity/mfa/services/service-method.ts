@@ -54,4 +54,4 @@ export interface VerificationInput {
 }
 
 /** The service denied the login. The message is shown to the person, and contains no secret. */
-export class FactorRejection extends Error {}
+export class MfaRejection extends Error {}

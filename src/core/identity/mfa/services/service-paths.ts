@@ -18,9 +18,9 @@ import {
   type FactorSettings,
   findMethod,
   MAX_METHODS,
-  readFactorSettings,
+  readMfaSettings,
   requireUnused,
-  writeFactorSettings,
+  writeMfaSettings,
 } from "../factor-settings.ts";
 import { duoAddress } from "./duo.ts";
 import { pingidKey } from "./pingid.ts";
@@ -82,7 +82,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
       summary: "Manage the MFA methods of an external provider.",
       operations: {
         list: systemReads(({ transaction, request }) => {
-          const all = readFactorSettings(transaction, request.namespace).serviceMethods;
+          const all = readMfaSettings(transaction, request.namespace).serviceMethods;
           const methods = all.filter((method) => method.type === type);
           return namesWithInfo(methods.map((method) => [method.id, describeService(method, request)]));
         }),
@@ -115,7 +115,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
 }
 
 function settingsOf({ transaction, request }: Pick<WriteMethod, "transaction" | "request">): FactorSettings {
-  return readFactorSettings(transaction, request.namespace);
+  return readMfaSettings(transaction, request.namespace);
 }
 
 function methodOf(
@@ -138,7 +138,7 @@ function save(call: WriteMethod, type: ServiceType, common: Common, before?: Ser
   const others = settings.serviceMethods.filter((one) => one.id !== id);
   if (others.length >= MAX_METHODS) throwInvalidRequest(`at most ${MAX_METHODS} MFA methods are allowed`);
   const serviceMethods = [...others, method];
-  writeFactorSettings(transaction, request.namespace, { ...settings, serviceMethods });
+  writeMfaSettings(transaction, request.namespace, { ...settings, serviceMethods });
   return method;
 }
 
@@ -146,7 +146,7 @@ async function remove(call: WriteMethod, { id }: ServiceMethod): Promise<void> {
   const settings = settingsOf(call);
   await requireUnused(call, id);
   const serviceMethods = settings.serviceMethods.filter((method) => method.id !== id);
-  writeFactorSettings(call.transaction, call.request.namespace, { ...settings, serviceMethods });
+  writeMfaSettings(call.transaction, call.request.namespace, { ...settings, serviceMethods });
 }
 
 /** With a misspelled expression, nobody could log in. */

@@ -8,7 +8,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { issueCode } from "./authorization-code.ts";
-import { isAssigned, personOf } from "./claims.ts";
+import { isAssigned, userOf } from "./claims.ts";
 import { type Challenge, readChallenge } from "./code-challenge.ts";
 import { Rejection, rejectedAuthorization } from "./protocol-error.ts";
 import { allowsClient, type Client, clientById, type Provider, providers } from "./provider-records.ts";
@@ -57,7 +57,7 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
   if (client instanceof Rejection) return client;
   const wrong = faultOf(fields, provider, client);
   if (wrong) return wrong;
-  const person = personOf(identity, call, call.caller?.entityId ?? "");
+  const person = userOf(identity, call, call.caller?.entityId ?? "");
   if (!person) return new Rejection("access_denied", "identity entity must be associated with the request");
   if (!isAssigned(storage, client, person)) {
     return new Rejection("access_denied", "identity entity not authorized by client assignment");

@@ -6,7 +6,7 @@ import { type Claims, type ClaimsSubject, claimsBudget, nobody, renderClaims } f
 import { ALLOW_ALL, assignments, type Client, scopes } from "./provider-records.ts";
 
 /** `undefined`: there is no such entity any more, or it is disabled. */
-export function personOf(
+export function userOf(
   identity: Identity,
   { transaction, request }: Pick<SystemReadCall, "transaction" | "request">,
   entityId: string,

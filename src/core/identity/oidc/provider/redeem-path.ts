@@ -13,7 +13,7 @@ import { readKey, type SigningKey, signerOf } from "../signing-key.ts";
 import type { OidcOptions } from "../token-paths.ts";
 import { encodeAccessToken } from "./access-token.ts";
 import { type Authorization, redeemCode } from "./authorization-code.ts";
-import { claimsOf, isAssigned, personOf } from "./claims.ts";
+import { claimsOf, isAssigned, userOf } from "./claims.ts";
 import { isVerified } from "./code-challenge.ts";
 import { NOT_KEPT, Rejection, rejectedToken } from "./protocol-error.ts";
 import { issuerOf } from "./provider-paths.ts";
@@ -136,7 +136,7 @@ async function issue(
   const { storage, nowMs, fields } = call;
   const { client, authorization } = redeemed;
   const { entityId, scopes } = authorization;
-  const person = personOf(options.identity, call, entityId);
+  const person = userOf(options.identity, call, entityId);
   if (!person) return new Rejection("invalid_request", "identity entity not found, or disabled");
   if (!isAssigned(storage, client, person)) {
     return new Rejection("invalid_request", "identity entity not authorized by client assignment");

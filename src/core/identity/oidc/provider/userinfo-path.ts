@@ -6,7 +6,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../../model/system-path.ts";
 import type { OidcOptions } from "../token-paths.ts";
 import { decodeAccessToken } from "./access-token.ts";
-import { claimsOf, isAssigned, personOf } from "./claims.ts";
+import { claimsOf, isAssigned, userOf } from "./claims.ts";
 import { allowsClient, clientById, providers } from "./provider-records.ts";
 
 const FIELDS = { name: text("Name of the provider.") };
@@ -25,7 +25,7 @@ function read({ barrier, identity }: OidcOptions, call: SystemReadCall<typeof FI
   const { storage, request, nowMs, fields } = call;
   const token = decodeAccessToken(barrier, request.token);
   const isValid = token && token.endsAtMs > nowMs && token.provider === fields.name;
-  const person = isValid ? personOf(identity, call, token.entityId) : undefined;
+  const person = isValid ? userOf(identity, call, token.entityId) : undefined;
   if (!token || !person) return unauthorized("access token is malformed, invalid or expired");
   const provider = providers.read(storage, token.provider);
   const client = clientById(storage, token.clientId);
