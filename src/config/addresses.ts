@@ -54,7 +54,7 @@ export function readAddresses(stanza: Stanza<AddressKey>, listener: ListenerOpti
   return { apiAddr: api.text, clusterAddr, forwardingAddr, clusteringDisabled };
 }
 
-/** The ports at which the first listener accepts members. Advertised ports have the same distances. */
+/** The first listener's cluster ports. Advertised ports keep the same offsets. */
 function portsOf(listener: ListenerOptions | undefined): {
   readonly cluster: number;
   readonly forwarding: number;
@@ -69,7 +69,7 @@ interface Advertised {
   readonly forwarding: HostPort;
 }
 
-/** Reports a clash at the key that caused the address. Those within a listener are reported already. */
+/** Reports a clash at the key that caused it. Clashes within a listener are reported earlier. */
 function rejectClashes(stanza: Stanza<AddressKey>, { api, cluster, forwarding }: Advertised): void {
   const hasCluster = stanza.has("cluster_addr");
   const forwardingKey = stanza.has("forwarding_addr") ? "forwarding_addr" : "cluster_addr";

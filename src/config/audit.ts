@@ -71,7 +71,7 @@ function readDevice(stanza: Device, labels: readonly string[]) {
   });
   return {
     type,
-    /** With a slash at its end. */
+    /** With trailing slash. */
     path: path.endsWith("/") ? path : `${path}/`,
     description: stanza.text("description") ?? "",
     local: stanza.flag("local") ?? false,

@@ -1,4 +1,4 @@
-// Cloud credentials for commands without a configuration file, from values or where the cloud's tools look.
+// Cloud credentials for commands without a configuration file: explicit values or the cloud's default chain.
 
 import {
   ALICLOUD_CREDENTIAL_KEYS,
@@ -17,7 +17,7 @@ import { readValues } from "#lib/config-reader/read-values.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface CredentialInputs {
-  /** By the keys of a seal, such as `access_key`. */
+  /** Keyed as in a seal block, such as `access_key`. */
   readonly values: Readonly<Record<string, string>>;
   readonly environment: EnvironmentVariables;
   readonly sessionName: string;
@@ -38,7 +38,7 @@ export function aliCloudCredentialsOf(
   );
 }
 
-/** As what a mount's settings name, and by the environment. */
+/** Inputs from a mount's settings and the environment. */
 export interface AzureIdentityQuestion {
   readonly environment: EnvironmentVariables;
   /** The audience of tokens. */
@@ -63,7 +63,7 @@ export function gcpCredentialsOf(environment: EnvironmentVariables): GcpCredenti
   return readGiven(GCP_CREDENTIAL_KEYS, { values: {}, environment }, readGcpCredentials);
 }
 
-/** Given keys are not mixed with those of the environment. */
+/** Explicit keys are never mixed with keys from the environment. */
 function readGiven<Key extends string, T>(
   keys: KeyTable & Record<Key, unknown>,
   { values, environment }: Omit<CredentialInputs, "sessionName">,

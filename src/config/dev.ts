@@ -28,7 +28,7 @@ export function devSettings(flags: DevFlags, variables: EnvironmentVariables) {
   const parsed = parseHostPort(address);
   if (typeof parsed === "string") reject("dev-listen-address", parsed);
   const token = flags.rootTokenId || environment.find("DEV_ROOT_TOKEN_ID")?.value;
-  // Vault refuses dots as well: a token with one would look like another kind of token.
+  // As in Vault: a token with a dot would look like another token type.
   if (token?.includes(".")) reject("dev-root-token-id", "must not contain a dot");
   return {
     /** To be loaded before the files of -config. */

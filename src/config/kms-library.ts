@@ -1,5 +1,4 @@
-// kms_library "pkcs11": libraries of hardware modules. Managed keys name them, so that nobody can have a file
-// loaded over the API.
+// kms_library "pkcs11": HSM libraries. Managed keys refer to them by name, so API callers cannot load a file.
 import { reloading, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 

@@ -39,13 +39,13 @@ import { readTls, TLS_KEYS, type TlsOptions } from "./listener/tls.ts";
 import { readSocket, type SocketOptions, UNIX_LISTENER } from "./listener/unix-socket.ts";
 
 export interface ListenerOptions {
-  /** Of a listener "unix" the addresses mean nothing. */
+  /** The addresses are unused for a listener "unix". */
   readonly address: HostPort;
   /** Other nodes open Raft streams to this address. */
   readonly clusterAddress: HostPort;
   /** Other nodes send forwarded requests and snapshots to this address. */
   readonly forwardingAddress: HostPort;
-  /** Only of a listener "unix". */
+  /** Set only for a listener "unix". */
   readonly socket: SocketOptions | undefined;
   /** `undefined`: plain HTTP. */
   readonly tls: TlsOptions | undefined;
@@ -116,7 +116,7 @@ export const TCP_LISTENER = {
 const NO_TLS = "Unix sockets do not use TLS";
 const NO_ADDRESS = "Unix socket clients have no address";
 
-/** The keys of `listener "unix"` with those that it shares. */
+/** The keys of `listener "unix"`, including those shared with "tcp". */
 const SOCKET_LISTENER = {
   ...UNIX_LISTENER,
   keys: {
@@ -134,7 +134,7 @@ function allAs<Key extends string>(keys: KeyTable<Key>, rule: KeyRule): KeyTable
   return Object.fromEntries(Object.keys(keys).map((key) => [key, rule])) as KeyTable<Key>;
 }
 
-/** As messages, metrics and reloads name it. */
+/** The listener's name in messages, metrics and reloads. */
 export function placeOf({ address, socket }: Pick<ListenerOptions, "address" | "socket">): string {
   return socket ? `unix://${socket.socketPath}` : formatHostPort(address);
 }
@@ -227,7 +227,7 @@ function readSocketListener(
   };
 }
 
-/** What does not depend on the address. */
+/** The settings that do not depend on the address. */
 function readServing(
   stanza: Stanza<ListenerKey>,
   defaults: ListenerDefaults,

@@ -1,4 +1,4 @@
-// Loads a configuration: reads the files of -config, decides the settings, and checks what they name.
+// Loads a configuration: reads the -config files, derives the settings, and checks the files that they name.
 import type { NetworkAddress } from "#lib/address/network-address.ts";
 import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
 import { Environment, type EnvironmentVariables } from "#lib/config-reader/read-context.ts";
@@ -13,7 +13,7 @@ import { type ConfigDecision, decideConfig, type ServerConfig } from "./server-c
 export interface LoadConfigInputs {
   /** The paths of -config in order. Without any, VAULT_CONFIG_PATH is used. */
   readonly paths: readonly string[];
-  /** Further texts that come before the files, such as that of -dev. */
+  /** Additional sources that precede the files, such as that of -dev. */
   readonly sources?: readonly ConfigSource[];
   readonly environment: EnvironmentVariables;
   readonly flags?: Readonly<Record<string, string | undefined>>;
@@ -28,7 +28,7 @@ export interface LoadedConfig extends ConfigDecision {
   readonly tighten: { readonly path: string; readonly mode: number } | undefined;
 }
 
-/** From the files and addresses of this machine. */
+/** Uses this machine's files and addresses. */
 export function loadConfigHere(
   inputs: Omit<LoadConfigInputs, "files" | "networkAddresses" | "nowMs">,
 ): LoadedConfig {

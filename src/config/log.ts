@@ -73,7 +73,7 @@ export function readFileLog(stanza: Stanza<keyof typeof FILE_LOG_KEYS>) {
   return {
     level: asLevel(stanza.value("log_level", toLevelWord)) ?? "info",
     format: stanza.wordOf("log_format", ["standard", "json"] as const) ?? "standard",
-    /** Written besides standard output. A name that ends in a slash is a directory. */
+    /** Written in addition to standard output. A name that ends in a slash is a directory. */
     file: stanza.word("log_file"),
     rotateBytes: rotateBytes === 0 ? undefined : rotateBytes,
     rotateMs: stanza.durationMs("log_rotate_duration", { min: 60_000 }) ?? 86_400_000,

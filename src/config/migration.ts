@@ -1,4 +1,4 @@
-// The configuration of `operator migrate`: two storages, each with the same keys as `storage`.
+// The configuration of `operator migrate`: two storage backends, each with the keys of `storage`.
 
 import { ProblemList } from "#lib/config-reader/config-problem.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -22,7 +22,7 @@ type MigrationKey = keyof (typeof MIGRATION)["keys"];
 export function decideMigration(sources: readonly ConfigSource[], environment: EnvironmentVariables) {
   const problems = new ProblemList();
   const object = parseSources(sources, problems);
-  // In a file that cannot be parsed everything else seems to be missing.
+  // After a syntax error, every key would be reported as missing.
   const unparsed = problems.of("error");
   if (unparsed.length > 0) return { storages: undefined, errors: unparsed };
   const context = foreignContext(problems, environment, () => "unknown key here");

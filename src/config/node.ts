@@ -20,7 +20,7 @@ export function readNode(root: Stanza<TopLevelKey>) {
     /** `undefined`: derived from CPU and memory. */
     requestThreads: threads === 0 ? undefined : threads,
     pidFile: root.word("pid_file"),
-    /** For the first schedule of snapshots. `undefined`: there is none. */
+    /** The directory of the initial snapshot schedule. `undefined`: none. */
     snapshotFolder: readSnapshotFolder(root),
     sendsHostname: root.flag("enable_response_header_hostname") ?? false,
     sendsRaftNodeId: root.flag("enable_response_header_raft_node_id") ?? false,

@@ -15,7 +15,7 @@ export interface UserRange {
 export interface PluginFileRules {
   /** `undefined`: the server's own user. */
   readonly owner: number | undefined;
-  /** `undefined`: any that let only the owner write. */
+  /** `undefined`: any mode that only the owner can write. */
   readonly permissions: number | undefined;
 }
 

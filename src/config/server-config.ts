@@ -1,4 +1,4 @@
-// Derives a server's configuration from texts, environment and flags. Reads no files.
+// Derives a server's configuration from sources, environment and flags. Reads no files.
 
 import { isLoopbackHost } from "#lib/address/host-port.ts";
 import type { NetworkAddress } from "#lib/address/network-address.ts";
@@ -31,7 +31,7 @@ import { TOP_LEVEL, type TopLevelKey } from "./top-level.ts";
 import { readUserLockouts } from "./user-lockout.ts";
 
 export type ServerConfig = SettingsOf<typeof readServer> & {
-  /** Given by -config: each *.hcl and *.json there is read. */
+  /** Directories passed to -config: every *.hcl and *.json in them is read. */
   readonly folders?: readonly string[];
 };
 
@@ -49,7 +49,7 @@ export interface ConfigInputs {
 export interface ConfigDecision {
   /** Set exactly when `errors` is empty. */
   readonly config: ServerConfig | undefined;
-  /** Each of them prevents the start. Sorted by file and line. */
+  /** Any error prevents startup. Sorted by file and line. */
   readonly errors: readonly ConfigProblem[];
   readonly warnings: readonly ConfigProblem[];
   /** Known keys without effect. */
@@ -72,7 +72,7 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
     networkAddresses: inputs.networkAddresses,
     adviseOnUnknown: unknownKeyAdvisor(ALL_STANZAS),
   };
-  // If a text cannot be parsed, many of its keys would be reported as missing.
+  // After a syntax error, many keys would be reported as missing.
   const isReadable = problems.of("error").length === 0;
   const config = isReadable
     ? readServer(new Stanza(TOP_LEVEL, { object: tree, path: "", field: "" }, context))

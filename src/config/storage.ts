@@ -1,5 +1,5 @@
 // storage (or backend): where a node keeps its log and state. `raft`, `file` and `inmem` use the same engine;
-// the last two are clusters of one node. With all others, the nodes share a store with the log.
+// the last two are single-node clusters. All other types keep the log in a store that the nodes share.
 import { emptyBlock, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import {
   ignored,
@@ -28,7 +28,7 @@ function readDiskReserve(stanza: Stanza<"disk_reserve">): number | undefined {
 }
 
 const DEFAULT_ENTRY_BYTES = 1024 * 1024;
-/** A mount table's entry needs the lower limit; larger writes would hold up the log. */
+/** The minimum fits a mount table entry; writes above the maximum would stall the log. */
 const ENTRY_SIZE_BOUNDS = { min: 4096, max: 64 * 1024 * 1024 };
 
 function readMaxEntryBytes(stanza: Stanza<"max_entry_size">): number {
@@ -38,7 +38,7 @@ function readMaxEntryBytes(stanza: Stanza<"max_entry_size">): number {
 export interface StorageOptions {
   /** As in the configuration, for display only. */
   readonly type: string;
-  /** The data directory; `undefined`: nothing is kept when the process ends. */
+  /** The data directory; `undefined`: in memory only. */
   readonly path: string | undefined;
   readonly maxEntryBytes: number;
   readonly diskReserveBytes: number | undefined;
@@ -51,7 +51,7 @@ export interface StorageOptions {
 export interface ClusterOptions {
   /** The configured name of this node; `undefined`: the node generates one and keeps it. */
   readonly nodeId: string | undefined;
-  /** `undefined`: the cluster is in one place, or votes across several near ones. */
+  /** The node's DR site; `undefined`: the cluster has a single site, which may span nearby zones. */
   readonly site: string | undefined;
   readonly autopilotUpdateIntervalMs: number;
   /** The time after which a node renews its certificate for connections to other members. */
@@ -121,7 +121,7 @@ const DAY_MS = 86_400_000;
 const CERTIFICATE_LIFETIMES = { min: 4000, max: 5 * 365 * DAY_MS };
 
 const NODE_ID = /^[\w.:@+/-]{1,256}$/;
-/** Names of sites stand in commands, paths and labels of metrics. */
+/** Site names appear in commands, paths and metric labels. */
 const SITE = /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/;
 
 function readRaftStorage(stanza: Stanza<RaftKey>): StorageOptions | undefined {
@@ -195,7 +195,7 @@ export function readStorage(root: Root): StorageOptions | undefined {
   return readStorageBlock(root, onlyBlock(root) ?? emptyBlock(root.location.object.position, ["raft"]));
 }
 
-/** @param root where the block stands, under whatever name */
+/** @param root the parent of the block, whatever the block's name */
 export function readStorageBlock(root: AnyRoot, block: HclBlock): StorageOptions | undefined {
   const type = block.labels[0]?.toLowerCase() ?? "";
   const location = { block, name: "storage", field: `storage.${type}` };
@@ -223,7 +223,7 @@ export function readStorageBlock(root: AnyRoot, block: HclBlock): StorageOptions
   );
 }
 
-/** The node has a copy of the state for as long as its process runs. */
+/** The node's copy of the state lasts only as long as its process. */
 function sharedStorage(
   type: string,
   sharedStore: SharedStoreOptions | undefined,

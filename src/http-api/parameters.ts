@@ -1,5 +1,5 @@
-// A request's parameters, from query or body. A body is JSON whatever its content type, because curl sends
-// that of forms, unless it really is a form. Limits are checked before anything is allocated (CVE-2025-6203).
+// A request's parameters, from query or body. Unless it really is a form, a body is JSON whatever its content
+// type, because curl labels it as a form. Limits are checked before anything is allocated (CVE-2025-6203).
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { JsonError, type JsonLimits } from "#lib/base/json/json-limits.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
@@ -11,7 +11,7 @@ import { MAX_QUERY_PARAMETERS } from "./limits.ts";
 
 export const NO_PARAMETERS: ReadonlyMap<string, Parameter> = new Map();
 
-/** A repeated name makes a list. @param what names the text in refusals @throws VaultError */
+/** A repeated name yields a list. @param what names the input in errors @throws VaultError */
 export function parseQuery(query: string, what = "query"): ReadonlyMap<string, Parameter> {
   if (query === "") return NO_PARAMETERS;
   const parameters = new Map<string, Parameter>();
@@ -52,7 +52,7 @@ export function queryFlag(parameters: ReadonlyMap<string, Parameter>, name: stri
 const FORM = "application/x-www-form-urlencoded";
 const OPEN_OBJECT = 0x7b;
 const OPEN_LIST = 0x5b;
-/** A longer body than `null` with some spaces around it. */
+/** The longest body that is checked for `null` with surrounding whitespace. */
 const MOST_OF_NULL = 16;
 
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
@@ -116,7 +116,7 @@ function parseForm(body: Uint8Array): ReadonlyMap<string, Parameter> {
   return joined(parseQuery(text, "form"));
 }
 
-/** A repeated field of a form becomes one text with commas, which all fields for lists accept. */
+/** A repeated form field becomes one comma-separated string, which all list fields accept. */
 function joined(fields: ReadonlyMap<string, Parameter>): ReadonlyMap<string, Parameter> {
   return new Map([...fields].map(([name, value]) => [name, Array.isArray(value) ? value.join(",") : value]));
 }

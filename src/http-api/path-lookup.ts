@@ -1,6 +1,5 @@
 import type { RawBody } from "#sdk/logical/path.ts";
 
-/** A path as it was requested. */
 export interface RequestedPath {
   readonly path: string;
   readonly askedNamespace?: string | undefined;
@@ -9,7 +8,7 @@ export interface RequestedPath {
 /** The traits of paths that must be known before a request is complete. */
 export interface PathLookup {
   supportsHead(requested: RequestedPath): boolean;
-  /** Whether slashes side by side are a part of a value. */
+  /** Whether consecutive slashes are part of a value. */
   endsWithBase64(requested: RequestedPath): boolean;
   /** Undefined: the body is JSON or a form. */
   rawBodyOf(requested: RequestedPath, contentType: string | undefined): RawBody | undefined;

@@ -26,8 +26,8 @@ import {
 } from "./request-headers.ts";
 
 /**
- * The operation that a method stands for. Methods that no path supports are refused before the token is
- * checked, since that tells nothing of what exists. @throws VaultError unsupported_operation, invalid_request
+ * Maps an HTTP method to an operation. Methods that no path supports are rejected before the token is
+ * checked, which reveals nothing. @throws VaultError unsupported_operation, invalid_request
  */
 function operationOf(
   method: string,
@@ -71,7 +71,7 @@ function asksForHelp(query: ReadonlyMap<string, Parameter>): boolean {
   return help !== undefined && help !== "";
 }
 
-/** What a loaded snapshot is asked to give back: by headers or query parameters. */
+/** What to recover from a loaded snapshot, from headers or query parameters. */
 function recoveryOf(
   { recoverSnapshot, recoverSource }: PickedHeaders,
   query: ReadonlyMap<string, Parameter>,
@@ -87,7 +87,7 @@ const PREFIX = "/v1/";
 
 /** The path is not below `/v1/`. */
 export class NonApiPathError extends VaultError {
-  /** Whether a browser or a health check looks what is there. Clients of the API better get errors. */
+  /** Whether the client seems to be a browser or health check. API clients should get an error. */
   readonly isLook: boolean;
 
   constructor({ method = "", headers }: IncomingMessage) {
@@ -102,7 +102,7 @@ export interface ReadRequestOptions extends ReadBodyOptions {
   readonly paths?: PathLookup;
 }
 
-/** @param outsidePath for a route outside `/v1/`: the API's path that it stands for. @throws VaultError */
+/** @param outsidePath for a route outside `/v1/`: the API path that it maps to. @throws VaultError */
 export function readRequest(
   exchange: Exchange,
   options: ReadRequestOptions,
@@ -166,7 +166,7 @@ function requestOf(
   return request;
 }
 
-/** Node reads headers as Latin-1, one letter for each byte. */
+/** Node decodes headers as Latin-1, one character per byte. */
 function secretOf(token: string): Secret {
   return new Secret(Buffer.from(token, "latin1"));
 }

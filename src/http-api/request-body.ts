@@ -1,5 +1,5 @@
-// The parameters of a write, from its body. A large body is read only for those who may write, when there is
-// room for it, and as far as the path can use it.
+// Reads the parameters of a write from its body. A large body is read only for an authorized caller, when the
+// memory budget allows it, and up to the path's limit.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -39,13 +39,13 @@ export interface BodyAdmission {
 
 export interface ReadBodyOptions {
   readonly limits: RequestLimits;
-  /** What the listener allows. */
+  /** The listener's limit. */
   readonly most: BodyLimit;
-  /** How long a body may take that Node does not limit: one over HTTP/2, or a large one from its turn on. */
+  /** Timeouts for bodies that Node does not limit: HTTP/2 bodies, and large ones once they are admitted. */
   readonly bodyDeadlines: Deadlines;
   /** Absent: all bodies are JSON or forms. */
   readonly paths?: Pick<PathLookup, "rawBodyOf">;
-  /** Absent: they are read as others are. */
+  /** Absent: large bodies get no special treatment. */
   readonly largeBodies?: LargeBodyRules;
 }
 
@@ -62,7 +62,7 @@ export function readParameters(
   }
   if (operation === "patch") requireMergePatch(headers.contentType);
   const raw = options.paths?.rawBodyOf(request, headers.contentType);
-  // Such paths take their time, whether something is sent to them or not.
+  // Streaming paths have no time limit, even without a body.
   if (raw !== undefined && raw.field === undefined) {
     goOn(exchange);
     return "streamed";

@@ -1,5 +1,5 @@
-// The headers of a request that Vault's protocol defines. They are picked from the raw list in one pass: node
-// joins repeated headers or drops them, but a header that may occur once is refused when it occurs twice.
+// The request headers of Vault's protocol. They are picked from the raw list in one pass, because Node joins
+// or drops repeated headers, while a repeated single-value header must be rejected.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -66,7 +66,7 @@ export function pickHeaders(rawHeaders: readonly string[]): PickedHeaders {
   return picked;
 }
 
-// A switch, because V8 must find a new text in a table of all names before it can look it up.
+// A switch, because a property lookup would make V8 intern each new string first.
 function pick(picked: PickedHeaders, name: string, value: string): void {
   switch (name as (typeof NAMES)[number]) {
     case "x-vault-token":
@@ -119,13 +119,13 @@ function single(before: string | undefined, name: string, value: string): string
   return before === undefined ? value : throwInvalidRequest(`multiple ${name} headers`);
 }
 
-/** @throws FramingError when the header stands twice: it is not known where the request ends */
+/** @throws FramingError when the header is repeated, which makes the request's length ambiguous */
 function framing(before: string | undefined, name: string, value: string): string {
   if (before !== undefined) throw new FramingError(`multiple ${name} headers`);
   return value;
 }
 
-/** Seconds, if the answer is to be wrapped. @throws VaultError invalid_request, in Vault's words */
+/** Seconds, if the response is to be wrapped. @throws VaultError invalid_request, with Vault's message */
 export function wrapTtlOf(header: string): number | undefined {
   if (header === "") return undefined;
   const seconds = parseDurationSeconds(header);
@@ -135,9 +135,8 @@ export function wrapTtlOf(header: string): number | undefined {
 }
 
 /**
- * Checks codes of second factors, which the core reads, and overrides of Sentinel policies, which have no
- * effect here. Malformed ones are refused as in Vault.
- * @throws VaultError invalid_request
+ * Validates the MFA header, which the core reads, and the Sentinel override header, which has no effect here.
+ * Malformed ones are rejected as in Vault. @throws VaultError invalid_request
  */
 export function checkFurtherHeaders({ mfa, policyOverride }: PickedHeaders): void {
   if (policyOverride && parseBoolean(policyOverride) === undefined) {
@@ -159,7 +158,7 @@ function checkMfaHeader(value: string): void {
 
 const NAMESPACE_PATH = /^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/;
 
-/** HashiCorp's cloud calls its uppermost namespace "admin", and people export that for all clients. */
+/** HashiCorp's cloud calls its top namespace "admin", and users export that for all clients. */
 const ROOT = /^(?:root|admin)(?:\/+|$)/;
 
 /** The namespace in a header; `undefined`: the root. The core decides whether it exists. */
@@ -171,7 +170,7 @@ export function askedNamespace(header: string | undefined): string | undefined {
   throwInvalidRequest("X-Vault-Namespace is not a valid namespace path");
 }
 
-/** By hand: a regular expression for the end would take quadratic time on many slashes. */
+/** No regular expression: matching at the end would take quadratic time on many slashes. */
 function withoutSlashes(text: string): string {
   let start = 0;
   let end = text.length;
@@ -188,7 +187,7 @@ type NodeHeaders = Readonly<Record<string, string | string[] | undefined>>;
 export class IncomingHeaders implements RequestHeaders {
   readonly #headers: NodeHeaders;
 
-  /** @param headers of node, with names in lower case */
+  /** @param headers from Node, with names in lower case */
   constructor(headers: NodeHeaders) {
     this.#headers = headers;
   }

@@ -14,11 +14,11 @@ export function servesWebSocket(url: string): boolean {
   return /^\/v1\/(?:[^?]*\/)?sys\/events\/subscribe\//.test(url);
 }
 
-/** Without a body there is nothing that a response would be needed for. */
+/** An upgrade request has no body, so its ServerResponse is never used. */
 const NO_RESPONSE = {} as ServerResponse;
 const TAKEN: Outcome = { requestId: "", response: undefined, operation: "read", warnings: [], mountType: "" };
 
-/** @param serve gives the answer, or takes the socket */
+/** @param serve returns the response, or takes over the socket */
 export async function upgrade(
   api: VaultApi,
   incoming: IncomingMessage,

@@ -1,4 +1,4 @@
-// Vault's HTTP API on one listener: an exchange becomes a Request, and its outcome an HTTP answer.
+// Vault's HTTP API on one listener: an exchange becomes a Request, and its outcome an HTTP response.
 import type { Http2ServerRequest } from "node:http2";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -22,13 +22,13 @@ export interface VaultApiOptions extends ConnectionRules {
   /** Serves the request, on this node or on the leader. */
   handle(request: Request): MaybePromise<Outcome>;
   requestLog?: RequestLog;
-  /** Absent: all bodies are JSON, and no path answers HEAD. */
+  /** Absent: all bodies are JSON, and no path supports HEAD. */
   paths?: PathLookup;
-  /** Absent: they are read as others are. */
+  /** Absent: large bodies get no special treatment. */
   largeBodies?: LargeBodyRules;
 }
 
-/** A client that ends its side has left, unless right after its request, as `nc -N` and socat do. */
+/** A client that half-closes has left, unless it does so right after its request, like `nc -N` and socat. */
 const HALF_CLOSED_MS = 2000;
 
 export class VaultApi {
@@ -51,8 +51,8 @@ export class VaultApi {
   }
 
   /**
-   * @param path for a route outside `/v1/`: the API's path that it stands for
-   * @param handle where it differs from the listener's
+   * @param path for a route outside `/v1/`: the API path that it maps to
+   * @param handle overrides the listener's handler
    * @throws VaultError
    */
   respond(exchange: Exchange, path?: string, handle = this.#options.handle): MaybePromise<HttpResponse> {
@@ -60,7 +60,7 @@ export class VaultApi {
       request.remainingMs = this.#remainingTimeOf(exchange, request);
       this.#options.requestLog?.read(exchange.incoming, request);
       const outcome = handle(request);
-      // Most outcomes are at hand and need no deadline. An upload may take as long as it takes.
+      // Most outcomes are synchronous and need no deadline. Uploads have no time limit.
       if (!isPromise(outcome)) return writeOutcome(outcome, exchange.incoming.url);
       const inTime = request.rawBody
         ? outcome
@@ -70,7 +70,7 @@ export class VaultApi {
   }
 
   #remainingTimeOf({ incoming }: Exchange, { rawBody }: Request): () => number {
-    // All requests share the socket of HTTP/2, so its stream tells whether the client is still there.
+    // HTTP/2 requests share a socket, so the stream shows whether the client is still connected.
     const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
     const { socket } = incoming;
     const channel = stream ?? socket;
@@ -84,7 +84,7 @@ export class VaultApi {
     };
   }
 
-  /** After the deadline nobody knows whether a write was done: a client that repeats it might do it twice. */
+  /** After the deadline a write's outcome is unknown: a client that retries might apply it twice. */
   #timedOut({ operation }: Request): VaultError {
     const reason = `the request took longer than ${this.#options.limits.maxDurationSeconds} seconds`;
     if (isReadOperation(operation)) return new VaultError("timed_out", reason);
@@ -93,11 +93,11 @@ export class VaultApi {
 }
 
 interface VaultAppOptions extends Omit<AppOptions, "respond" | "rejection"> {
-  /** Where browsers and health checks are sent that ask for `/` and the like. Absent: they get 404. */
+  /** Where browsers and health checks that request `/` and similar paths are redirected. Absent: 404. */
   startPage?: string | undefined;
 }
 
-/** The app of a listener that serves Vault's API and, with `routes`, other pages beside it. */
+/** The app of a listener that serves Vault's API and any additional `routes`. */
 export function buildVaultApp(api: VaultApi, { startPage, ...options }: VaultAppOptions): App {
   return buildApp({
     ...options,

@@ -26,7 +26,7 @@ const STATUS = {
   too_large: 413,
   unsupported_media_type: 415,
   too_many_requests: 429,
-  // Clients of Vault repeat a request after 5xx, 412 and 429, but not after this one.
+  // Vault clients retry after 5xx, 412 and 429, but not after this status.
   disk_full: 423,
   header_too_large: 431,
   internal: 500,
@@ -49,10 +49,10 @@ const NO_ERRORS = new TextEncoder().encode('{"errors":[]}\n');
 /** Statuses without a body (RFC 9110 §15). With one, node would break the HTTP/2 stream. */
 const BODILESS: ReadonlySet<number> = new Set([204, 205, 304]);
 const RETRY_SOON = { "Retry-After": "1" };
-/** Nothing was done, and another try may succeed. Clients repeat the request when they see the header. */
+/** Nothing was executed, so a retry may succeed. Clients retry when they see the header. */
 const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "namespace_locked", "too_many_requests"]);
 
-/** An answer of this node, one that the leader has written, or a redirect to the leader. */
+/** A local response, one relayed from the leader, or a redirect to the leader. */
 export type Outcome = CoreResponse | RelayedResponse | Redirection;
 
 /** @param target of the request line */
@@ -95,12 +95,12 @@ function nothing({ operation, response }: CoreResponse): HttpResponse {
   return { status, contentType: typeWithoutBody(status), body: undefined, headers };
 }
 
-/** The cache of Vault Agent and Vault Proxy notices revocations only by answers 204 that name a type. */
+/** The cache of Vault Agent and Vault Proxy notices revocations only in 204 responses with a content type. */
 function typeWithoutBody(status: number): string | undefined {
   return status === 204 ? JSON_TYPE : undefined;
 }
 
-/** There is no reply, or it is a list without names. */
+/** There is no response, or it is an empty list. */
 function isNothing({ response, auth, wrap, operation }: CoreResponse): boolean {
   if (auth || wrap) return false;
   if (!response) return true;
@@ -113,7 +113,7 @@ function bare(data: JsonObject): Uint8Array {
   return jsonBody(new JsonText().value(data).literal("\n"));
 }
 
-/** The refusal's message without its cause, which is for the log only. @param target of the request line */
+/** The error's message without its cause, which is for the log only. @param target of the request line */
 export function writeError(error: unknown, target = "/"): HttpResponse {
   const rejection = error instanceof VaultError ? error : new VaultError("internal", "internal error");
   const body = bare({
@@ -131,7 +131,7 @@ export function writeError(error: unknown, target = "/"): HttpResponse {
   return { status: statusOf(rejection.code), contentType: JSON_TYPE, body, headers };
 }
 
-/** The bytes come from node's pool: an allocation for each answer would take as long as all the rest. */
+/** The bytes come from Node's pool: an allocation for each response would double the cost. */
 function jsonBody(text: JsonText): Uint8Array {
   const pieces = text.pieces();
   let length = 0;
@@ -153,7 +153,7 @@ function envelope(result: CoreResponse): Uint8Array {
   const data = response?.data;
   const seconds = lease?.seconds ?? response?.leaseDurationSeconds ?? 0;
   const text = new JsonText()
-    // The request's id stays with the wrapped answer.
+    // The request's ID stays with the wrapped response.
     .literal(`{"request_id":"${wrap ? "" : result.requestId}","lease_id":${quoted(lease?.id ?? "")},`)
     .literal(`"renewable":${lease?.renewable === true},"lease_duration":${seconds},"data":`)
     .value(response?.rawData ?? data)

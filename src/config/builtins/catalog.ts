@@ -1,8 +1,8 @@
-// What there is to mount, for programs that load no engine.
+// The mountable types, for programs that load no engine.
 import type { Description } from "#sdk/logical/description.ts";
 import * as descriptions from "./descriptions.ts";
 
-/** In the order of their types. */
+/** Sorted by type. */
 export const CATALOG: readonly Description[] = Object.values(descriptions);
 
 export function descriptionOf(type: string, kind: Description["kind"]): Description | undefined {

@@ -1,4 +1,4 @@
-// Every engine and auth method, a line each. `npm run generate` makes the server's list of engines from it.
+// All secrets engines and auth methods. `npm run generate` derives the server's engine list from this file.
 export { alicloudLogin } from "#auth/alicloud/alicloud-login-description.ts";
 export { approle } from "#auth/approle/approle-description.ts";
 export { awsLogin } from "#auth/aws/aws-login-description.ts";

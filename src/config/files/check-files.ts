@@ -24,8 +24,8 @@ export interface PrivateFile {
 }
 
 /**
- * Files that everybody may read are accepted with a warning: Kubernetes mounts Secrets that way, and shared
- * folders of desktop containers have such modes. @returns the file, or a text that says why it is refused
+ * World-readable files are accepted with a warning: Kubernetes Secrets and the shared directories of desktop
+ * containers have such modes. @returns the file, or why it is rejected
  */
 function readPrivateFile(path: string, files: FileAccess): PrivateFile | string {
   const content = files.read(path, MAX_BYTES);
@@ -69,8 +69,8 @@ const FAULTS: Readonly<
 const KEYS = { cert: "tls_cert_file", key: "tls_key_file" } as const;
 
 /**
- * Checks that certificate, key and client authorities exist, belong together and are valid now. @param path
- * of the listener's settings: `listener[0]`
+ * Checks that certificate, key and client CAs exist, match and are valid now. @param path of the listener's
+ * settings: `listener[0]`
  */
 export function checkTlsFiles(tls: TlsOptions, path: string, verdicts: FileProblems): void {
   if (tls.clientCaFile !== undefined) checkClientCa(tls.clientCaFile, `${path}.tls_client_ca_file`, verdicts);
@@ -142,9 +142,7 @@ function readPrivate(file: string, setting: string, verdicts: FileProblems): Uin
   return read.content;
 }
 
-/**
- * A static key's file must exist, a token's may follow. @param path of the seal's settings: `seal[transit]`
- */
+/** A static key file must exist; a token file may appear later. @param path such as `seal[transit]` */
 export function checkSealFiles(seal: SealOptions, path: string, verdicts: FileProblems): void {
   if (seal.type === "static") checkStatic(seal, path, verdicts);
   if (seal.type === "transit") checkTransit(seal, path, verdicts);

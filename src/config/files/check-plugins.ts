@@ -1,4 +1,4 @@
-// Checks plugins that run as another user: he must exist, and may not read the configuration files.
+// Checks that the plugin user exists and cannot read the configuration files.
 import { dirname } from "node:path";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { PluginOptions } from "../plugins.ts";

@@ -60,7 +60,7 @@ function readText(name: string, files: FileAccess, reject: Reject): string | und
   return decodeText(content) ?? reject(name, `is not UTF-8 text${placeOfFault(content)}`);
 }
 
-/** Merges all texts into one object. A text that cannot be parsed is reported and skipped. */
+/** Merges all sources into one object. A source that cannot be parsed is reported and skipped. */
 export function parseSources(sources: readonly ConfigSource[], problems: ProblemList): HclObject {
   const position = { source: sources[0]?.name ?? "configuration", line: 0, column: 0 };
   const items = sources.flatMap(({ name, text }) => {

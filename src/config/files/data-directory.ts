@@ -5,7 +5,7 @@ import type { FileAccess, FileFacts } from "./file-access.ts";
 const MOVE =
   "which Coffer cannot open: set path to an empty directory, then migrate the data with `coffer import`";
 
-/** Looks for data of Vault: a server there would seem empty. @returns an error, or `undefined` */
+/** Detects Vault data, on which the server would seem uninitialized. @returns an error, or `undefined` */
 function foreignDataIn(directory: string, files: FileAccess): string | undefined {
   const names = new Set(files.list(directory) ?? []);
   if (names.has("node.json")) return undefined;

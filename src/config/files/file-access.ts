@@ -1,4 +1,4 @@
-// The access to files that checking a configuration needs. Tests replace it.
+// File access for configuration checks. Tests replace it.
 import {
   closeSync,
   constants,
@@ -62,7 +62,7 @@ function facts(path: string): FileFacts | undefined {
   }
 }
 
-/** Does not block, so that a named pipe in place of a file cannot hold up the start. */
+/** Nonblocking, so that a named pipe in place of a file cannot stall startup. */
 function read(path: string, maxBytes: number): Uint8Array | ReadFault {
   let file: number;
   try {

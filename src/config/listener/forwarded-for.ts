@@ -1,4 +1,4 @@
-// Trusted proxies, which tell a client's address (X-Forwarded-For or PROXY protocol) and its certificate.
+// Trusted proxies, which report a client's address (X-Forwarded-For or PROXY protocol) and certificate.
 import { parseCidr } from "#lib/address/cidr.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { unfit } from "#lib/base/hcl/convert-hcl.ts";
@@ -62,14 +62,15 @@ export function readForwardedFor(stanza: Stanza<ForwardedForKey>) {
     authorizedCidrs,
     /** How many addresses to skip from the end of the header. */
     hopSkips: stanza.integer("x_forwarded_for_hop_skips", { min: 0, max: 100 }) ?? 0,
-    // As Vault acts, though its manual says true: with that, nodes of a copied configuration could not join.
+    // Vault behaves like this, though it documents true, which would keep a copied configuration from
+    // joining.
     rejectsNotPresent: stanza.flag("x_forwarded_for_reject_not_present") ?? false,
     rejectsNotAuthorized: stanza.flag("x_forwarded_for_reject_not_authorized") ?? false,
   };
   return authorizedCidrs.length === 0 ? undefined : options;
 }
 
-/** `undefined`: connections begin without its header. */
+/** `undefined`: connections have no PROXY header. */
 export function readProxyProtocol(stanza: Stanza<ForwardedForKey>) {
   const key = "proxy_protocol_behavior";
   const behavior = stanza.wordOf(key, ["use_always", "allow_authorized", "deny_unauthorized"] as const);

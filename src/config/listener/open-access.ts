@@ -4,7 +4,7 @@ import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export interface OpenAccess {
   readonly metricsWithoutToken: boolean;
-  /** `none`: this listener refuses metrics. `only`: it serves nothing else. */
+  /** `none`: this listener serves no metrics. `only`: it serves nothing else. */
   readonly metrics: "served" | "none" | "only";
   /** A path besides /v1/sys/metrics; only with `metrics: "only"`. */
   readonly metricsPath: string | undefined;

@@ -39,7 +39,7 @@ export function readTlsIssuer(stanza: Stanza<keyof typeof TLS_ISSUER_KEYS>) {
     if (names !== undefined) stanza.error("tls_names", "has no effect without tls_issuer");
     return undefined;
   }
-  // Without an issuer: that of the role, or the default one.
+  // Without an issuer, the role's or the default issuer is used.
   const [, mount = "", issuer] = ISSUER.exec(path) ?? [];
   return { mount, issuer, role, names: names?.length === 0 ? undefined : names };
 }

@@ -62,7 +62,7 @@ const VERSIONS: ReadonlyMap<string, TlsVersion> = new Map([
   ["tls12", "TLSv1.2"],
   ["tls13", "TLSv1.3"],
 ]);
-/** Groups by Go's names, with OpenSSL's. */
+/** Maps Go's group names to OpenSSL's. */
 const GROUPS: ReadonlyMap<string, string> = new Map([
   ["X25519MLKEM768", "X25519MLKEM768"],
   ["SecP256r1MLKEM768", "SecP256r1MLKEM768"],

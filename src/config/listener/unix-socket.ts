@@ -1,4 +1,4 @@
-// The place of a listener "unix": its file, and who may use it.
+// The socket file of a listener "unix": path, owner and mode.
 import { isAbsolute } from "node:path";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -28,7 +28,7 @@ export function readSocket(stanza: Stanza<keyof typeof SOCKET_KEYS>) {
     stanza.error("address", "must be the absolute path of the socket, such as /run/coffer/api.sock");
   return {
     socketPath,
-    /** Undefined: as the umask leaves it. */
+    /** Undefined: the umask decides. */
     mode: stanza.value("socket_mode", toFileMode),
     /** Names or numbers; empty for the server's own. */
     user: stanza.word("socket_user") ?? "",

@@ -24,8 +24,8 @@ const PAIR = /\s*([\w.-]+)=(?:"((?:[^"\\]|\\.)*)"|(\S*))(?=\s|$)/y;
 const PARAMETERS = ["namespace", "label_selector", "field_selector", "host_network", "service_account"];
 
 /**
- * Parses the text of `auto_join`: `provider=k8s key=value key="value with blanks"`. Kubernetes is the only
- * provider. @returns the search, or a text that says what is wrong
+ * Parses `auto_join`: `provider=k8s key=value key="value with spaces"`. Kubernetes is the only provider.
+ * @returns the search, or an error message
  */
 export function parseAutoJoin(secret: Secret): PodSearch | string {
   const text = utf8Text(secret.reveal()).trimEnd();

@@ -1,20 +1,20 @@
-// What an entry of the audit log tells about a request: who, what, when, from where, and with what outcome.
-// Nothing else of it leaves the node: values, tokens and accessors stay in the log, also those of `log_raw`.
+// Summarizes an audit entry: who, what, when, from where, and the outcome. Nothing else leaves the node:
+// values, tokens and accessors stay in the log, even with `log_raw`.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 
-/** `login` also contains failed ones. */
+/** `login` includes failed logins. */
 type Deed = "read" | "write" | "delete" | "login";
 
-/** Fields by which requests of one kind are recognised and counted together. */
+/** The fields by which similar requests are grouped. */
 export interface ActivityEvent {
   readonly deed: Deed;
-  /** As its namespace sees it, without secrets. */
+  /** Relative to its namespace, without secrets. */
   readonly path: string;
   /** With trailing slash; "": the root. */
   readonly namespacePath: string;
   readonly mountType: string;
   readonly mountPoint: string;
-  /** "" for a login, and for a caller who is not known. */
+  /** "" for a login or an unknown caller. */
   readonly displayName: string;
   readonly entityId: string;
   readonly remoteAddress: string;
@@ -26,7 +26,7 @@ export interface ActivityEvent {
 export interface FoundEvent {
   readonly event: ActivityEvent;
   readonly timeMs: number;
-  /** Of the caller's token, as the device has written it. Only compared, never shown. */
+  /** The token accessor as the device wrote it. Only compared, never shown. */
   readonly accessor: string;
   /** Only compared. */
   readonly namespaceId?: string;
@@ -44,7 +44,7 @@ const DEEDS: Readonly<Record<string, Deed>> = {
   delete: "delete",
 };
 
-/** @returns undefined for a line that is no entry, or that says nothing new: each request has two */
+/** @returns undefined for a line that is not an entry, or is the redundant one of a request's two */
 export function readEvent(line: string): FoundEvent | undefined {
   const entry = parsed(line);
   const auth = membersOf(entry.auth);
@@ -77,19 +77,19 @@ export function readEvent(line: string): FoundEvent | undefined {
   };
 }
 
-/** Some clients send a token with it, which nobody looks at: only a known one has an accessor. */
+/** Clients may send a token with a login, which is ignored: only an authenticated one has an accessor. */
 function isLogin(request: Members, { auth }: Members, errorCode: string): boolean {
   if (!textOf(request.path).startsWith("auth/") || request.client_token_accessor !== undefined) return false;
   if (auth !== undefined || errorCode === "invalid_credentials") return true;
   return errorCode !== "" && request.client_token === undefined;
 }
 
-/** A node that was sealed has no device left for its answer. */
+/** After sealing, the node has no device left to record the response. */
 function isLastEntry(type: string, path: string): boolean {
   return type === "response" || (type === "request" && path === "sys/seal");
 }
 
-/** Entries of Vault have no code. */
+/** Vault's entries have no error code. */
 function errorCodeOf({ error, error_code }: Members): string {
   if (textOf(error) === "") return "";
   return textOf(error_code) || (textOf(error).includes("permission denied") ? "permission_denied" : "failed");
@@ -110,9 +110,7 @@ function makesRootToken(path: string, { auth, data }: Members): boolean {
 }
 
 const TOKEN = /\b(?:hv[sbr]\.[\w-]{20,}|[sbr]\.[A-Za-z\d]{24})(?:\.\w+)?/g;
-/**
- * Old clients put tokens there. The names in a cubbyhole are its owner's, and a nonce belongs to one login.
- */
+/** Old clients put tokens in these paths. Cubbyhole names are private, and a nonce belongs to one login. */
 const SECRET_REST = /^(auth\/token\/(?:lookup|renew|revoke|revoke-orphan)|cubbyhole|auth\/.+\/verify)\/.+/;
 
 export function withoutSecrets(path: string): string {
@@ -123,7 +121,7 @@ function parsed(line: string): Members {
   try {
     return membersOf(JSON.parse(line));
   } catch {
-    // A full disk or a power loss has cut it short.
+    // The line was truncated by a full disk or a power loss.
     return {};
   }
 }

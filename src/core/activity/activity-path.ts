@@ -21,19 +21,16 @@ import {
 import { type GapReason, type LogFindings, mergeFindings, type RepeatedEvent } from "./found-events.ts";
 import type { RightsPaths } from "./permission-paths.ts";
 
-/** What one node has found. */
 export interface NodeFindings extends LogFindings {
   readonly node: string;
 }
 
 export interface ActivityPathOptions {
-  /** Asks all nodes. Never rejects. */
+  /** Queries all nodes. Never rejects. */
   search(query: ActivityQuery): Promise<readonly NodeFindings[]>;
-  /**
-   * The paths of the API under which something is used, such as `kv/data/a` and `kv/metadata/a` for `kv/a`.
-   */
+  /** The API paths of one item, such as `kv/data/a` and `kv/metadata/a` for `kv/a`. */
   placeOf(request: Request, path: string): ActivityPlace;
-  /** Of the person with this name, who may belong to a namespace above. */
+  /** The entity ID of the user with this name, who may belong to an ancestor namespace. */
   entityNamed(transaction: Transaction, namespacePath: string, name: string): string | undefined;
   nameOfEntity(transaction: Transaction, namespacePath: string, id: string): string | undefined;
   rightsPaths(): RightsPaths;
@@ -58,7 +55,7 @@ const MAX_LIMIT = 1000;
 export function activityPath(options: ActivityPathOptions): AnyPath<unknown> {
   return systemPath(FIELDS, {
     pattern: "internal/ui/activity",
-    // Policies that let programs read all of `sys/internal/ui/` were not written for this.
+    // Policies that grant read on all of `sys/internal/ui/` were not meant to expose the audit log.
     access: "sudo",
     summary: "Search the audit logs of all nodes.",
     operations: { read: systemReads((call) => readActivity(options, call)) },
@@ -81,7 +78,7 @@ async function readActivity(options: ActivityPathOptions, call: Call): Promise<R
       gaps: found.flatMap(({ node, gaps }) =>
         gaps.map(({ reason, file = "", timeMs }) => ({
           node,
-          // Where files lie does not concern the people of a namespace.
+          // File paths are hidden from tenants.
           file: query.namespacePath === "" ? file : "",
           reason,
           advice: timeMs === undefined ? ADVICE[reason] : `${formatRfc3339(timeMs)}: ${ADVICE[reason]}`,

@@ -1,4 +1,4 @@
-// Which entries of the audit log are asked for.
+// Selects audit log entries for an activity query.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
 import { changesRights, type RightsPaths } from "./permission-paths.ts";
@@ -21,7 +21,7 @@ export const ACTIVITY_KINDS = {
 export type ActivityKind = keyof typeof ACTIVITY_KINDS;
 
 export interface ActivityQuery {
-  /** The namespace of the caller, who sees it and those below. */
+  /** The caller's namespace. The query covers it and its descendants. */
   readonly namespacePath: string;
   /** The IDs of that namespace and those below it, and when it was created. Absent: the root namespace. */
   readonly tenancy?:
@@ -29,7 +29,7 @@ export interface ActivityQuery {
     | undefined;
   /** Absent: everything. */
   readonly place?: ActivityPlace | undefined;
-  /** An entity's id, a display name or its end, a user or AppRole name, or an accessor. Empty: everybody. */
+  /** Entity IDs, display names or their suffixes, user or AppRole names, or accessors. Empty: all callers. */
   readonly people: readonly string[];
   /** Empty: all. */
   readonly kinds: readonly ActivityKind[];
@@ -37,11 +37,11 @@ export interface ActivityQuery {
   readonly rightsPaths?: RightsPaths | undefined;
   readonly sinceMs: number;
   readonly beforeMs: number;
-  /** How many different events are enough. */
+  /** The maximum number of distinct events. */
   readonly limit: number;
 }
 
-/** Some paths of one namespace, with all below them. The path "" also contains the namespaces below. */
+/** Path subtrees in one namespace. The path "" includes child namespaces. */
 export interface ActivityPlace {
   readonly namespacePath: string;
   readonly paths: readonly string[];
@@ -50,12 +50,12 @@ export interface ActivityPlace {
 const REJECTIONS: ReadonlySet<string> = new Set(["permission_denied", "invalid_credentials"]);
 
 /**
- * What programs and this page ask all the time about themselves, the search in this log among them. It only
- * appears when its path is asked for.
+ * Routine requests that clients and the web UI send about themselves, including this search. They appear only
+ * when the query names their path.
  */
 const OWN_AFFAIRS = /^(?:sys\/(?:internal|capabilities)|auth\/token\/(?:lookup|renew)-self$)/;
 
-/** @param accessors what `people` would be as accessors, as the device writes them */
+/** @param accessors `people`, hashed as the device hashes accessors */
 export function isAsked(found: FoundEvent, query: ActivityQuery, accessors: readonly string[]): boolean {
   const { event, timeMs, accessor, roleName } = found;
   if (isOfFormerTenant(found, query)) return false;
@@ -67,10 +67,7 @@ export function isAsked(found: FoundEvent, query: ActivityQuery, accessors: read
   return place ? isAt(event, place) : !OWN_AFFAIRS.test(event.path);
 }
 
-/**
- * A deleted namespace may have had the same path. Only the time tells whose deleted child an entry belongs
- * to.
- */
+/** A deleted namespace may have had the same path. Entries of deleted children are attributed by time. */
 function isOfFormerTenant(
   { event, namespaceId = "", timeMs }: FoundEvent,
   { tenancy, namespacePath }: ActivityQuery,
@@ -99,7 +96,7 @@ function isChange({ deed, errorCode }: ActivityEvent): boolean {
   return errorCode === "" && (deed === "write" || deed === "delete");
 }
 
-/** Texts of which each entry of this kind contains one. */
+/** Every entry of a kind contains one of these strings. */
 const NEEDLES: Partial<Record<ActivityKind, readonly string[]>> = {
   delete: ['"operation":"delete"'],
   login: ['"path":"auth/'],
@@ -109,7 +106,7 @@ const NEEDLES: Partial<Record<ActivityKind, readonly string[]>> = {
 };
 
 /**
- * Texts of which each matching line contains one: a search for bytes is many times faster than reading all
+ * Strings of which each matching line contains one: a byte search is many times faster than parsing all
  * entries. Empty: any line may match.
  */
 export function needlesOf(

@@ -1,4 +1,4 @@
-// What was found in the logs of some nodes: events of one kind are one line with their times.
+// Search results from the nodes' logs. Identical events are grouped, with a list of their times.
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
 
 /** Events that differ only in their time. */
@@ -12,7 +12,7 @@ export interface RepeatedEvent {
 export interface LogGap {
   readonly reason: GapReason;
   readonly file?: string;
-  /** Of the entry that was not read. */
+  /** The time of the skipped entry. */
   readonly timeMs?: number | undefined;
 }
 
@@ -32,14 +32,14 @@ export interface LogFindings {
   readonly events: readonly RepeatedEvent[];
   /** There may be more events before this time. Absent: these are all. */
   readonly completeFromMs?: number | undefined;
-  /** When the log begins. Absent: unknown, since the search has stopped before. */
+  /** When the log begins. Absent: unknown, since the search stopped earlier. */
   readonly beginsMs?: number | undefined;
   readonly gaps: readonly LogGap[];
-  /** The same for nodes of one machine that write to one file. Absent: nothing was read. */
+  /** Identifies the file, which nodes on one machine may share. Absent: nothing was read. */
   readonly log?: string;
 }
 
-/** The times of so many events are kept. */
+/** The maximum number of event times kept. */
 const MAX_EVENTS = 20_000;
 
 export class FoundEvents {
@@ -48,7 +48,7 @@ export class FoundEvents {
   #count = 0;
   #completeFromMs: number | undefined;
 
-  /** @param enough how many different events are asked for */
+  /** @param enough the number of distinct events requested */
   constructor(enough: number) {
     this.#enough = enough;
   }
@@ -70,7 +70,7 @@ export class FoundEvents {
     if (++this.#count > 2 * MAX_EVENTS) this.#dropOldest();
   }
 
-  /** Older events are left for the next question. */
+  /** Older events are left for the next query. */
   stopAt(timeMs: number): void {
     this.#completeFromMs = Math.max(timeMs, this.#completeFromMs ?? 0);
   }
@@ -80,7 +80,7 @@ export class FoundEvents {
     return { events, completeFromMs: this.#completeFromMs, beginsMs, gaps };
   }
 
-  /** An archive is read from its oldest entry on, of which there can be millions. */
+  /** An archive is read oldest first, and can hold millions of entries. */
   #dropOldest(): void {
     const times = [...this.#byKind.values()].flatMap((one) => one.times).sort((a, b) => b - a);
     this.stopAt(times[MAX_EVENTS] ?? 0);
@@ -92,9 +92,7 @@ export class FoundEvents {
   }
 }
 
-/**
- * One page of several logs: as far back as all of them are complete, and at most `limit` different events.
- */
+/** Merges logs into one page: as far back as all are complete, with at most `limit` distinct events. */
 export function mergeFindings(
   found: readonly LogFindings[],
   limit: number,

@@ -1,5 +1,5 @@
-// Reads an audit log in pieces of whole lines: a file from any time backwards, a compressed one forwards. So
-// a question about the last hour costs the same for a log of any size.
+// Reads an audit log in chunks of whole lines: a plain file backward from any time, a compressed one forward.
+// A query for the last hour thus costs the same for a log of any size.
 import { createReadStream, fstatSync, readSync } from "node:fs";
 import { createGunzip } from "node:zlib";
 
@@ -12,7 +12,7 @@ const EMPTY = Buffer.alloc(0);
 
 /** Replaces a line that is too long to read. */
 export interface LongLine {
-  /** Undefined: it is not at the start of the line. */
+  /** Undefined: the line does not start with its time. */
   readonly timeMs: number | undefined;
 }
 
@@ -23,7 +23,7 @@ function longLine(start: Buffer): LongLine {
 /** @param end where a line ends @returns pieces that are valid until the next one is read */
 export function* piecesBack(descriptor: number, end: number): Generator<Buffer | LongLine> {
   let space: Buffer = Buffer.allocUnsafe(2 * PIECE_BYTES);
-  /** The end of a line that begins further ahead. */
+  /** The end of a line that starts in an earlier chunk. */
   let tail: Buffer = EMPTY;
   let isTooLong = false;
   for (let to = end; to > 0; ) {
@@ -139,7 +139,7 @@ function readInto(piece: Buffer, descriptor: number, from: number): Buffer {
   let length = 0;
   while (length < piece.length) {
     const read = readSync(descriptor, piece, length, piece.length - length, from + length);
-    // Somebody has emptied the file.
+    // The file was truncated.
     if (read === 0) return piece.fill(NEWLINE, length);
     length += read;
   }

@@ -1,5 +1,5 @@
-// Searches the audit log of this node, from the newest entry back, until it has found enough or has worked
-// long enough. It runs on a thread beside those of requests.
+// Searches this node's audit log, newest first, until it reaches the result or time limit. It runs outside
+// the request threads.
 import { closeSync, constants, openSync, readdirSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
@@ -19,7 +19,7 @@ interface LogFile {
 /** Suffixes of rotated files: `audit.log.1`, `audit.log.2.gz`, `audit.log-20261201.gz`. */
 const ROTATED = /^[.-](?:old|\d[\dTZ:._-]*)(?:\.(gz|[a-z]\w{1,3}))?$/;
 
-/** Newest first. @throws Error when the folder cannot be read */
+/** The log and its rotated files, newest first. @throws Error when the directory cannot be read */
 function logFiles(path: string): LogFile[] {
   const [folder, name] = [dirname(path), basename(path)];
   const found = readdirSync(folder).flatMap((entry): LogFile[] => {
@@ -36,15 +36,15 @@ function logFiles(path: string): LogFile[] {
 
 export interface LogQuery {
   readonly query: ActivityQuery;
-  /** The people of the query as accessors, as the device writes them. */
+  /** The query's `people`, hashed as the device hashes accessors. */
   readonly accessors: readonly string[];
   readonly file: string;
 }
 
-/** Threads write their entries at the end of a turn, so the times in a file go back a little now and then. */
+/** Threads write entries at the end of a turn, so times in a file can be slightly out of order. */
 const DISORDER_MS = 1000;
 const MAX_WORK_MS = 3000;
-/** An archive can only be read from its beginning, so that one is read whole or not at all. */
+/** An archive can only be read from its start, so it is read completely or not at all. */
 const MAX_ARCHIVE_MS = 10_000;
 
 /** Never rejects: what cannot be read is a gap. */
@@ -63,7 +63,7 @@ class LogSearch {
   readonly #gaps: LogGap[] = [];
   readonly #monotonicMs: () => number;
   readonly #startedAtMs: number;
-  /** Of the oldest entry that was read. */
+  /** The time of the oldest entry read. */
   #oldestMs = Number.POSITIVE_INFINITY;
 
   constructor(asked: LogQuery, monotonicMs: () => number) {
@@ -89,7 +89,7 @@ class LogSearch {
     return this.#orGap(this.#asked.file, () => logFiles(this.#asked.file)) ?? [];
   }
 
-  /** Other programs may move files away meanwhile, or own them. */
+  /** Other processes may move or own the files. */
   #orGap<T>(file: string, read: () => T): T | undefined {
     try {
       return read();
@@ -99,7 +99,7 @@ class LogSearch {
     }
   }
 
-  /** Whether no entry is needed that is as old as this. */
+  /** Whether entries this old are no longer needed. */
   #isDoneBefore(timeMs: number): boolean {
     const neededMs = Math.max(this.#asked.query.sinceMs, this.#found.completeFromMs ?? 0);
     return timeMs < neededMs - DISORDER_MS;
@@ -165,7 +165,7 @@ class LogSearch {
     }
   }
 
-  /** All events since the oldest entry are found, except for those that stand in disorder before it. */
+  /** All events since the oldest entry read are found, except those written out of order before it. */
   #stopWhenEnough(): void {
     if (this.#oldestMs >= this.#asked.query.beforeMs) return;
     const isLate = this.#monotonicMs() - this.#startedAtMs > MAX_WORK_MS;

@@ -1,4 +1,4 @@
-// Writes every request and response to all enabled audit devices, and refuses requests that no device has
+// Writes every request and response to all enabled audit devices, and fails requests that no device has
 // recorded. Each request thread has its own broker; all of them append to the same files.
 import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import { andThen, isPromise, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
@@ -113,9 +113,9 @@ export interface AuditBrokerOptions extends Pick<CoreThread, "cache" | "logger" 
 
 /** Where an audit device writes. */
 export interface WrittenLog {
-  /** Undefined: its entries go elsewhere. */
+  /** Undefined: not a file device. */
   readonly file: string | undefined;
-  /** How it writes a value. */
+  /** Encodes a value as the device does. */
   hash(text: string): string;
 }
 
@@ -155,7 +155,7 @@ export class AuditBroker implements AuditLog {
     return this.#set.declared;
   }
 
-  /** What the enabled devices have written. @throws VaultError sealed, DamagedRecordError */
+  /** The logs of the enabled devices. @throws VaultError sealed, DamagedRecordError */
   get logs(): readonly WrittenLog[] {
     return this.#set.desired.flatMap(({ request, stored }) => {
       if (!stored) return [];
@@ -199,7 +199,7 @@ export class AuditBroker implements AuditLog {
     return this.#record("response", subject, outcome);
   }
 
-  /** After logs were rotated (SIGHUP): the next entries go to reopened files. Also while sealed. */
+  /** Reopens files after log rotation (SIGHUP), even while sealed. */
   reopen(): void {
     this.#flush();
     for (const device of this.#set.inUse) device.reopen();
@@ -247,7 +247,7 @@ export class AuditBroker implements AuditLog {
     outcome: AuditOutcome,
   ): Promise<void> {
     const pause = timeSlices();
-    // What cannot be prepared fails again in `#line`, which reports it.
+    // A failure here recurs in `#line`, which reports it.
     for (const { entry } of devices) await entry?.prepare(subject, outcome, pause).catch(() => {});
   }
 
@@ -265,7 +265,7 @@ export class AuditBroker implements AuditLog {
     return verdict;
   }
 
-  /** Without a record, nothing is executed. The error may contain a secret, so only its name is logged. */
+  /** An unrecorded request is not executed. The error may contain a secret, so only its name is logged. */
   #line(device: string, make: () => string, kind: EntryKind): string {
     try {
       return make();

@@ -1,4 +1,4 @@
-// The interface of audit destinations. test/core/audit/audit-device-contract.ts is the contract of each kind.
+// The interface of audit destinations. Every kind must pass the test suite audit-device-contract.ts.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { EntryKind } from "./entry/audit-entry.ts";
 
@@ -18,9 +18,9 @@ export interface AuditDevice {
 
 /** Metrics of audit: `vault_audit_log_request`, `…_response`, `…_failure` and the same for each device. */
 export interface AuditMeter {
-  /** `count` entries were recorded by at least one device (or by none) `tookMs` after they were made. */
+  /** `count` entries were recorded by at least one device (or by none) `tookMs` after their creation. */
   entries(kind: EntryKind, count: number, tookMs: number, isKept: boolean): void;
-  /** A device accepted (or did not accept) `count` entries at once. @param path with trailing slash */
+  /** A device accepted (or failed) a batch of `count` entries. @param path with trailing slash */
   device(path: string, count: number, tookMs: number, isKept: boolean): void;
 }
 

@@ -8,7 +8,7 @@ import type { AuditFiles } from "./devices/torn-line.ts";
 export interface AuditPathRulesOptions {
   /** The server's own files: data, programs, plugins. */
   forbidden: readonly string[];
-  /** Folders of which it reads each *.hcl and *.json. Others may be there. */
+  /** Directories from which the server reads every *.hcl and *.json. Other files are allowed there. */
   configuration?: readonly string[];
   /** If set, audit files must be below one of these. */
   allowed?: readonly string[];
@@ -22,7 +22,7 @@ const SYSTEM = [
   ...["/System", "/Library", "/Applications"],
 ];
 const ENTRY_START = '{"time":"';
-/** Vault 1.16 and later sort the fields, so that its users go on with their log on the same machine. */
+/** Vault 1.16 and later sort the fields. Recognized so that a migrated server can continue Vault's log. */
 const VAULTS_ENTRY =
   /^\{"(?:error":"[^\n]*"request":\{"|auth":\{"(?:accessor|client_token|display_name|entity_id|policies|policy_results)"|request":\{"(?:client_id|client_token|data|headers|id)")/;
 const HEAD_BYTES = 4096;

@@ -39,7 +39,6 @@ function codeOf(broker: AuditBroker, { fields, transaction }: HashCall): string 
   return hashedValuesOf(stored).hash(input);
 }
 
-/** The audit paths below `sys/`. */
 export function auditPaths(broker: AuditBroker, dependencies: AuditPathDependencies): AnyPath<unknown>[] {
   return [...devicePaths(broker, dependencies), hashPath(broker), ...headerPaths()];
 }

@@ -15,7 +15,7 @@ interface StoredHeaders {
 }
 
 export const headersRecord = jsonRecord<StoredHeaders>("audited-headers", 1);
-/** Devices' own keys end in a slash. */
+/** Cannot collide with device keys, which end in a slash. */
 export const HEADERS_KEY = clusterKey("audit", "request-headers");
 
 /** The default, as in Vault: headers that identify the client program, and related requests. */

@@ -1,4 +1,4 @@
-// Paths of audit devices, which become part of storage keys and metric names: so characters are restricted.
+// Audit device paths. They become part of storage keys and metric names, so characters are restricted.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
 const MAX_LENGTH = 128;
@@ -16,7 +16,7 @@ export function devicePath(path: string): string {
   );
 }
 
-/** Whether one path lies at or below the other. */
+/** Whether one path is at or below the other. */
 export function overlaps(a: string, b: string): boolean {
   return a.startsWith(b) || b.startsWith(a);
 }

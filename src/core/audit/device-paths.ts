@@ -85,7 +85,7 @@ function enable(
   const paths = enabledPaths(transaction);
   requireAllowed(options, dependencies);
   requireFreePath(path, paths, broker.declared);
-  // An imported server's device here left its salt, so that hashes in old and new logs are comparable.
+  // Reuses the salt of an imported device at this path, so that old and new hashes are comparable.
   const salt =
     transaction.read(deviceRecord, deviceKey(path))?.salt ??
     encodeBase64(dependencies.random.bytes(SALT_BYTES));

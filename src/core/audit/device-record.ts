@@ -1,4 +1,4 @@
-// Stored records of audit devices. The list of their paths is a guard record: every change of the set
+// Stored records of audit devices. The list of their paths acts as a generation key: every change of the set
 // rewrites it, so that no two devices overlap.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";

@@ -12,7 +12,6 @@ import {
   type StoredDevice,
 } from "./device-record.ts";
 
-/** A device to be enabled. */
 export interface DesiredDevice {
   request: DeviceRequest;
   isDeclared: boolean;

@@ -1,4 +1,4 @@
-// Checks a device's type and options, in Vault's names. Those that matter but do nothing here are refused.
+// Validates a device's type and options. Significant Vault options that are unsupported here are rejected.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { booleanOf } from "#sdk/logical/fields/scalars.ts";
 import { devicePath } from "./device-path.ts";

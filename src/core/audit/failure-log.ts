@@ -1,4 +1,4 @@
-// Reports a failing device in the log: at once when it begins and ends, and at intervals in between.
+// Logs a device failure when it starts, periodically while it lasts, and on recovery.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 
@@ -22,7 +22,7 @@ export class FailureLog {
     this.#options = options;
   }
 
-  /** It did not accept entries. */
+  /** The device did not accept entries. */
   failed(error: unknown): void {
     this.#failures++;
     this.#unreported++;
@@ -45,7 +45,7 @@ export class FailureLog {
     this.#report(error);
   }
 
-  /** Only ends failures that an earlier check had found, since a full disk can pass the check too. */
+  /** Clears only failures that an earlier check found, since a full disk can pass the check. */
   foundReady(): void {
     if (!this.#isReady) this.worked();
   }

@@ -8,7 +8,7 @@ import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../
 import type { Transaction } from "../state/transaction.ts";
 import { allowedHeaders, CORS_KEY, corsRecord } from "./cors.ts";
 
-/** Every preflight is answered with all headers, and every browser request is compared with all origins. */
+/** Every preflight response lists all headers, and every browser request is compared with all origins. */
 const MAX_ENTRIES = 100;
 const MAX_ORIGIN_LENGTH = 300;
 const MAX_HEADER_LENGTH = 128;

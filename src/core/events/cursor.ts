@@ -1,5 +1,5 @@
-// A position in the stream of events, valid on all nodes: the next log entry, and how many of its events were
-// delivered. A recovery after a lost quorum starts a new log, so it also has the lineage.
+// A position in the event stream, valid on all nodes: the next log entry, and how many of its events were
+// delivered. Recovery from a lost quorum starts a new log, so a cursor includes the cluster epoch.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 
 export interface Cursor {

@@ -12,13 +12,13 @@ import type { Subscription } from "./subscription.ts";
 
 export interface Subscriber {
   readonly subscription: Subscription;
-  /** The rights now, as the root namespace sees them. @throws VaultError: the token has ended, or sealed */
+  /** Current permissions, relative to the root namespace. @throws VaultError: invalid token, or sealed */
   rights(): Acl;
   /** @returns false: it accepts no more until `resume` is called */
   take(batch: EventBatch): boolean;
   /** Called after a while without events. */
   idle(cursor: string): void;
-  /** Ends the subscription. @param cursor of the first event that was not delivered */
+  /** Closes the subscription. @param cursor of the first event that was not delivered */
   end(error: unknown, cursor: string): void;
 }
 
@@ -47,7 +47,7 @@ export interface Subscribed {
   cancel(): void;
 }
 
-/** Events are collected for this time and delivered together, which costs much less processor time. */
+/** Events are batched for this long, which saves much CPU time. */
 const LEAST_COLLECT_MS = 100;
 /** With many subscribers they are collected longer: delivery takes at most about 1% of the thread's time. */
 const MAX_COLLECT_MS = 1000;
@@ -83,7 +83,7 @@ export class EventFeed {
     return this.#all.size >= MAX_SUBSCRIBERS;
   }
 
-  /** Whether the ring still contains all events from there on. */
+  /** Whether the ring still contains all events since `from`. */
   holds(from: Cursor): boolean {
     return this.#options.ring.positionOf(from.index) !== undefined;
   }
@@ -121,7 +121,7 @@ export class EventFeed {
     this.#pages.clear();
   }
 
-  /** Ends all subscriptions: the node is sealed, or stops. */
+  /** Closes all subscriptions when the node is sealed or stops. */
   close(error: unknown): void {
     for (const following of [...this.#all]) this.#end(following, error);
     this.#wake.abort();
@@ -188,7 +188,7 @@ export class EventFeed {
     this.#collectFor(Math.min(MAX_COLLECT_MS, workMs * COLLECTING_PER_WORK));
   }
 
-  /** @returns whether there is more for it before `until` */
+  /** @returns whether the subscriber has more events before `until` */
   #serve(following: Following, until: number): boolean {
     const { subscriber, position, sentAtMs } = following;
     const { ring, clock } = this.#options;
@@ -261,7 +261,7 @@ export class EventFeed {
     return page;
   }
 
-  /** At the end of the ring. So the cursor of a subscriber without events does not become too old. */
+  /** Advances at the end of the ring, so that an idle subscriber's cursor does not become too old. */
   #cursorOf({ position, next }: Following): string {
     const { end } = this.#options.ring;
     const isAtEnd = end.position === position && end.index >= next.index;
@@ -274,7 +274,7 @@ export class EventFeed {
   }
 }
 
-/** Whether there are more events for it before `until`. */
+/** Whether the subscriber has more events before `until`. */
 function isBehind({ isBlocked, position }: Following, until: number): boolean {
   return !isBlocked && position < until;
 }

@@ -1,13 +1,13 @@
-// The events between two positions of the ring, filtered once for all with equal subscription and rights.
+// The events between two ring positions, filtered once for each combination of subscription and ACL.
 import type { Acl } from "../model/acl.ts";
 import { dataPathFromRoot, type EventRecord } from "../state/event-record.ts";
 import type { EventMessage } from "./event-message.ts";
 import type { Subscription } from "./subscription.ts";
 
-/** Filtered events in order. Subscribers with the same subscription and rights get the same object. */
+/** Filtered events in order. Subscribers with the same subscription and ACL share the object. */
 export type EventBatch = readonly EventMessage[];
 
-/** From so many events on, and after `MANY_CALLERS` ACLs, events are looked up by path, not each checked. */
+/** With this many events, and after `MANY_CALLERS` ACLs, events are looked up by path instead of scanned. */
 const MANY = 16;
 const MANY_CALLERS = 4;
 
@@ -105,8 +105,7 @@ const GUARDED = /^(?:auth|lease)\/|\/move$/;
 
 /**
  * As in Vault, policies can allow or deny subscriptions. Without such a rule, callers who may read the
- * changed data receive the event, since polling would reveal the same. @param acl as the root namespace sees
- * the rights
+ * changed data receive the event, since polling would reveal the same. @param acl relative to the root
  */
 export function mayReceive(note: Pick<EventRecord, "type" | "namespace" | "dataPath">, acl: Acl): boolean {
   const { type } = note;
@@ -114,5 +113,5 @@ export function mayReceive(note: Pick<EventRecord, "type" | "namespace" | "dataP
   return acl.maySubscribe(path, type) ?? acl.allows({ ...READ, path, needsSudo: GUARDED.test(type) });
 }
 
-/** A plain read. Policies that require parameters or wrapping refuse it. */
+/** A plain read. Policies that require parameters or wrapping deny it. */
 const READ = { operation: "read", parameters: new Map(), wrapTtlSeconds: undefined } as const;

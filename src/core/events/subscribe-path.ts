@@ -29,12 +29,12 @@ const FIELDS = {
   ),
 };
 
-/** The leader's answer to the node that delivers the events. */
+/** The leader's response to the node that delivers the events. */
 export type Admission = SubscriptionTerms & {
   /** "": only new events. */
   readonly cursor: string;
   readonly wait_seconds: number;
-  /** The leader's applied index. The delivering node must not check rights on older data. */
+  /** The leader's applied index. The delivering node must not check permissions on older data. */
   readonly applied_index: number;
 };
 

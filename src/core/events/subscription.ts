@@ -1,5 +1,5 @@
-// What a subscriber asked for: event types, namespaces and a filter. The right to receive an event is checked
-// separately for each one, with the current policies.
+// What a subscriber requested: event types, namespaces and a filter. Permission is checked separately for
+// each event, with the current policies.
 import { matchesGlob } from "#lib/base/glob.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type EventRecord, namespacePath } from "../state/event-record.ts";
@@ -13,7 +13,7 @@ import {
 
 /** The subscription, as the leader authorized it. */
 export interface SubscriptionTerms {
-  /** `*` matches any text. */
+  /** `*` matches any string. */
   readonly type: string;
   /** Path of the request's namespace. */
   readonly namespace: string;
@@ -43,7 +43,7 @@ export class Subscription {
     return new Subscription(terms, terms.filter === "" ? undefined : await compileFilter(terms.filter));
   }
 
-  /** Whether the event matches the subscription. This does not check rights. */
+  /** Whether the event matches the subscription. Does not check permissions. */
   wants(message: EventMessage): boolean {
     const { note } = message;
     return (

@@ -1,5 +1,5 @@
-// sys/internal/ui/bookmarks: the secrets that a person has pinned, or opened lately, on the web page. Names
-// can be confidential, so they are kept here and not in browsers.
+// sys/internal/ui/bookmarks: the secrets that a user has pinned or recently opened in the web UI. Names can
+// be confidential, so they are not stored in browsers.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
@@ -15,7 +15,7 @@ interface Bookmarks {
 
 const bookmarksRecord = jsonRecord<Bookmarks>("bookmarks", 1);
 const NONE: Bookmarks = { pinned: [], recent: [] };
-/** Anybody with a login can write them, without a policy. */
+/** Any logged-in user can write bookmarks, without a policy. */
 const MAX_LENGTH = 16 * 1024;
 
 const FIELDS = {

@@ -1,4 +1,4 @@
-// An entity: a person or program, with the names by which auth methods know it.
+// An entity: a user or application, with the aliases by which auth methods know it.
 import { isDeepStrictEqual } from "node:util";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -34,7 +34,7 @@ export interface Entity {
   readonly mergedIds: readonly string[];
   /** Groups of which it is a direct member. Deleted groups may still be among them. */
   readonly groupIds: readonly string[];
-  /** Rights that others have given for a time. Ended ones go with the next change. Missing: none. */
+  /** Temporary access grants. The next change drops expired ones. Missing: none. */
   readonly grants?: readonly AccessGrant[];
   readonly createdAtMs: number;
   readonly updatedAtMs: number;
@@ -88,7 +88,7 @@ export function mergedKey(namespace: string, id: string): string {
   return storageKey("identity", namespace, `merged/${id}`);
 }
 
-/** Nothing checks that a random name is free, so no two may ever be the same. */
+/** Generated names are not checked for collisions, so they need enough entropy. */
 export const NAME_BYTES = 8;
 
 export function newEntity(nowMs: number, given: Partial<Entity> = {}): Entity {

@@ -14,7 +14,7 @@ const BATCH = 100;
 const BYTES_PER_MEMBER = 2048;
 const MEMBERS_PER_TURN = 250;
 
-/** Makes exactly `wanted` the direct members. @throws VaultError invalid_request for an unknown entity */
+/** Sets the direct members to `wanted`. @throws VaultError invalid_request for an unknown entity */
 export async function setMembers(
   records: IdentityRecords,
   groupId: string,
@@ -45,7 +45,7 @@ function leave(records: IdentityRecords, groupId: string, entityId: string): voi
   records.entities.save(entity, { ...entity, groupIds });
 }
 
-/** Makes exactly `wanted` the member groups. @returns the group with them @throws VaultError */
+/** Sets the member groups to `wanted`. @returns the updated group @throws VaultError */
 export function withMemberGroups(records: IdentityRecords, group: Group, wanted: readonly string[]): Group {
   const [before, after] = [new Set(group.memberGroupIds), new Set(wanted)];
   for (const id of before.difference(after)) {
@@ -71,7 +71,6 @@ export function withMemberGroups(records: IdentityRecords, group: Group, wanted:
   return { ...group, memberGroupIds: [...after] };
 }
 
-/** The name of the job. */
 export const GROUP_REMOVAL = "identity-group-removal";
 type LeavingState = { namespace: string; groupId: string };
 

@@ -32,7 +32,7 @@ export function groupKey(namespace: string, id: string): string {
   return storageKey("identity", namespace, `group/${id}`);
 }
 
-/** With "" as entity the prefix of all direct members. */
+/** With entity "", the prefix of all direct members. */
 export function memberKey(namespace: string, groupId: string, entityId: string): string {
   return storageKey("identity-index", namespace, `member/${groupId}/${entityId}`);
 }
@@ -60,13 +60,13 @@ export function changeOf({ modifyIndex = 1 }: Group, nowMs: number): Partial<Gro
 
 export interface GroupsOfEntity {
   readonly direct: readonly Group[];
-  /** Groups that hold a direct one, at any distance. */
+  /** All ancestors of the direct groups. */
   readonly inherited: readonly Group[];
 }
 
 /**
- * Whether a group in the entity's record still holds it. An external group holds whom the mount of its alias
- * has reported: nobody once the alias is gone or has moved to another group or mount.
+ * Whether the entity is still in a group that its record lists. External membership is reported by the mount
+ * of the group's alias, and lapses when the alias is deleted or moves to another group or mount.
  */
 export function isHeldBy({ id, type, alias }: Group, { aliases }: Pick<Entity, "aliases">): boolean {
   const known = aliases.find(({ mountUuid }) => mountUuid === alias?.mountUuid);
@@ -101,7 +101,7 @@ export function groupsHolding(direct: readonly Group[], read: (id: string) => Gr
   return inherited;
 }
 
-/** Policies of an entity and its groups, sorted. Nobody gets `root` so, whatever an imported record says. */
+/** Policies of an entity and its groups, sorted. Never `root`, whatever an imported record says. */
 export function unitedPolicies(own: readonly string[], { direct, inherited }: GroupsOfEntity): string[] {
   const all = [...direct, ...inherited].flatMap(({ policies }) => policies);
   return [...new Set([...own, ...all])].filter((name) => name !== ROOT_POLICY).sort();

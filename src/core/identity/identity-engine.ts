@@ -23,7 +23,7 @@ import { groupAliasPaths } from "./paths/group-alias-paths.ts";
 import { groupPaths } from "./paths/group-paths.ts";
 import { lookupPaths } from "./paths/lookup-paths.ts";
 
-/** The periodic task first rotates keys, by name: these contain no slash. Then it removes what is over. */
+/** The periodic task first rotates keys, whose names have no slash, and then removes expired records. */
 const CODES = "codes/";
 const ACCESS = "access/";
 

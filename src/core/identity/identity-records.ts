@@ -8,7 +8,7 @@ import { IndexedRecords } from "./indexed-records.ts";
 export interface RecordsOptions {
   transaction: Transaction;
   namespace: string;
-  /** Storage keys are not encrypted, so they contain keyed hashes in place of people's names. */
+  /** Storage keys are not encrypted, so they contain keyed hashes instead of user names. */
   hashName(name: string): string;
 }
 
@@ -100,7 +100,7 @@ export class IdentityRecords {
     return [byName, byAlias, this.#indexKey(`group-alias-id/${alias.id}`)];
   }
 
-  /** `Ada`, `ada` and `ada ` are one name: another spelling makes no other entity (CVE-2025-6013). */
+  /** `Ada`, `ada` and `ada ` are one name, so a spelling cannot create another entity (CVE-2025-6013). */
   #byName(folder: string, name: string): string {
     return this.#indexKey(`${folder}/${this.#hashName(name.trim().toLowerCase())}`);
   }

@@ -94,14 +94,14 @@ class KnownIdentities {
 }
 
 export interface IdentityOptions extends Pick<CoreThread, "cache" | "pause"> {
-  /** Keyed hash of a text, by the salt of the cluster. */
+  /** HMAC with the cluster's salt. */
   hashText(text: Uint8Array): string;
   /** The auth or secrets mount with this accessor. */
   mountOf(transaction: Transaction, namespace: string, accessor: string): MountEntry | undefined;
   authMounts(transaction: Transaction, namespace: string): Promise<readonly MountEntry[]>;
   /** Wall-clock time, for TOTP codes and the claims of identity tokens. */
   wallMs(): number;
-  /** For second factors that other services check. */
+  /** For external MFA services. */
   readonly egress: EgressExchange;
 }
 
@@ -125,7 +125,7 @@ export class Identity implements IdentityService {
   }
 
   records(transaction: Transaction, namespace: string): IdentityRecords {
-    // A text before the name keeps these hashes apart from those of tokens.
+    // The prefix separates these hashes from those of tokens.
     const hashName = (name: string): string => this.#options.hashText(utf8(`identity\n${name}`));
     return new IdentityRecords({ transaction, namespace, hashName });
   }
@@ -151,7 +151,7 @@ export class Identity implements IdentityService {
     });
   }
 
-  /** As the transaction sees them: this login may have made the entity. */
+  /** Read in the transaction, since this login may have created the entity. */
   #templatesOf(transaction: Transaction, namespace: string, entityId: string): TemplateContext | undefined {
     const records = this.records(transaction, namespace);
     const entity = currentEntity(records, entityId);
@@ -220,7 +220,7 @@ function entityOfLogin({ alias, mount, customMetadata = {} }: LoginIdentity, now
   return newEntity(nowMs, { aliases: [known] });
 }
 
-/** With the metadata of this login and its role; the same object when they are as before. */
+/** The alias with this login's metadata and role; the same object if they are unchanged. */
 function withLogin(
   entity: Entity,
   { alias, mount, customMetadata: own }: LoginIdentity,
@@ -250,8 +250,8 @@ function afterLogin(
 }
 
 /**
- * Member of those external groups of the mount that the login reported, and of no others of that mount. The
- * same object when nothing changes.
+ * Sets the entity's external groups for this mount to those that the login reported. Returns the same object
+ * if nothing changes.
  */
 function inReportedGroups(
   records: IdentityRecords,

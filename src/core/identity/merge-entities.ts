@@ -6,7 +6,7 @@ import type { IdentityRecords } from "./identity-records.ts";
 export interface Merge {
   into: string;
   from: readonly string[];
-  /** Of two aliases of one mount, the ids of those that stay. */
+  /** For aliases that share a mount, the IDs of those to keep. */
   aliasesToKeep: readonly string[];
 }
 
@@ -24,7 +24,7 @@ export function mergeEntities(records: IdentityRecords, merge: Merge): void {
   const sources = ids.map(
     (id) => entities.byId(id) ?? throwInvalidRequest("entity id to merge from is invalid"),
   );
-  // Its aliases would log in again.
+  // Merging would let a disabled entity's aliases log in again.
   const disabled = before.isDisabled ? undefined : sources.find(({ isDisabled }) => isDisabled);
   if (disabled)
     throwInvalidRequest(`entity ${disabled.id} is disabled: enable it first, or disable the target entity`);

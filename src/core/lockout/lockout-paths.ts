@@ -52,7 +52,7 @@ async function readLocked(lockout: Locks, hasMount: HasMount, call: Call): Promi
   return { data: describe(own, fields.mount_accessor, request) };
 }
 
-/** Some auth methods ignore case and accents, and count names in their simplest form: unlocked, too. */
+/** Also unlocks the normalized name, under which auth methods that ignore case and accents count failures. */
 async function unlock(
   lockout: Locks,
   hasMount: HasMount,

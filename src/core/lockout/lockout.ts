@@ -33,7 +33,7 @@ export class Lockout implements LockoutService {
     return this.#ruleOf(mount) ? locks.isLocked(login) || counters.isLocked(login) : false;
   }
 
-  /** As in Vault, the failure that locks a name is answered like those before it. */
+  /** As in Vault, the failure that locks a name gets the same response as earlier ones. */
   async failed(mount: MountEntry, name: string): Promise<boolean> {
     const { counters, locks } = this.#options;
     const login = { mount: mount.accessor, name: shortened(name) };
@@ -78,7 +78,7 @@ export class Lockout implements LockoutService {
     }
   }
 
-  /** The name is not logged, since people sometimes type their password into the name field. */
+  /** The name is not logged, since users sometimes type their password into the name field. */
   #notify({ path }: MountEntry, { threshold, durationMs }: LockoutRule): void {
     const { logger, monotonicMs } = this.#options;
     this.#unreported++;

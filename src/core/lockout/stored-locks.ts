@@ -1,6 +1,5 @@
-// User lockouts in the replicated state, which restarts and changes of leader do not end. Only locks are
-// written, not each failure, and simultaneous locks share a write, so wrong passwords cannot overload the
-// cluster.
+// User lockouts in the replicated state, which survive restarts and leader changes. Only locks are written,
+// not each failure, and simultaneous locks share a write, so wrong passwords cannot overload the cluster.
 import { utf8 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -16,14 +15,14 @@ interface Lock extends LoginName {
 }
 
 const lockRecord = jsonRecord<Lock>("login-lock", 1);
-/** Limit per thread, so that an attacker who locks ever new names cannot fill the disk. */
+/** Limit per thread, so that an attacker who keeps locking new names cannot fill the disk. */
 const MAX_LOCKS = 4096;
 const PREFIX = storageKey("lockout", ROOT_NAMESPACE, "");
 const LOCKING = { request: { path: "sys/locked-users", operation: "lock" } };
 
 export interface StoredLocksOptions
   extends Pick<CoreThread, "store" | "barrier" | "transactor" | "logTimeMs"> {
-  /** Hashes names in storage keys, since people sometimes type their password into the name field. */
+  /** Hashes names in storage keys, since users sometimes type their password into the name field. */
   hashText(text: Uint8Array): string;
 }
 

@@ -1,4 +1,4 @@
-// sys/managed-keys/:type/:name: keys in hardware modules that mounts may use.
+// sys/managed-keys/:type/:name: HSM keys that mounts may use.
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";

@@ -6,7 +6,7 @@ import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 
-/** With the numbers of PKCS#11. */
+/** Keyed by PKCS#11 mechanism number. */
 const SCHEMES = { "0x0001": "pkcs1v15", "0x0009": "oaep", "0x000d": "pss", "0x1041": "ecdsa" } as const;
 export type Scheme = (typeof SCHEMES)[keyof typeof SCHEMES];
 
@@ -69,7 +69,7 @@ export type ManagedKeyRecord = SettingsOf<typeof MANAGED_KEY> & {
 export const managedKeyRecord = jsonRecord<ManagedKeyRecord>("managed-key", 1, {
   defaults: { id: "", name: "", ...managedKeySettings.first },
 });
-/** Finds the name by the id. */
+/** Maps an ID to the key's name. */
 export const managedKeyIdRecord = jsonRecord<{ readonly name: string }>("managed-key-id", 1);
 
 export function managedKeyKey(namespace: string, name: string): string {

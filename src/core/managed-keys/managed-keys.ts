@@ -84,7 +84,7 @@ export class ManagedKeys {
   }
 }
 
-/** As long as the hash, as certificates have it (RFC 4055 §3.1). */
+/** The PSS salt is as long as the hash, as in certificates (RFC 4055 §3.1). */
 const PSS_HASHES: readonly string[] = ["sha1", "sha224", "sha256", "sha384", "sha512"] satisfies TokenHash[];
 const RSA_BITS = 2048;
 
@@ -125,7 +125,7 @@ class TokenKey implements ManagedKey {
   async publicJwk(): Promise<Readonly<Record<string, string>>> {
     const { keyLabel: label, keyId, mayBeMade } = this.#record;
     const found = await this.#ask("find", this.#address);
-    // A handler that runs again finds the key that it has made.
+    // A retried handler finds the key that it generated.
     if (found.length === 0 && mayBeMade && keyId === "") {
       // A replacement would hide the loss, and collide with the key when it is restored.
       if (this.#hasExisted())

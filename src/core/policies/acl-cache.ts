@@ -1,5 +1,5 @@
-// Caches compiled ACLs by the names of their policies. The cache is a tree with one level per name, since two
-// different lists of names could have the same joined text.
+// Caches compiled ACLs by policy names. The cache is a tree with one level per name, since two different
+// lists of names could join to the same string.
 import type { Acl } from "../model/acl.ts";
 
 export interface CachedAcl {
@@ -23,7 +23,6 @@ export class AclCache<T extends CachedAcl> {
   #sets = 0;
   #weight = 0;
 
-  /** Number of entries. */
   get size(): number {
     return this.#sets;
   }

@@ -25,7 +25,7 @@ export const SUBSCRIBE: CapabilitySet = CAPABILITY_BITS.subscribe;
 /** Either reveals that a path exists. Without one of them, a caller receives no events about the path. */
 export const SHOWS_NAME: CapabilitySet = CAPABILITY_BITS.list | CAPABILITY_BITS.read;
 
-/** The order in which sys/capabilities answers. */
+/** The order of capabilities in sys/capabilities responses. */
 const RESPONSE_ORDER = [
   "sudo",
   "read",
@@ -54,7 +54,7 @@ export function bitOfWord(word: string): CapabilitySet | undefined {
     : undefined;
 }
 
-/** Of all words that name a capability. */
+/** The bits of all words that name a capability. */
 export function bitsOfWords(words: readonly string[]): CapabilitySet {
   return words.reduce((bits, word) => bits | (bitOfWord(word) ?? NOTHING), NOTHING);
 }
@@ -63,7 +63,6 @@ export function bitsOfLegacyWord(word: string): CapabilitySet | undefined {
   return LEGACY_WORDS.get(word)?.reduce((bits, name) => bits | CAPABILITY_BITS[name], NOTHING);
 }
 
-/** The capability that an operation needs. */
 export function bitOfOperation(operation: Exclude<Operation, "help">): CapabilitySet {
   return CAPABILITY_BITS[operation];
 }
@@ -74,7 +73,6 @@ export function unite(a: CapabilitySet, b: CapabilitySet): CapabilitySet {
   return (both & DENY) === 0 ? both : DENY;
 }
 
-/** Whether the set grants any capability. */
 export function grantsSomething(bits: CapabilitySet): boolean {
   return bits !== NOTHING && (bits & DENY) === 0;
 }

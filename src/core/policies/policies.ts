@@ -1,4 +1,4 @@
-// The policies of one thread: compiles a caller's ACL, and names what permitted writes depend on.
+// The policy service of one thread: compiles a caller's ACL, and supplies the preconditions of its writes.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { GivenPaths, Scope } from "#sdk/logical/delegator.ts";
@@ -26,7 +26,6 @@ export interface PoliciesOptions extends LibraryOptions {
 }
 
 interface Compiled extends CachedAcl {
-  /** Of its policies. */
   readonly authPreconditions: readonly Check[];
   readonly isTemplated: boolean;
   /** The same policies with templates filled in for one identity. Compiled again only after a change. */
@@ -104,7 +103,7 @@ export class Policies {
     return known !== undefined && this.#options.logTimeMs() < known.expiresAtMs ? known : undefined;
   }
 
-  /** The same as `aclFor`, with the holder's access grants. @throws VaultError sealed */
+  /** The same as `aclFor`, with the subject's access grants. @throws VaultError sealed */
   aclOf({ namespace, policies, templates, grants = [] }: PolicySubject): Acl {
     const own = this.aclFor(namespace, policies, templates);
     return grants.length > 0 && own instanceof CompiledAcl ? new AclWithGrants(own, grants) : own;
@@ -143,7 +142,7 @@ export class Policies {
     return deciding ? this.#reasonsIn(holder, deciding) : [];
   }
 
-  /** All rules of the holder's policies, including those that a more specific rule overrides. */
+  /** All rules of the subject's policies, including those that a more specific rule overrides. */
   rulesOf(holder: PolicySubject): Reason[] {
     const { namespace, policies, templates } = holder;
     if (policies.includes(ROOT_POLICY)) return this.reasonsFor({ namespace, policies: [ROOT_POLICY] }, "");

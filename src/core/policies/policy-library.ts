@@ -10,15 +10,15 @@ import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";
 export type LibraryOptions = Pick<CoreThread, "store" | "barrier" | "logger">;
 
 export interface LibraryEntry {
-  /** Of its record. */
+  /** The version of the stored record. */
   readonly version: number;
   readonly bytes: number;
-  /** `undefined`: the text cannot be parsed, so all requests of its holders are refused. */
+  /** `undefined`: the text cannot be parsed, so all callers with this policy are denied. */
   readonly parsed: ParsedPolicy | undefined;
   readonly expiresAtMs: number;
 }
 
-/** Of all cached policies together, in rules. */
+/** The maximum number of rules in all cached policies. */
 const MAX_WEIGHT = 500_000;
 const BYTES_PER_RULE = 128;
 

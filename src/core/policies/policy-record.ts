@@ -1,4 +1,4 @@
-// How policies are stored, and the guard record that every change of a policy bumps.
+// How policies are stored, and the generation key that every policy change bumps.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
 
@@ -28,7 +28,6 @@ export function policyKey(namespace: string, name: string): string {
   return policyPrefix(namespace) + name;
 }
 
-/** Changes with every policy. */
 export const POLICIES_GENERATION_KEY = clusterKey("guard", "policies");
 /** Only its version matters. */
 export const policiesGenerationRecord = jsonRecord<Record<string, never>>("policies-guard", 1);

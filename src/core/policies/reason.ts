@@ -8,7 +8,7 @@ import type { RulePath } from "./matching/compiled-acl.ts";
 
 export interface Reason {
   readonly policy: string;
-  /** Path of the rule, with templates filled in for this holder. */
+  /** Path of the rule, with templates filled in for the subject. */
   readonly path: string;
   /** Line in the policy's text. */
   readonly line: number;
@@ -21,7 +21,7 @@ export interface Deciding {
   readonly templates: TemplateContext | undefined;
 }
 
-/** All rules of one policy that apply to this holder. */
+/** All rules of one policy that apply to the subject. */
 export function rulesIn(policy: string, rules: readonly Rule[], templates: Deciding["templates"]): Reason[] {
   return rules.flatMap(({ pattern, line, capabilities }) => {
     const path = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);

@@ -183,14 +183,14 @@ function saveLimit(call: LimitCall, findMount: FindMount): undefined {
     ...groupingOf(fields),
   };
   const { id = name, ...unchanged } = before ?? {};
-  // Terraform writes a limit again as it was: that forgives nobody. One that was changed counts from 0.
+  // Terraform rewrites unchanged quotas, which must not reset the counts. A changed quota counts from 0.
   const isChanged = JSON.stringify(unchanged) !== JSON.stringify(limit);
   const stored = { ...limit, id: isChanged ? randomUuid() : id };
   const sorted = [...others, stored].sort((one, other) => (one.name < other.name ? -1 : 1));
   transaction.write(rateLimitsRecord, RATE_LIMITS_KEY, sorted);
 }
 
-/** Global limits always cover all namespaces, and those of mounts none. */
+/** Global quotas always cover all namespaces; mount quotas are never inherited. */
 function inheritableOf(
   given: boolean | undefined,
   { mount, isOfNamespace }: Pick<RateLimit, "mount" | "isOfNamespace">,

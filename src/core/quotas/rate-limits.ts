@@ -15,13 +15,13 @@ import type { CountedRequest, RequestCounters, RequestRate } from "./request-cou
 
 export interface RateLimit {
   readonly name: string;
-  /** Another one when the limit is changed or made again: it counts from 0. Earlier releases had none. */
+  /** Replaced when the limit is changed or recreated, which resets its counts. Absent in earlier releases. */
   readonly id?: string;
   /** Path of the mount, with its slash; "": the whole server. */
   readonly mount: string;
-  /** The path below the mount, or its beginning and "*"; "": the whole mount. */
+  /** The path below the mount, or a prefix and "*"; "": the whole mount. */
   readonly below: string;
-  /** Of an auth method: only logins with this role are counted. */
+  /** For an auth mount: only logins with this role are counted. */
   readonly role?: string;
   readonly rate: number;
   readonly intervalSeconds: number;
@@ -40,7 +40,7 @@ export const GROUPINGS = ["ip", "none", "entity_then_ip", "entity_then_none"] as
 export type Grouping = (typeof GROUPINGS)[number];
 
 export interface QuotaSettings {
-  /** A path, or its beginning and "*". */
+  /** Paths, or prefixes followed by "*". */
   readonly exemptPaths: readonly string[];
   readonly absoluteExemptPaths: readonly string[];
   readonly auditsRefusals: boolean;
@@ -113,7 +113,6 @@ export class RateLimits {
     };
   }
 
-  /** The limit that applies to the request. */
   limitOf(request: Request, route: Route | undefined): RateLimit | undefined {
     const rules = this.#options.cache.read(rateLimitsRecord, RATE_LIMITS_KEY).value;
     if (!rules || rules.length === 0) return undefined;
@@ -233,7 +232,6 @@ function covers(rule: string, path: string): boolean {
 }
 
 interface Place {
-  /** Of the request. */
   readonly namespacePath: string;
   readonly route: Route | undefined;
   /** The role of a login. */
@@ -245,7 +243,7 @@ function isOfRole({ role, mount }: RateLimit, route: Route): boolean {
   return role !== undefined && mount === pathFromRoot(route.mount.entry);
 }
 
-/** A role comes before an exact path, longer and shorter prefixes, the mount, its namespace, and all. */
+/** Precedence: role, exact path, longer prefix, shorter prefix, mount, namespace, global. */
 function mostSpecific(rules: readonly RateLimit[], place: Place): RateLimit | undefined {
   let best: RateLimit | undefined;
   let bestWeight = -1;
@@ -273,7 +271,7 @@ function weightOf(rule: RateLimit, place: Place): number {
   return below.endsWith("*") ? 1 + below.length : Number.MAX_VALUE;
 }
 
-/** Below 1, the weight of a mount. Namespaces further down have more. */
+/** Less than 1, the weight of a mount. Deeper namespaces weigh more. */
 function weightOfNamespace({ mount, inheritable }: RateLimit, namespacePath: string): number {
   const isCovered = inheritable ? namespacePath.startsWith(mount) : namespacePath === mount;
   return isCovered ? 1 - 1 / mount.length : -1;

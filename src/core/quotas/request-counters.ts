@@ -22,7 +22,7 @@ export interface RequestRate {
   /** Requests in an interval, at most MAX_REQUESTS. */
   readonly requests: number;
   readonly intervalMs: number;
-  /** How long a client is refused after it has reached the limit; 0: until its interval ends. */
+  /** How long a client is rejected after it has reached the limit; 0: until its interval ends. */
   readonly blockMs: number;
 }
 
@@ -63,7 +63,7 @@ export class RequestCounters {
     const nowTick = Math.floor(nowMs / TICK_MS);
     for (;;) {
       const at = this.#find(first, mark, nowTick);
-      // All cells belong to others. It is admitted: else an attacker with many addresses locks out everyone.
+      // All cells are taken. Admit the request, or an attacker with many addresses could lock everyone out.
       if (at === undefined)
         return { isAdmitted: true, remaining: rate.requests - 1, resetMs: rate.intervalMs };
       const packed = Atomics.load(this.#cells, at);

@@ -1,6 +1,5 @@
-// Unseals a node by its seal, once: it retries until the service that protects the root key is reachable, and
-// the node has joined a cluster. Sealed by an operator, it stays so until it is restarted or unsealed by
-// hand.
+// Auto-unseals a node once, retrying until the KMS is reachable and the node has joined a cluster. A node
+// that an operator seals stays sealed until it is restarted or unsealed manually.
 import type { Logger } from "#lib/base/logger.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { SealManager } from "./seal-manager.ts";

@@ -80,8 +80,8 @@ async function health(node: NodePort, call: HealthCall): Promise<Response> {
 
 /**
  * The first that applies: not initialized, removed, sealed, replaced, standby. Removed nodes are always
- * sealed, so that comes first. A standby that cannot reach the active node serves nothing, whatever
- * `standbyok` says.
+ * sealed, so removal is checked first. A standby that cannot reach the active node serves nothing, regardless
+ * of `standbyok`.
  */
 function healthStatus(node: NodePort, fields: HealthCall["fields"], known: Known): number {
   const active = fields.activecode ?? 200;
@@ -97,9 +97,8 @@ function healthStatus(node: NodePort, fields: HealthCall["fields"], known: Known
 }
 
 /**
- * A node of a following site does all that a standby does, so a probe that accepts standbys accepts it too:
- * the load balancers and pods of that site go on with the probes that they have. Only who says nothing of
- * standbys gets 472, and so tells the sites apart.
+ * A DR secondary serves everything that a standby does, so a probe that accepts standbys accepts it too, and
+ * the site's probes need no change. Only a probe without standby parameters gets 472.
  */
 function followingStatus(fields: HealthCall["fields"]): number {
   const { drsecondarycode, standbyok, perfstandbyok, standbycode, activecode = 200 } = fields;
@@ -157,7 +156,7 @@ const ALONE = {
 /** While sealed, the leader is unknown. The CLI expects this error. */
 function leader(node: NodePort): JsonObject {
   if (node.isSealed()) throw new VaultError("sealed", "Vault is sealed");
-  // As in Vault, a server that keeps its data in memory, such as `-dev`, is alone, and leads nobody.
+  // As in Vault, an in-memory server, such as `-dev`, reports that HA is disabled.
   if (node.facts.storageType === "inmem") return ALONE;
   const view = node.leader();
   const { isSelf } = view;

@@ -2,7 +2,7 @@
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { countProblem } from "./seal-records.ts";
 
-/** Number of shares of the unseal key (shamir) or of the recovery key (a seal that unseals automatically). */
+/** Number of shares of the unseal key (Shamir) or of the recovery key (auto-unseal). */
 export interface InitRequest {
   shares: number;
   threshold: number;

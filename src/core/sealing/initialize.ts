@@ -1,6 +1,5 @@
-// Prepares the writes of `sys/init`: keys, the wrapped root key, and the first records of every module, all
-// in one proposal, so that one of two initializations succeeds. Only ciphertext leaves the thread that makes
-// the keys.
+// Prepares the writes of `sys/init`: keys, the wrapped root key, and every module's first records. They form
+// one proposal, so only one of two initializations succeeds. Only ciphertext leaves the generating thread.
 import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";

@@ -20,7 +20,7 @@ export interface SealedJoinSecret {
 export interface JoinSecretsOptions {
   /** The configured one, if it unseals automatically. */
   seal: Seal | undefined;
-  /** Of this node. */
+  /** This node's DR site. */
   site?: string | undefined;
   /** A function, since the store is opened later. */
   store(): KvReader;
@@ -28,7 +28,7 @@ export interface JoinSecretsOptions {
 }
 
 export interface ClusterJoinSecretOptions extends Pick<CoreThread, "barrier" | "store"> {
-  /** For a seal that unseals automatically. @throws VaultError when the seal cannot be used now */
+  /** For auto-unseal. @throws VaultError when the seal is unavailable */
   sealJoinSecret(): Promise<SealedJoinSecret>;
 }
 
@@ -56,8 +56,8 @@ function shamirJoinSecret({ barrier, store }: ClusterJoinSecretOptions): SealedJ
 }
 
 /**
- * The secret of a cluster whose seal unseals automatically. The seal may be a remote service, and anyone may
- * request a challenge, so one secret is used for all requests for a while.
+ * The join secret of an auto-unseal cluster. The seal may be a remote service, and anyone may request a
+ * challenge, so one secret is reused for a while.
  */
 export class JoinSecrets {
   readonly #options: JoinSecretsOptions;

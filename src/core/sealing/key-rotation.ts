@@ -85,7 +85,7 @@ export class KeyRotation {
     return operations === checked.operations && atMs < checked.atMs + MAX_QUIET_MS;
   }
 
-  /** Replaces the active term if it is due. */
+  /** Rotates the key if it is due. */
   #decide(transaction: Transaction): { need: ReturnType<typeof rotationNeed>; term: number } {
     const { term, installedAtMs } = activeTerm(transaction);
     const stored = transaction.read(encryptionCountRecord, ENCRYPTION_COUNT_KEY);

@@ -18,7 +18,7 @@ export interface NodeFacts {
   unsealsItself: boolean;
   apiAddress: string;
   clusterAddress: string;
-  /** Whether sys/internal/inspect answers: `introspection_endpoint`. */
+  /** Whether sys/internal/inspect is enabled (`introspection_endpoint`). */
   isInspectable: boolean;
 }
 
@@ -57,9 +57,9 @@ export interface NodePort {
   commitInit(initialization: Initialization): Promise<void>;
   removedFromCluster(): MaybePromise<boolean>;
   siteRole(): SiteRole;
-  /** Its site is cut off, and may answer reads for a while yet. */
+  /** The node's site is partitioned, and may still serve reads for a while. */
   respondsWithoutLeader(): boolean;
-  /** Another site has taken over, and this node does not follow it yet. */
+  /** Another site was promoted, and this node does not follow it yet. */
   isReplaced(): boolean;
 }
 

@@ -30,7 +30,7 @@ export type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
 
 export interface PendingJoin {
   config: SealConfig;
-  /** Settles when the node is accepted. @throws VaultError, also of `open`, or why nobody answered */
+  /** Resolves when the node is accepted. @throws VaultError from `open`, or if no member responded */
   complete(open: OpenSecret): Promise<void>;
 }
 

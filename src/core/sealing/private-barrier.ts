@@ -23,7 +23,7 @@ export function privateBarrier(rootKey: Secret, keyring: Uint8Array, store: KvRe
   return { keys, barrier: new Barrier({ keys, status, store }) };
 }
 
-/** Uses the stored keyring. @throws VaultError internal when that does not open under `rootKey` */
+/** Uses the stored keyring. @throws VaultError internal when `rootKey` does not decrypt it */
 export function withStoredKeyring<T>(store: KvReader, rootKey: Secret, run: (barrier: Barrier) => T): T {
   const { barrier, keys } = privateBarrier(rootKey, readKeyringBytes(store, rootKey), store);
   try {

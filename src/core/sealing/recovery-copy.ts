@@ -34,7 +34,7 @@ export async function renewedRecoveryCopy(
   }
 }
 
-/** The caller must wipe it; `undefined`: this is no recovery key. @throws VaultError without a stored copy */
+/** The caller must wipe it; `undefined`: wrong recovery key. @throws VaultError without a stored copy */
 export async function openRecoveryCopy(store: KvReader, recoveryKey: Secret): Promise<Secret | undefined> {
   const stored = store.get(RECOVERY_COPY_KEY);
   if (!stored) {

@@ -12,7 +12,7 @@ import type { Transaction } from "../state/transaction.ts";
 export const MAX_OPERATIONS = 3_865_470_566;
 export const MIN_OPERATIONS = 1_000_000;
 export const MIN_INTERVAL_SECONDS = 24 * 3600;
-/** No node could load a keyring of more than MAX_TERMS. The last are for keys that reach MAX_OPERATIONS. */
+/** No node can load more than MAX_TERMS. The last slots are reserved for keys that reach MAX_OPERATIONS. */
 export const MAX_WANTED_TERMS = MAX_TERMS - 1024;
 
 export interface RotationConfig {
@@ -46,7 +46,7 @@ export function readKeyring(transaction: Transaction): Keyring {
   return keyring;
 }
 
-/** On request. @throws VaultError invalid_request when there is no room for keys that nobody needs */
+/** Manual rotation. @throws VaultError invalid_request when only reserved keyring slots remain */
 export function rotateAtWill(transaction: Transaction): void {
   const keyring = readKeyring(transaction);
   const { length: count } = keyring.terms;
@@ -76,7 +76,7 @@ export interface ActiveTerm {
   readonly operations: number;
 }
 
-/** What becomes of the active term. Pure. @returns withheld: due, but the last room is for others */
+/** Whether the active term needs rotation. @returns withheld: due, but only reserved slots remain */
 export function rotationNeed(
   config: RotationConfig,
   active: ActiveTerm,

@@ -36,10 +36,10 @@ export interface SealManagerOptions extends Pick<CoreThread, "store" | "status" 
   keys: KeyMemory;
   /** The configured seal, if it unseals automatically. */
   seal: Seal | undefined;
-  /** Of this node. */
+  /** This node's DR site. */
   site?: string | undefined;
   migration: SealMigration;
-  /** Resolves when no thread uses the keys. Rejects if one does not answer: the process must then end. */
+  /** Resolves when no thread uses the keys. Rejects if one does not respond: the process must then exit. */
   quiesce(): Promise<void>;
 }
 
@@ -171,7 +171,7 @@ export class SealManager {
     );
   }
 
-  /** The seal could decrypt the root key alone, but a node sealed by hand also needs the recovery keys. */
+  /** The seal could decrypt the root key alone, but a manually sealed node also needs the recovery keys. */
   async #unsealWithRecoveryKeys(shares: Secret[], seal: Seal, epoch: number): Promise<void> {
     const key = joinShares(shares);
     if (!(key instanceof Secret)) throw this.#invalidKey(key.reason);
@@ -296,7 +296,7 @@ export class SealManager {
     return true;
   }
 
-  /** Seals the node if the state has a root key that is out of its reach. @returns whether it did */
+  /** Seals the node if its root key no longer decrypts the stored keyring. @returns whether it did */
   async sealIfForeign(): Promise<boolean> {
     if (this.isSealed || !this.#store.get(KEYRING_KEY)) return false;
     try {
@@ -312,7 +312,7 @@ export class SealManager {
     return true;
   }
 
-  /** Refuses requests, changes the epoch, waits until every thread has released the keys, and zeroes them. */
+  /** Rejects requests, changes the epoch, waits until every thread has released the keys, and zeroes them. */
   async seal(): Promise<void> {
     const { status, keys, logger, quiesce } = this.#options;
     this.#progress.reset();

@@ -28,7 +28,7 @@ export interface SealMigrationOptions extends Pick<CoreThread, "store" | "status
   seal: Seal | undefined;
   /** The seal that is disabled in the configuration, if it unseals automatically. */
   previousSeal: Seal | undefined;
-  /** Of this node. */
+  /** This node's DR site. */
   site?: string | undefined;
   commit(proposal: SealedProposal): Promise<Outcome["kind"]>;
 }
@@ -60,8 +60,8 @@ export class SealMigration {
   }
 
   /**
-   * Whether the root key belongs to a seal of which this node's configuration knows nothing, disabled or not:
-   * the cluster has moved to it while the node was away. No keys that are entered here can help then.
+   * Whether the root key is wrapped by a seal that this node's configuration lacks, even as disabled: the
+   * cluster migrated while the node was down. No keys entered here can unseal it.
    */
   isUnknown(config: SealConfig): boolean {
     const { seal, previousSeal, store, site } = this.#options;

@@ -14,7 +14,7 @@ export interface SealConfig {
   shares: number;
   threshold: number;
   initialisedAtMs: number;
-  /** When the shares were made anew. Absent: never, or by an earlier release. */
+  /** When the shares were last regenerated. Absent: never, or by an earlier release. */
   keysMadeAtMs?: number;
 }
 

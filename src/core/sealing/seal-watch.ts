@@ -1,5 +1,5 @@
-// Watches the seals of a node that unseals itself. Logs when they are unreachable or cannot decrypt the root
-// key: the node would stay sealed after a restart. Wraps the root key again after a change of keys or seals.
+// Monitors auto-unseal seals. Logs when they are unreachable or cannot decrypt the root key, since the node
+// would stay sealed after a restart. Rewraps the root key after a change of keys or seals.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { SealSet } from "#seals/seal-set.ts";
@@ -23,7 +23,7 @@ export interface SealWatchOptions extends Pick<CoreThread, "store" | "status" | 
   seal: SealSet;
   keys: KeyMemory;
   commit(proposal: SealedProposal): Promise<Outcome["kind"]>;
-  /** Of this node. */
+  /** This node's DR site. */
   site?: string | undefined;
   /** The root key is being migrated to this seal. */
   isMigrating?(): boolean;
@@ -134,7 +134,7 @@ export class SealWatch {
     if (isMigrating?.()) return false;
     // An unsealed node has the root key, so a new seal can wrap it without the lost ones.
     if (seal.lacksCopy(value)) return true;
-    // The seals of this site open its own copy, which is looked after elsewhere.
+    // This site's seals decrypt the site's own copy, which `SiteRootKeyTask` maintains.
     const [own, ofCluster] = wrappedRootKeys(store, site);
     if (own && ofCluster && mayOpen(seal, own.value)) return false;
     if (outcome.kind !== "unwrapped" && outcome.kind !== "unreachable" && version !== this.#foreignVersion) {

@@ -1,6 +1,6 @@
-// The root key as the seals of one site have wrapped it. The leader may lack those, so each site looks after
-// its own copy, and a lost key service keeps only that site sealed. A copy from before a change of the root
-// key leads to the new one by the upgrade records.
+// Each DR site's copy of the root key, wrapped by that site's seals. The leader may lack those seals, so each
+// site maintains its own copy, and a lost KMS keeps only that site sealed. After a root key change, the
+// upgrade records lead from an outdated copy to the new key.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { openUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "#core/barrier/root-key-upgrade.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
@@ -21,10 +21,10 @@ import type { Transaction } from "../state/transaction.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
 import { ROOT_KEY_KEY } from "./seal-records.ts";
 
-/** Of all sites. */
+/** The key prefix of all sites' copies. */
 export const SITE_ROOT_KEYS = clusterKey("site", "root-key/");
 
-/** What may hold the root key for a node: its site's copy, then that of the last leader. */
+/** The wrapped root keys that a node can try: its site's copy, then the last leader's. */
 export function wrappedRootKeys(store: Pick<KvReader, "get">, site: string | undefined): StoredValue[] {
   const own = site === undefined ? undefined : store.get(SITE_ROOT_KEYS + site);
   return [own, store.get(ROOT_KEY_KEY)].filter((copy) => copy !== undefined);
@@ -35,7 +35,7 @@ export function mayOpenAny(seal: Seal, copies: readonly StoredValue[]): boolean 
   return copies.some(({ value }) => mayOpen(seal, value));
 }
 
-/** @returns the present root key, whichever copy led there; else the first failure */
+/** @returns the current root key, from any of the copies; otherwise the first failure */
 export async function openRootKey(
   seal: Seal,
   store: KvReader,
@@ -78,7 +78,7 @@ function followingRootKey(store: KvReader, rootKey: Secret): Secret | undefined 
 export interface SiteRootKey {
   readonly site: string;
   readonly copy: Uint8Array;
-  /** Version of the cluster's own copy: another one means that the root key may have changed since. */
+  /** Version of the cluster's own copy. If that changes, the root key may have changed too. */
   readonly version: number;
 }
 
@@ -98,7 +98,7 @@ export interface SiteRootKeyTaskOptions {
 const LOOK_MS = 1000;
 const RETRY_MS = 10_000;
 
-/** Runs on every node, and wraps the root key anew as soon as the copy is missing or out of date. */
+/** Runs on every node, and rewraps the root key as soon as the site's copy is missing or outdated. */
 export class SiteRootKeyTask {
   readonly #options: SiteRootKeyTaskOptions;
   readonly #stopping = new AbortController();

@@ -61,9 +61,7 @@ export class UpgradeSweeper extends PeriodicLeaderTask {
     });
   }
 
-  /**
-   * Whether the seals of a site still guard a former root key: its nodes could not unseal after a restart.
-   */
+  /** Whether a site's copy still holds a former root key, which needs the upgrade records to unseal. */
   async #isSiteBehind(version: number): Promise<boolean> {
     const { store } = this.#options;
     const copies = await store.keys({ prefix: SITE_ROOT_KEYS, limit: MAX_SITES });

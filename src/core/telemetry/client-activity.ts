@@ -62,7 +62,7 @@ export class ClientActivity {
       this.#month = monthOf(nowMs);
       this.#monthEndsAtMs = Date.parse(`${monthBefore(nowMs, -1)}-01T00:00:00Z`);
       this.#seen.clear();
-      // A standby writes none, so its list would grow for ever.
+      // A standby writes none, so its list would grow without bound.
       const oldest = activityKey(monthBefore(nowMs, 1));
       this.#unwritten = this.#unwritten.filter((key) => key >= oldest);
     }

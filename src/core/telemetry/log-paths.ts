@@ -19,7 +19,6 @@ const LEVELS: ReadonlyMap<string, LogLevel> = new Map([
   ["error", "error"],
 ]);
 
-/** `undefined`: there is no such level. */
 export function logLevelOf(word: string): LogLevel | undefined {
   return LEVELS.get(word.toLowerCase().trim());
 }
@@ -27,7 +26,7 @@ export function logLevelOf(word: string): LogLevel | undefined {
 const ALL = { level: text("trace, debug, info, warn or error.") };
 const ONE = { ...ALL, name: text("Name of a logger.") };
 
-/** Log levels are not replicated, so any node answers. */
+/** Log levels are not replicated, so each node serves these paths locally. */
 const HERE = { access: "token", runsOn: "asked" } as const;
 
 export function loggerPaths(loggers: LoggerService): AnyPath<unknown>[] {

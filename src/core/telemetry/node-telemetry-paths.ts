@@ -1,5 +1,5 @@
-// Metrics, logs and state of a node, for operators. The node that is asked answers itself. Every path needs a
-// token, unless a listener allows metrics or in-flight requests without one.
+// A node's metrics, logs and state, served locally. Every path needs a token, unless a listener allows
+// metrics or in-flight requests without one.
 import type { LogFormat } from "#lib/base/log-line.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";

@@ -1,4 +1,4 @@
-// sys/pprof: profiles of this node. Those that exist only in Go are refused with a list of the others.
+// sys/pprof: profiles of this node. Go-only profiles are rejected with a list of the supported ones.
 import { utf8 } from "#lib/base/bytes.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -12,7 +12,7 @@ const FIELDS = {
   debug: text("Accepted for compatibility."),
 };
 
-/** Requests end after 90 seconds. */
+/** Requests time out after 90 seconds. */
 const MAX_SECONDS = 60;
 
 interface Measured {

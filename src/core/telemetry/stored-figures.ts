@@ -16,7 +16,7 @@ export type MountFiguresOptions = Pick<CoreThread, "store" | "cache" | "barrier"
 
 export class MountFigures {
   readonly #options: MountFiguresOptions;
-  /** Version of the mount table's guard and state of the seal at the last count. */
+  /** The version of the mount table's generation key and the seal state at the last count. */
   #countedAt = "";
   #figures: readonly MountFigure[] = [];
 
@@ -65,7 +65,6 @@ export class MountFigures {
 /** An upper limit for the count, far above realistic numbers. */
 const MAX_JOBS = 10_000;
 
-/** Counts durable jobs. */
 export class JobFigures {
   readonly #store: KvReader;
   #jobs = 0;

@@ -8,7 +8,6 @@ import type { Response } from "#sdk/logical/response.ts";
 /** The format in which a client wants metrics. */
 export interface MetricsRequest {
   readonly format: string | undefined;
-  /** Value of the Accept header. */
   readonly accept: string | undefined;
 }
 

@@ -177,7 +177,7 @@ export class UsageCount {
   }
 }
 
-/** Numbers by namespace, as metrics name it, and then by what is counted. */
+/** Counts by namespace label, then by the counted item. */
 export type Counts = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
 class Tally extends Map<string, Map<string, number>> {
@@ -195,13 +195,13 @@ export interface UsageFigures {
   /** Service tokens, all under "". In `tokensByPolicy` a token counts for each of its policies. */
   readonly tokens: Counts;
   readonly tokensByPolicy: Counts;
-  /** By type of the auth method that made them. */
+  /** By type of the auth method that issued them. */
   readonly tokensByAuth: Counts;
   /** By their TTL at creation, in buckets of `ttlBucket`. */
   readonly tokensByTtl: Counts;
   /** Tokens and leases by time bucket of their expiry. */
   readonly endingByTime: Counts;
-  /** By path of the mount, as the root namespace sees it. */
+  /** By mount path, relative to the root namespace. */
   readonly secretsByMount: Counts;
   /** All under "". */
   readonly entities: Counts;

@@ -37,7 +37,7 @@ export interface TokenCreationOptions {
   outdatedMembers(): readonly string[];
 }
 
-/** Everything that decides about the new token. */
+/** All inputs that determine the new token. */
 interface Creation {
   call: CreateCall;
   parent: TokenEntry;
@@ -213,7 +213,7 @@ export class TokenCreation {
   }
 }
 
-/** The policies of a parent mean something else in its own namespace. */
+/** The parent's policy names refer to policies of its own namespace, so they are not inherited. */
 const POLICIES_FROM_ABOVE = [DEFAULT_POLICY];
 
 interface Terms {
@@ -252,7 +252,7 @@ function parentExpiryWarning({ expiresAtMs }: TokenEntry, ttlSeconds: number, no
   return [`This token expires with its parent, in ${left} unless the parent is renewed`];
 }
 
-/** Only a role's own addresses lift those of the caller's token, or a child would be a way around them. */
+/** Only a role's CIDRs replace those of the caller's token; otherwise a child would bypass them. */
 function boundCidrs({ parent, role }: Creation): readonly string[] {
   return role && role.boundCidrs.length > 0 ? role.boundCidrs : parent.boundCidrs;
 }

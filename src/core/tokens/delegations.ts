@@ -1,7 +1,7 @@
-// The one rule that decides what a delegation allows now. Nothing counts unless the giver's login still does
-// (login-records.ts). The giver then has the current policies of their entity, groups and user, and those of
-// their token while it is valid and the auth method still gives them. Every policy that they have or had can
-// restrict the result.
+// Decides what a delegation allows now. It allows nothing unless the delegator's login is still valid
+// (login-records.ts). The delegator then has the current policies of their entity, groups and user, and those
+// of their token while it is valid and the auth method still assigns them. Every policy that they have or had
+// can restrict the result.
 
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Delegator, DelegatorToken } from "#sdk/logical/delegator.ts";
@@ -65,7 +65,7 @@ export interface Recipient extends Pick<PolicySubject, "namespace" | "namespaceP
   readonly acl: Acl;
 }
 
-/** What a giver may do now, in their own namespace. */
+/** A delegator's current permissions, in their own namespace. */
 interface Held {
   readonly acl: Acl;
   readonly names: readonly string[];
@@ -82,7 +82,7 @@ export class Delegations {
     this.#options = options;
   }
 
-  /** Names the holder of a valid token in a new delegation. @throws VaultError if the token is outdated */
+  /** Describes a valid token's bearer for a new delegation. @throws VaultError if the token is outdated */
   delegatorOf(token: TokenEntry): Delegator {
     const delegator = this.describe(token);
     // The token has authorized this request, even if that was its last use.
@@ -122,7 +122,7 @@ export class Delegations {
     };
   }
 
-  /** `undefined`: the delegation has expired, or its giver is gone. */
+  /** `undefined`: the delegation has expired, or its delegator is gone. */
   effectiveAcl(delegation: Delegation, recipient: Recipient): EffectiveAccess | undefined {
     const { by, gives, untilMs = Number.POSITIVE_INFINITY, within, withinId } = delegation;
     const { namespacePath = "" } = recipient;
@@ -170,7 +170,7 @@ export class Delegations {
     return reached.length > 0 ? "part" : "none";
   }
 
-  /** Whether the giver could still give all of it without their token. */
+  /** Whether the delegator could still delegate all of it without their token. */
   outlivesToken({ by, gives, within }: Delegation, namespacePath: string): boolean {
     const held = this.#heldBy({ ...by, token: { name: "", accessor: "" } }, this.#options.read());
     if (!held) return false;
@@ -197,7 +197,7 @@ export class Delegations {
     if ((login || identity) && current.length === 0) return undefined;
     if (isTokenRoleDeleted(delegator, transaction) || this.#hasLostAncestor(delegator, transaction))
       return undefined;
-    // Version 0.1.0 stored no token. Any other giver without a login depends on the token.
+    // Version 0.1.0 stored no token. Any other delegator without a login depends on the token.
     const confirmed = login || !delegator.token ? current.filter(({ isConfirmed }) => isConfirmed) : [];
     if (!isValid && confirmed.length === 0) return undefined;
     const ofLogin = current.flatMap((one) => one.policies);

@@ -56,7 +56,10 @@ export class ExpiredTokens implements ExpiryHandler {
     return atMs !== undefined;
   }
 
-  /** As leases: the holder may have renewed it between a snapshot and its restore. @returns whether it did */
+  /**
+   * As with leases, the client may have renewed the token between a snapshot and its restore, so it is
+   * renewed once. @returns whether it was
+   */
   #renewRestored(transaction: Transaction, entry: TokenEntry): boolean {
     const { nowMs } = transaction;
     const { records, limitsOf, restoredAtMs } = this.#options;

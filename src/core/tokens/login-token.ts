@@ -98,7 +98,7 @@ function displayName({ mount }: LoginOrigin, name: string): string {
   return name === "" ? prefix : `${prefix}-${name}`;
 }
 
-/** The answer in place of a token, until the login is completed with a second factor. */
+/** The result of a login that must still complete MFA. */
 export function noTokenYet(entityId: string, mfaRequirement: JsonObject): MintedToken {
   return {
     clientToken: "",

@@ -17,7 +17,7 @@ import { lastUseKey, lastUseRecord } from "./last-uses.ts";
 import type { TokenFinder } from "./token-finder.ts";
 import { accessorKey, accessorRecord } from "./token-records.ts";
 
-/** The answer of auth/token/lookup. @param id "" when the client knows the token only by its accessor */
+/** The response of auth/token/lookup. @param id "" when the client knows the token only by its accessor */
 function lookupResponse(
   identities: IdentityService,
   entry: TokenEntry,
@@ -127,7 +127,7 @@ const FIELDS = {
 };
 
 const PAGE = 500;
-/** Longer answers would delay other requests. Without details there is no limit, as in Vault. */
+/** Longer responses would delay other requests. Without details there is no limit, as in Vault. */
 const MAX_DETAILED = 5000;
 
 function accessorsPath(finder: TokenFinder): AnyPath<unknown> {

@@ -12,7 +12,7 @@ import type { TokenEntry } from "../state/token-entry.ts";
 interface OldBatchKeys {
   /** In base64, by key term. */
   readonly keys: Readonly<Record<string, string>>;
-  /** Tokens created later are refused, since the old server cannot have issued them. */
+  /** Tokens created later are rejected, since the old server cannot have issued them. */
   readonly importedAtMs: number;
   readonly endsAtMs: number;
   /**
@@ -24,7 +24,7 @@ interface OldBatchKeys {
 export const oldBatchRecord = jsonRecord<OldBatchKeys>("old-batch-keys", 1);
 export const OLD_BATCH_KEY = clusterKey("core", "old-batch-keys");
 
-/** Of a namespace of OpenBao: its id follows. */
+/** OpenBao appends the namespace ID. */
 const FORM = /^(?:hvb|b)\.([\w-]+)(?:\.(\w+))?$/;
 const NANOSECONDS = 1e9;
 /** Clocks of the two clusters may differ. */

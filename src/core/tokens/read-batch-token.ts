@@ -1,4 +1,4 @@
-// Reads a batch token: the entry in its id, and where its namespace lies.
+// Reads a batch token: the entry in its ID, and the path of its namespace.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
@@ -13,7 +13,6 @@ interface BatchTokenContext {
   readonly barrier: Pick<Barrier, "tryDecrypt">;
   readonly idHasher: Pick<TokenIdHasher, "nameOf">;
   readonly nowMs: number;
-  /** A record of the state. */
   read<T>(kind: RecordKind<T>, key: string): T | undefined;
 }
 

@@ -1,5 +1,5 @@
 // auth/token/revoke, revoke-self, revoke-orphan and revoke-accessor. Once committed, the token is unusable.
-// The answer comes when its descendants are revoked too, or after a minute, while the revocation continues.
+// The response waits up to a minute for its descendants; after that, revocation continues in the background.
 
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -104,7 +104,7 @@ function write(
     );
   }
   call.transaction.write(tokenRoleRecord, tokenRoleKey(namespace, name), role);
-  // Like Vault, answers 204 unless there are warnings.
+  // As in Vault, 204 unless there are warnings.
   return warnings.length > 0 ? { warnings } : undefined;
 }
 

@@ -15,7 +15,7 @@ import type { TokenEntry } from "../state/token-entry.ts";
 export interface PolicyService {
   /** @param templates of the caller's entity */
   aclFor(namespace: string, names: readonly string[], templates?: TemplateContext): Acl;
-  /** The same with what others have granted. */
+  /** The same, with access grants. */
   aclOf(holder: PolicySubject): Acl;
   aclOfScope(scope: Scope, recipient: Pick<PolicySubject, "namespace" | "templates">): Acl;
   /** The policies behind the last ACL: writes that it permits depend on them. */
@@ -31,11 +31,11 @@ export interface MountService extends AuthMounts {
 /** What the login would grant now. */
 export interface RenewedLogin {
   grant: AuthGrant;
-  /** Limits of the mount that made the token. */
+  /** Limits of the mount that issued the token. */
   limits: MountLimits;
 }
 
-/** Asks the auth method that made a token whether, and on which terms, it may be renewed. */
+/** Asks the auth method that issued a token whether, and on which terms, it may be renewed. */
 export interface LoginRenewal {
   /** `undefined`: the login would no longer succeed, or its mount was disabled. */
   renew(entry: TokenEntry, call: SystemWriteCall): MaybePromise<RenewedLogin | undefined>;
@@ -43,9 +43,8 @@ export interface LoginRenewal {
 
 export interface CubbyholePrefix {
   /**
-   * The storage prefix of everything in the token's cubbyhole, with trailing slash. The same key without that
-   * slash is a guard record: every write into the cubbyhole bumps it, so a revocation conflicts with writes
-   * that are not applied yet.
+   * The storage prefix of the token's cubbyhole, with trailing slash. Without the slash it is a generation
+   * key: every cubbyhole write bumps it, so a revocation conflicts with writes that are not applied yet.
    */
   of(entry: TokenEntry): string | undefined;
 }

@@ -1,4 +1,4 @@
-// Delegation as handlers use it: naming the caller as a giver, and reading with a giver's permissions.
+// Delegation for handlers: describes the caller as a delegator, and reads with a delegator's permissions.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
@@ -31,14 +31,14 @@ interface Search {
  */
 class EarlierDelegators {
   readonly #options: EarlierDelegatorsOptions;
-  /** Keyed by the giver in a cached record, and released with it. */
+  /** Keyed by the delegator in a cached record, and released with it. */
   readonly #searches = new WeakMap<Delegator, Search>();
 
   constructor(options: EarlierDelegatorsOptions) {
     this.#options = options;
   }
 
-  /** The giver with a token, if there is one. */
+  /** Adds a token to the delegator, if one is found. */
   async complete(delegator: Delegator): Promise<Delegator> {
     if (delegator.token) return delegator;
     const transaction = this.#options.read();

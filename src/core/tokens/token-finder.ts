@@ -25,7 +25,7 @@ export class TokenFinder {
     this.#records = records;
   }
 
-  /** Only a valid token. @param from absent: of any namespace */
+  /** Only a valid token. @param from absent: any namespace */
   byId(transaction: Transaction, id: string, from?: NamespaceRef): TokenEntry | undefined {
     const entry = isBatchId(id) ? this.#batch(transaction, id) : this.storedById(transaction, id);
     const isValid = entry && isWithin(entry, from) && this.isValid(entry, transaction.nowMs);
@@ -79,20 +79,21 @@ export class TokenFinder {
   }
 }
 
-/** A namespace shows and changes its own tokens and those below it, also to those who know a token's id. */
+/**
+ * A namespace can access only its own and its descendants' tokens, even for callers who know a token's ID.
+ */
 function isWithin({ namespacePath = "" }: TokenEntry, from: NamespaceRef | undefined): boolean {
   return namespacePath.startsWith(from?.namespacePath ?? "");
 }
 
-/** Its namespace was deleted. To revoke its tokens can take long, with a server that does not answer. */
+/** Whether its namespace was deleted. Revoking the tokens can take long if an external system is down. */
 function isOfClosed(transaction: Transaction, { namespacePath = "" }: TokenEntry): boolean {
   if (namespacePath === "") return false;
   return transaction.read(namespaceRecord, namespaceKey(namespacePath))?.isClosing === true;
 }
 
 /**
- * Whether `parent` is valid and is the token that made the batch token. Batch tokens of imported Vaults do
- * not contain the parent's accessor.
+ * Whether `parent` is valid and created the batch token. Imported batch tokens lack the parent's accessor.
  */
 export function isParentOfBatch(parent: TokenEntry, batch: TokenEntry, nowMs: number): boolean {
   const { parentAccessor = parent.accessor } = batch;

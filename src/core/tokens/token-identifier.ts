@@ -46,17 +46,17 @@ interface Known {
   stored: Principal["stored"];
   /** Undefined: usable from any address. */
   bounds: Addresses | undefined;
-  /** Key of its namespace's record; undefined: the root namespace. */
+  /** Key of the namespace's record; undefined: the root namespace. */
   namespace: string | undefined;
   /** From `TokenLineage`, as of its epoch `lineageEpoch`. */
   lineageUntilMs: number;
   foreignEntities: readonly AncestorEntity[];
   lineageEpoch: number;
-  /** Valid while the rules and the guard in it are current. */
+  /** Valid while its ACL and `authPreconditions` are current. */
   identified: Principal | undefined;
 }
 
-/** `b.`: of imported servers. */
+/** `b.` marks tokens of imported servers. */
 const BATCH_PREFIXES = ["hvb.", "b."].map(utf8);
 
 export class TokenIdentifier {
@@ -90,7 +90,7 @@ export class TokenIdentifier {
     return isBatch(id) ? this.#decoded(id, nowMs) : this.#stored(id).record.value;
   }
 
-  /** @throws VaultError permission_denied when a grantee's policies include `root` */
+  /** @throws VaultError permission_denied when the credential's policies include `root` */
   identifyCredential(credential: ClientCredential, { namespace }: NamespaceRef, nowMs: number): Principal {
     if (credential.policies.includes(ROOT_POLICY))
       throw permissionDenied("the root policy is only valid for tokens");
@@ -110,7 +110,7 @@ export class TokenIdentifier {
     return this.#withRules(known).in(namespacePath);
   }
 
-  /** A token that was used up and removed since still serves the requests that were charged its uses. */
+  /** A token that has since been used up and removed still serves the requests that consumed its uses. */
   refresh({ entry }: Principal, { namespacePath = "" }: Presented): Principal {
     const key = tokenKey(entry.name);
     const current = this.#knownAt(key, this.#options.cache.read(tokenRecord, key));
@@ -155,7 +155,7 @@ export class TokenIdentifier {
       throw invalidToken("the client's address is not in its bound CIDRs");
     if (namespace === undefined) return;
     const { cache, identities } = this.#options;
-    // Its tokens are revoked one after the other, which can take long.
+    // A deleted namespace's tokens are revoked gradually, so some may still exist.
     if (cache.read(namespaceRecord, namespace).value?.isClosing)
       throw invalidToken("its namespace was deleted");
     for (const ancestor of known.foreignEntities)
@@ -198,7 +198,7 @@ export class TokenIdentifier {
     });
   }
 
-  /** Not cached: what a grant allows changes with time, and with its giver. */
+  /** Not cached: what a grant allows changes with time, and with its delegator. */
   #withGrants({ kind, entry, caller, stored }: Known, identity: CallerIdentity): Principal {
     const { policies, delegations } = this.#options;
     const { namespace, namespacePath } = entry;
@@ -283,7 +283,7 @@ function isBatch(id: Uint8Array): boolean {
 
 function knownOf(entry: TokenEntry, stored: Principal["stored"], kind: PrincipalKind = "token"): Known {
   const { boundCidrs, expiresAtMs, policies, namespacePath = "" } = entry;
-  // An eternal root token is usable from any address, as in Vault: wrong bounds cannot lock all out.
+  // As in Vault, a non-expiring root token works from any address, so wrong CIDRs cannot lock everyone out.
   const isBound = boundCidrs.length > 0 && !(expiresAtMs === 0 && policies.includes(ROOT_POLICY));
   const bounds = isBound ? addressesIn(boundCidrs) : undefined;
   const caller = callerOf(entry, undefined);

@@ -5,7 +5,7 @@ const RANDOM_LENGTH = 24;
 const SERVICE_PREFIX = "hvs.";
 /** The same length as Vault's: secret scanners such as gitleaks recognize ids of 90 to 100 characters. */
 const SERVICE_LENGTH = 91;
-/** Longer ids are refused before anything is computed from them. */
+/** Longer IDs are rejected before anything is computed from them. */
 export const MAX_TOKEN_BYTES = 8192;
 
 export function newServiceTokenId(): string {

@@ -33,7 +33,7 @@ export interface TokenSpec {
   namespacePath?: string | undefined;
   type: "service" | "batch";
   policies: GrantablePolicyNames | RootPolicies | WrappingPolicies;
-  /** Path of the request that makes the token. */
+  /** Path of the request that creates the token. */
   path: string;
   displayName: string;
   metadata: Readonly<Record<string, string>> | null;
@@ -50,7 +50,7 @@ export interface TokenSpec {
   boundCidrs: readonly string[];
   entityId: string;
   identityLimit?: readonly string[];
-  /** Name of the role by which it is made. */
+  /** The token role that creates it. */
   role?: string;
   login?: NonNullable<TokenEntry["login"]>;
   wrappedBy?: TokenEntry["wrappedBy"];

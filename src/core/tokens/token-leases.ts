@@ -1,5 +1,5 @@
-// Tokens as leases. A lease id is the path that created the token and the token's stored name; one that never
-// expires has no lease. Only operators go by path, so there is no index: a prefix reads all tokens.
+// Tokens as leases. A lease ID is the token's creation path plus its stored name; a non-expiring token has no
+// lease. Only operators search by path, so there is no index: a prefix operation scans all tokens.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Lease, LeaseSource, RevokedRange, Wait } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";

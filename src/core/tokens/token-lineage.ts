@@ -20,14 +20,13 @@ export type TokenDescent = Pick<
   "namespace" | "path" | "createdAtMs" | "expiresAtMs" | "revocationStamp" | "parent"
 >;
 
-/** The entity of an ancestor. */
 export type AncestorEntity = Pick<TokenEntry, "namespace" | "entityId">;
 
 /** What a token passes on to its descendants. */
 interface Inheritance {
   /** Until when they are valid. */
   readonly untilMs: number;
-  /** Of the token and its ancestors, each once. */
+  /** The distinct entities of the token and its ancestors. */
   readonly entities: readonly AncestorEntity[];
 }
 

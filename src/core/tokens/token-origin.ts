@@ -1,5 +1,5 @@
 // The tokens from which a token descends. An orphan stores them, since it has no parent to follow, so that
-// nobody can approve their own request with a token that they created.
+// users cannot approve their own requests with a token that they created.
 import { MAX_ORIGIN, type TokenCreator } from "#sdk/logical/token-origin.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 

@@ -82,24 +82,23 @@ export class TokenRecords {
     return transaction.read(tokenRecord, tokenKey(name));
   }
 
-  /** Name of the token with this accessor. */
   nameOfAccessor(transaction: Transaction, namespace: string, accessor: string): string | undefined {
     return transaction.read(accessorRecord, this.#accessorKey(namespace, accessor))?.token;
   }
 
-  /** Whether the token never made a child. If so, the transaction commits only while that stays true. */
+  /** Whether the token never created a child. If so, the transaction commits only while that stays true. */
   async isChildless(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
     const generationKey = childrenGenerationKey(name);
-    // The guard is listed, not read: a transaction that finds children must not depend on a record that
-    // changes all the time.
+    // The generation key is listed, not read: a transaction that finds children must not depend on a record
+    // that changes all the time.
     if ((await transaction.keys(generationKey, 1)).length > 0) return false;
     transaction.require(generationKey, 0);
     return true;
   }
 
   /**
-   * Whether a token from which this one descends is being revoked. The transaction does not depend on the
-   * answer: it only keeps a chain of descendants from growing as fast as it is revoked.
+   * Whether an ancestor is being revoked. The transaction does not depend on the result, which only keeps a
+   * chain of descendants from growing as fast as it is revoked.
    */
   hasRevokedAncestor(transaction: Transaction, { parent }: TokenEntry): boolean {
     let name = parent;
@@ -111,7 +110,7 @@ export class TokenRecords {
     return false;
   }
 
-  /** A page of names of tokens that `parent` made, as applied: complete once `parent` is disabled. */
+  /** A page of the names of `parent`'s children in applied state: complete once `parent` is disabled. */
   childrenOf(
     transaction: Transaction,
     parent: TokenEntry,
@@ -126,7 +125,7 @@ export class TokenRecords {
     return keys.flatMap((key) => transaction.peek(accessorRecord, key)?.token ?? []);
   }
 
-  /** Some names of tokens that logins of a mount made, from applied state. */
+  /** Names of some tokens that logins at a mount issued, from applied state. */
   loginsOf(transaction: Transaction, namespace: string, mountUuid: string, limit: number): Promise<string[]> {
     return transaction.children(loginKey(namespace, mountUuid, ""), { limit });
   }
@@ -159,7 +158,7 @@ export function loginKey(namespace: string, mountUuid: string, name: string): st
   return storageKey("token-login", namespace, `${mountUuid}/${name}`);
 }
 
-/** Where the sweeper of expired tokens looks for it. */
+/** The token's key in the expiry index. */
 export function tokenExpiryKey(atMs: number, name: string): string {
   return expiryKey(atMs, "token", ROOT_NAMESPACE, name);
 }

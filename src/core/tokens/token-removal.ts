@@ -14,7 +14,7 @@ const MAX_TOKENS_OF_RETRY = 10;
 const MAX_CUBBYHOLE_BYTES = 256 * 1024;
 const CUBBYHOLE_PAGE = 200;
 
-/** The remaining bounds of a transaction, shared by the tokens that it removes. */
+/** The remaining limits of a transaction, shared by the tokens that it removes. */
 export class RevocationBudget {
   tokens: number;
   cubbyholeBytes = MAX_CUBBYHOLE_BYTES;
@@ -47,7 +47,7 @@ export class TokenRemoval {
     return true;
   }
 
-  /** Whether the cubbyhole holds anything. The transaction does not depend on the answer. */
+  /** Whether the cubbyhole holds anything. The transaction does not depend on the result. */
   async hasCubbyhole(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
     const prefix = this.#options.cubbyholes.of(entry);
     return prefix !== undefined && (await transaction.keys(prefix, 1)).length > 0;
@@ -82,9 +82,8 @@ export class TokenRemoval {
   }
 }
 
-/** Progress of the removal. */
 export type TreePosition = {
-  /** Of the root, for leaders of earlier releases, which look for the tokens there. */
+  /** Always the root namespace, where leaders of earlier releases look for the tokens. */
   namespace: typeof ROOT_NAMESPACE;
   root: string;
   /** Distinguishes the root from a later token with the same custom id. */

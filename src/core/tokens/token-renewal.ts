@@ -34,7 +34,7 @@ interface LoginTerms {
 interface RenewalRequest {
   /** A valid token, read in the call's transaction. */
   entry: TokenEntry;
-  /** The id for the answer; "" when the client knows the token only by its accessor. */
+  /** The ID for the response; "" when the client knows the token only by its accessor. */
   id: string;
   incrementSeconds: number;
 }
@@ -90,8 +90,8 @@ export class TokenRenewal {
   }
 
   /**
-   * A change of the role's period or explicit maximum also applies to tokens that the role has made. A token
-   * is periodic only while its role is.
+   * A change of the role's period or explicit maximum also applies to its existing tokens. A token is
+   * periodic only while its role is.
    */
   #termsOfRole(call: SystemWriteCall, entry: TokenEntry): Terms {
     const role = this.#roleOf(call, entry);

@@ -18,7 +18,7 @@ interface Tokens {
   readonly revocation: TokenRevocation;
 }
 
-/** The tokens that logins of an auth mount made, which end when it is removed or moved. */
+/** The tokens issued by an auth mount's logins, which are revoked when it is removed or moved. */
 export function mountLogins({ records, revocation }: Tokens): MountDependents {
   return {
     async removeSome(transaction, namespace, mountUuid) {
@@ -35,7 +35,10 @@ export function mountLogins({ records, revocation }: Tokens): MountDependents {
   };
 }
 
-/** @returns whether none was left. @throws JobPostponed while the last ones are being revoked */
+/**
+ * Revokes some tokens of a namespace. @returns whether none was left @throws JobPostponed while the last ones
+ * are being revoked
+ */
 export async function revokeTokensOf(
   namespace: string,
   { records, revocation }: Tokens,
@@ -49,7 +52,7 @@ export async function revokeTokensOf(
   return entries.length === 0;
 }
 
-/** With their descendants. */
+/** Revokes the tokens with their descendants. */
 async function revokeSome(
   revocation: TokenRevocation,
   entries: readonly TokenEntry[],
@@ -99,7 +102,7 @@ export class TokenRevocation implements JobKind<RevocationState> {
     const { name: root, accessor } = entry;
     const id = `${REVOCATION_JOB}-${root}`;
     this.#options.removal.disable(transaction, entry, mode);
-    // A token that was disabled with its parent gets a job of its own, since a client waits for it.
+    // A token that was disabled with its parent gets a separate job, since a client waits for it.
     const state = { namespace: ROOT_NAMESPACE, root, accessor, at: root, mode: entry.revoking ?? mode };
     this.#options.jobs.begin(transaction, { id, kind: this.name, state });
     return id;

@@ -26,7 +26,7 @@ export interface TokenRole {
   noDefaultPolicy: boolean;
   numUses: number;
   type: Exclude<TokenSettings["type"], "default">;
-  /** Fields that were set by their deprecated names. Answers then include those names too. */
+  /** Fields that were set by their deprecated names. Responses then include those names too. */
   givenByOldName: readonly OldRoleField[];
 }
 

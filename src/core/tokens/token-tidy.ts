@@ -23,12 +23,11 @@ const PAGE = 200;
 const PHASES = ["accessors", "children", "tokens"] as const;
 
 export type TidyState = {
-  /** Of the accessors. Tokens of all namespaces are stored together. */
+  /** The namespace of the accessors. Tokens of all namespaces are stored together. */
   namespace: string;
   phase: (typeof PHASES)[number];
   /** The last key that was checked; "": none yet. */
   after: string;
-  /** Number of repairs so far. */
   repaired: number;
 };
 
@@ -87,7 +86,7 @@ export class TokenTidy implements JobKind<TidyState> {
     return true;
   }
 
-  /** @param name of a parent (its guard record), or `<parent>/<child>` */
+  /** @param name of a parent (its generation key), or `<parent>/<child>` */
   async #tidyChild(transaction: Transaction, name: string): Promise<boolean> {
     const { records, revocation } = this.#options;
     const [parentName = "", childName] = name.split("/");

@@ -76,7 +76,7 @@ export class Tokens implements TokenService {
   readonly paths: readonly AnyPath<unknown>[];
   /** Tokens as `sys/leases` shows them. */
   readonly leases: LeaseSource;
-  /** For wrapped answers. */
+  /** For wrapped responses. */
   readonly forWrapping: TokensForWrapping;
   readonly delegations: TokenDelegation;
   readonly #delegations: Delegations;
@@ -216,7 +216,7 @@ export class Tokens implements TokenService {
     return this.#rightsOf(this.#finder.byAccessor(transaction, namespace, accessor));
   }
 
-  /** A token whose entity was deleted or disabled has no rights. @param own policies of the token itself */
+  /** A token whose entity was deleted or disabled has no permissions. @param own the token's policies */
   rightsOfEntity(
     { namespace, namespacePath }: Pick<PolicySubject, "namespace" | "namespacePath">,
     entityId: string,

@@ -1,4 +1,4 @@
-// Decides what the reports of all nodes mean, and what to do about it.
+// Turns the nodes' reports into findings and advice.
 import type { Check, CheckStatus } from "#lib/base/check.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CheckedMember } from "./missing-reports.ts";
@@ -10,28 +10,28 @@ export interface ClusterFacts {
   readonly members: ReadonlyMap<string, CheckedMember>;
   /** Leases that could not be revoked: their accounts may still exist. */
   readonly irrevocableLeases: number;
-  /** Why accounts on other servers are not changed; `undefined`: they are. */
+  /** Why changes on external systems are on hold; `undefined`: they are not. */
   readonly holdReason: string | undefined;
   readonly nowMs: number;
-  /** Absent where the schedules are not at hand. */
+  /** Absent if the schedules are unavailable. */
   readonly snapshots?: readonly ScheduledSnapshots[];
 }
 
 export interface ScheduledSnapshots {
   readonly name: string;
   readonly intervalMs: number;
-  /** Since the newest one was kept; `undefined`: there is none yet. */
+  /** Age of the newest snapshot; `undefined`: there is none yet. */
   readonly ageMs: number | undefined;
-  /** Of the last attempt; "": it succeeded. */
+  /** The last attempt's error; "": it succeeded. */
   readonly error: string;
 }
 
 const DAY_MS = 86_400_000;
 const SOON_MS = 30 * DAY_MS;
 const URGENT_MS = 7 * DAY_MS;
-/** Certificates, TOTP codes and tokens of other issuers bear less than this. */
+/** Certificates, TOTP codes and third-party tokens tolerate only less clock skew than this. */
 const CLOCK_MS = 2000;
-/** A restored snapshot lies beside the data that it replaces. */
+/** A restore needs space for the snapshot alongside the data that it replaces. */
 const SPACE_FACTOR = 2;
 const MIN_FREE_BYTES = 1024 ** 3;
 
@@ -85,7 +85,7 @@ function ofDifferences(reports: Reports): readonly Check[] {
   return [...ofAudit(reports), ...ofStates(reports), ...ofClocks(reports), ...ofSettings(reports)];
 }
 
-/** Audit devices belong to the whole cluster, unless they stand in a node's configuration. */
+/** Audit devices are cluster-wide, unless a node's configuration declares them. */
 function ofAudit(reports: Reports): readonly Check[] {
   const without = reports.filter(([, { hasAudit }]) => !hasAudit).map(([node]) => node);
   if (without.length === 0) return [];
@@ -94,7 +94,7 @@ function ofAudit(reports: Reports): readonly Check[] {
   return [found("warn", where, "no audit device is enabled", advice)];
 }
 
-/** A node whose state differs from that of most others is wrong; of two that differ, nobody can say which. */
+/** A node whose state differs from the majority is wrong. Of only two that differ, either may be. */
 function ofStates(reports: Reports): readonly Check[] {
   return reports.flatMap(([node, { stateHashes }]) => {
     const others = reports.filter(([other]) => other !== node);
@@ -105,7 +105,7 @@ function ofStates(reports: Reports): readonly Check[] {
   });
 }
 
-/** As of the latest entry that both have a hash of; `undefined`: there is none. */
+/** Compares the latest entry that both have hashed; `undefined`: there is none. */
 function isSameState(one: NodeReport["stateHashes"], other: NodeReport["stateHashes"]): boolean | undefined {
   const common = Object.keys(one).filter((index) => Object.hasOwn(other, index));
   const latest = common.reduce((last, index) => Math.max(last, Number(index)), 0);

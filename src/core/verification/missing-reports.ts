@@ -1,5 +1,4 @@
-// Members that have not reported on a check: which are still worth waiting for, and why the others are
-// silent.
+// Members that have not reported on a check: which may still report, and why the others will not.
 import type { Check } from "#lib/base/check.ts";
 import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import type { Verification } from "./verification-record.ts";

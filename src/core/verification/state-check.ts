@@ -1,4 +1,4 @@
-// Reads every record of a state that stands still: is it what the log has written, and does it decrypt?
+// Checks that every record of a frozen state matches what the log wrote, and that it decrypts.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
@@ -8,7 +8,7 @@ import { SetHash } from "#storage/state/set-hash.ts";
 import { decodeStored, verifiedElement } from "#storage/state/stored-value.ts";
 import type { NodeReport } from "./verification-record.ts";
 
-/** Enough to see what is concerned. */
+/** Enough keys to show what is affected. */
 const MAX_NAMED = 10;
 
 /**
@@ -31,7 +31,7 @@ export class StateCheck {
   /** @throws VaultError sealed */
   take(page: readonly RawRecord[]): void {
     for (const [key, bytes] of page) {
-      // The state machine's own records are no part of the hash.
+      // The state machine's own records are not hashed.
       if (key.startsWith("!")) continue;
       this.#records++;
       this.#bytes += key.length + bytes.length;

@@ -1,4 +1,4 @@
-// sys/verification: nodes check their data and themselves while they serve. The leader says what follows.
+// sys/verification: online integrity checks. Each node checks itself, and the leader evaluates the reports.
 import { type CheckStatus, groupOf } from "#lib/base/check.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -19,7 +19,7 @@ import {
   verificationRecord,
 } from "./verification-record.ts";
 
-/** The path at which a node leaves its report. */
+/** The path to which a node sends its report. */
 export const VERIFICATION_REPORT = "internal/verification-report";
 
 const REPORT = {
@@ -81,13 +81,13 @@ export function beginVerification(transaction: Transaction, startedAtMs: number)
 
 const DAY_MS = 86_400_000;
 
-/** Begins a check when the last is a day ago. @param isNew the cluster may have begun a moment ago */
+/** Begins a check if the last is a day old. @param isNew the cluster may have just been initialized */
 export function verifyDaily(transaction: Transaction, nowMs: number, isNew: boolean): void {
   const last = transaction.read(verificationRecord, VERIFICATION_KEY);
   if (last ? nowMs - last.startedAtMs >= DAY_MS : !isNew) beginVerification(transaction, nowMs);
 }
 
-/** What the leader does for a check that was asked for. */
+/** The leader's part of a check: compares leases with the accounts on external systems. */
 export async function compareAccounts(
   { cache, transactor }: Pick<CoreThread, "cache" | "transactor">,
   compare: () => Promise<readonly ComparedAccounts[] | undefined>,
@@ -99,7 +99,7 @@ export async function compareAccounts(
   try {
     accounts = await compare();
   } finally {
-    // After a failure too: other servers are not to be asked again and again.
+    // Also after a failure, so that external systems are not queried repeatedly.
     await transactor.run((transaction) => {
       const last = transaction.read(verificationRecord, VERIFICATION_KEY);
       if (accounts && last?.id === asked.id)

@@ -1,13 +1,13 @@
-// What the nodes found when they last checked themselves: one record, which a new check replaces.
+// The results of the last integrity check: one record, which a new check replaces.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 
 export interface NodeReport {
   readonly records: number;
-  /** Of all records, as they are stored. */
+  /** The stored size of all records. */
   readonly bytes: number;
-  /** Keys of records that do not decrypt, the first of them. */
+  /** The first few keys of records that do not decrypt. */
   readonly damaged: readonly string[];
   /** The records are exactly those that the log has written. */
   readonly isWhole: boolean;
@@ -23,20 +23,20 @@ export interface NodeReport {
   readonly snapshotProblems?: Readonly<Record<string, string>> | undefined;
   readonly hasAudit: boolean;
   readonly failingSeals: readonly string[];
-  /** Ends of certificates, Unix time in milliseconds, by what they are for. */
+  /** Certificate expiry times in Unix milliseconds, by purpose. */
   readonly certificateEnds: Readonly<Record<string, number>>;
 }
 
 export interface Verification {
   readonly id: string;
   /**
-   * `null`: the leader is to compare leases with accounts, or does so now. Absent: a former release has begun
-   * the check.
+   * `null`: the leader's comparison of leases with accounts is pending. Absent: an earlier release began the
+   * check.
    */
   readonly accounts?: readonly ComparedAccounts[] | null;
-  /** Wall clock of the node that asked. */
+  /** Wall clock of the node that began the check. */
   readonly startedAtMs: number;
-  /** By names of nodes. */
+  /** By node name. */
   readonly reports: Readonly<Record<string, NodeReport>>;
 }
 

@@ -31,7 +31,7 @@ function openStream({ network, host, port }: SocketTarget): Promise<AuditLink> {
     close: () => socket.destroy(),
   };
   return new Promise((resolve, reject) => {
-    // Stays for good, since an "error" event without listener would end the process. Writes report theirs.
+    // Never removed: an "error" event without a listener would crash the process. Writes report their own.
     socket.on("error", reject);
     socket.on("close", () => reject(new Error("the connection was closed")));
     socket.once("connect", () => {
@@ -54,7 +54,7 @@ async function openDatagrams({ network, host, port }: SocketTarget): Promise<Aud
     if (isOpen) socket.close();
     isOpen = false;
   };
-  // If nobody listens on the host, a later datagram reports that.
+  // If the host has no listener, a later datagram reports it.
   socket.on("error", close);
   await new Promise<void>((resolve) => socket.connect(port, found.address, () => resolve()));
   return {

@@ -1,5 +1,5 @@
-// An audit entry as a line of JSON for one device, in Vault's format: of a request before its handler runs,
-// of a response before the answer leaves. docs/reference/audit-format.md has its members and the differences.
+// Formats one device's audit entries as JSON lines in Vault's format: a request before its handler runs, a
+// response before it is sent. See docs/reference/audit-format.md for fields and differences.
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { type ErrorCode, oneError, VaultError } from "#lib/base/vault-error.ts";
 import type { Pause } from "#sdk/framework/time-slices.ts";
@@ -27,7 +27,7 @@ export interface EntryOptions {
   headers(): HeaderRules;
 }
 
-/** The `request` member around its operation, which can change when the pipeline decides the request. */
+/** The `request` member before and after its operation, which authorization can change. */
 interface RequestText {
   head: string;
   tail: string;
@@ -154,8 +154,8 @@ function errorCode(error: unknown): ErrorCode {
 }
 
 /**
- * Handlers of other protocols, such as Apollo, ACME and OIDC, return their errors as replies. As in Vault, a
- * 404 is not an error.
+ * Handlers of other protocols, such as Apollo, ACME and OIDC, return their errors as responses. As in Vault,
+ * a 404 is not an error.
  */
 function errorOfStatus(status = 200): VaultError | undefined {
   if (status < 400 || status === 404) return undefined;
@@ -163,7 +163,7 @@ function errorOfStatus(status = 200): VaultError | undefined {
   return new VaultError(status < 500 ? "invalid_request" : "internal", "");
 }
 
-/** Members that describe the failure: `"error":…,"error_code":…`, and the reason of a refusal. */
+/** Members that describe the failure: `"error":…,"error_code":…`, and the reason for a denial. */
 function errorMembers(error: unknown): string {
   const code = errorCode(error);
   const phrase = PHRASES[code] ?? oneError(code.replaceAll("_", " "));

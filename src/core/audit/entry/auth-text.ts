@@ -56,7 +56,7 @@ export class AuthText {
     this.#rules = rules;
   }
 
-  /** @param isAllowed false: the request was refused */
+  /** @param isAllowed false: the request was denied */
   of(subject: AuditSubject, isAllowed: boolean): string {
     const known = this.token(subject);
     const { grantedBy, token } = subject;
@@ -76,7 +76,7 @@ export class AuthText {
     return made;
   }
 
-  /** The token in an answer. */
+  /** The token in a response. */
   minted(token: MintedToken): string {
     const parts = [
       `"client_token":${this.#rules.values.ofText(token.clientToken)}`,

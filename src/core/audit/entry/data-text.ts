@@ -1,5 +1,5 @@
-// The data of requests and answers as JSON for one device: names, numbers, booleans and times are plain,
-// other values follow its rule. A mount's exempt keys are exempt at any depth: the nearest name counts.
+// Request and response data as JSON for one device. Names, numbers, booleans and times are plain; other
+// values follow the device's rule. A mount's exempt keys apply at any depth: the nearest name counts.
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
@@ -42,7 +42,7 @@ function stringText(value: string, rules: DataRules, isClear: boolean): string {
   return isClear || isTimestamp(value) ? JSON.stringify(value) : rules.values.ofText(value);
 }
 
-/** Numbers and booleans; values without a JSON form become null, as in the answer itself. */
+/** Numbers and booleans; values without a JSON form become null, as in the response. */
 function plainText(value: unknown): string {
   return typeof value === "bigint" ? `${value}` : (JSON.stringify(value) ?? "null");
 }

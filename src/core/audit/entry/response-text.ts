@@ -1,4 +1,4 @@
-// The `response` member: the answer about to be sent.
+// The `response` member of an audit entry.
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Pause } from "#sdk/framework/time-slices.ts";

@@ -13,7 +13,7 @@ const HASH_MARK = "hmac-sha256:";
 /** Hashes under the device's own salt, as `sys/audit-hash` computes them. */
 export class HashedValues implements ValueText {
   readonly #key: HmacSha256Key;
-  /** Hash of the empty text, the most frequent value. */
+  /** Hash of the empty string, the most frequent value. */
   readonly #empty: string;
 
   constructor(salt: Uint8Array) {

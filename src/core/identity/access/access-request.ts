@@ -8,7 +8,7 @@ import type { Capability } from "#sdk/logical/operation.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
-/** The requester. Their entity may belong to an ancestor of the namespace of the request. */
+/** The entity may belong to an ancestor of the request's namespace. */
 export interface Requester {
   readonly entityId: string;
   readonly namespace: string;
@@ -18,7 +18,7 @@ export interface Requester {
 }
 
 export interface RequestedAccess {
-  /** As the namespace of the request sees them. A final `*` stands for everything below. */
+  /** Relative to the request's namespace. A final `*` matches everything below. */
   readonly paths: readonly string[];
   readonly capabilities: readonly Capability[];
   readonly reason: string;
@@ -29,7 +29,7 @@ export interface Decision {
   readonly isGranted: boolean;
   readonly by: string;
   readonly note: string;
-  /** Given in place of the paths themselves. */
+  /** Granted instead of the paths. */
   readonly policy?: string;
   readonly group?: string;
 }
@@ -37,14 +37,14 @@ export interface Decision {
 export interface AccessRequest extends RequestedAccess {
   readonly id: string;
   readonly askedMs: number;
-  /** Log time. Of a grant: its end; 0: it has none. Of an open request: nobody waits any more. */
+  /** When the grant (0: never) or the open request expires, in log time. */
   readonly untilMs: number;
   readonly decision?: Decision;
 }
 
 interface UserRequests {
   readonly person: Requester;
-  /** Number of the newest. */
+  /** The number of the newest request. */
   readonly last: number;
   readonly requests: readonly AccessRequest[];
 }
@@ -53,7 +53,7 @@ const requestsRecord = jsonRecord<UserRequests>("access-requests", 1);
 export const REQUEST_FOLDER = "access-request/";
 const DAY_MS = 24 * 60 * 60_000;
 const OPEN_MS = 7 * DAY_MS;
-/** How long people see what became of a request. */
+/** How long a finished request stays visible. */
 const KEPT_MS = 7 * DAY_MS;
 const MAX_OPEN = 10;
 /** Open requests and grants in force. They are never dropped. */
@@ -61,7 +61,7 @@ const MAX_LIVE = 100;
 const MAX_FINISHED = 30;
 const MAX_USERS = 1000;
 
-/** A request with the person who asks. */
+/** A request with its requester. */
 export interface FoundRequest {
   readonly person: Requester;
   readonly request: AccessRequest;
@@ -71,7 +71,7 @@ export function isOpen({ decision, untilMs }: AccessRequest, nowMs: number): boo
   return !decision && nowMs < untilMs;
 }
 
-/** Short, since people type it: the key of the person's record, and a number. */
+/** The ID prefix for a requester. Short, since users type it. */
 function keyOf({ namespace, entityId }: Pick<Requester, "namespace" | "entityId">): string {
   return encodeHex(sha256(`${namespace} ${entityId}`)).slice(0, 16);
 }
@@ -143,7 +143,7 @@ function isSameAccess(one: RequestedAccess, other: RequestedAccess): boolean {
   return textOf(one) === textOf(other);
 }
 
-/** @param change returns undefined: it is forgotten */
+/** @param change returns undefined to delete the request */
 export function changeRequest(
   storage: StorageView,
   { person, request }: FoundRequest,
@@ -156,7 +156,7 @@ export function changeRequest(
   storage.write(requestsRecord, REQUEST_FOLDER + key, { ...known, requests });
 }
 
-/** Forgets people whose requests are all long over. @returns where to continue; `undefined`: done */
+/** Deletes users' records once all requests are old. @returns where to continue; `undefined`: done */
 export function forgetRequests(storage: StorageView, after: string | undefined): Promise<string | undefined> {
   const step = { folder: REQUEST_FOLDER, record: requestsRecord, after };
   const isOver = ({ untilMs, askedMs }: AccessRequest) =>

@@ -16,7 +16,7 @@ import type { FoundRequest, RequestedAccess, Requester } from "./access-request.
 export interface Approval {
   /** 0: permanently. */
   readonly ttlSeconds: number;
-  /** One of them is given in place of the paths themselves. "": neither. */
+  /** A policy or group to grant instead of the paths. "": neither. */
   readonly policy: string;
   readonly group: string;
 }
@@ -46,7 +46,7 @@ export function grantAccess(
   records.entities.save(entity, { ...changed, updatedAtMs: call.nowMs });
 }
 
-/** Whether the temporary grant of a request allows nothing, because its giver has lost the access. */
+/** Whether a request's temporary grant is suspended because its delegator has lost the access. */
 export function isStopped(
   identity: Identity,
   call: SystemReadCall,
@@ -126,7 +126,7 @@ function grantOf(
   return grant;
 }
 
-/** Those that the group has now. `undefined`: the paths themselves are given. */
+/** For a group, its current policies. `undefined`: the paths themselves are granted. */
 function givenPolicies(
   records: IdentityRecords,
   { policy, group }: Pick<Approval, "policy" | "group">,
@@ -147,7 +147,7 @@ function internalGroup(records: IdentityRecords, name: string): string {
   return found.id;
 }
 
-/** The same change as by `identity/entity` or `identity/group`, so it needs the same rights. */
+/** The same change as through `identity/entity` or `identity/group`, so it needs the same permissions. */
 function withGiftForGood(
   records: IdentityRecords,
   call: SystemWriteCall,

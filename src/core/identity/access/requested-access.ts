@@ -1,5 +1,4 @@
-// Reads what somebody asks for. Others decide by these texts, so nothing in them may look like something
-// else.
+// Validates the access that a user requests. Approvers rely on these strings, so they must not mislead.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -14,14 +13,14 @@ export const accessFields = {
   ttl: seconds("How long the access is needed. Default: 8h."),
 };
 
-/** `sudo` and the like are given by policies. */
+/** Only policies can grant `sudo` and similar capabilities. */
 const REQUESTABLE: readonly Capability[] = ["create", "read", "update", "patch", "delete", "list", "scan"];
 const MAX_PATHS = 10;
 const MAX_PATH_LENGTH = 512;
 const MAX_REASON_LENGTH = 500;
 const DEFAULT_TTL_SECONDS = 8 * 60 * 60;
 const MAX_TTL_SECONDS = 30 * 24 * 60 * 60;
-// Controls, and what changes the direction of a text.
+// Control characters and bidirectional overrides.
 const MISLEADING = /[\p{Cc}\p{Bidi_Control}]/u;
 const UNSEEN = /[\p{C}\p{Default_Ignorable_Code_Point}]/u;
 
@@ -58,7 +57,7 @@ export function requireText(what: string, given: string): void {
   if (MISLEADING.test(given)) throwInvalidRequest(`${what} contains a control character`);
 }
 
-/** As policies know it. Only its end may be a wildcard: people read these paths. */
+/** The path as policies match it. Only a final wildcard is allowed, so that approvers can read it. */
 function pathOf(given: string): string {
   const path = given.replace(/^\/+/, "");
   if (path.length > MAX_PATH_LENGTH)

@@ -1,5 +1,5 @@
-// The secret that a person's authenticator app shares with the server. Each code counts once, and wrong codes
-// block for a growing time. Both are stored, so a change of leader resets nothing (CVE-2025-6015).
+// The TOTP secret of a user's authenticator app. Each code is valid once, and wrong codes block for a growing
+// time. Both facts are stored, so a leader change resets nothing (CVE-2025-6015).
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { stepsOfCode, withUsed } from "#sdk/framework/totp/one-time-code.ts";
@@ -48,7 +48,7 @@ export class Authenticators {
     return secret;
   }
 
-  /** For a secret that is already in the person's app. */
+  /** Stores a secret that is already in the user's app. */
   put(entityId: string, methodId: string, secret: Uint8Array): void {
     const first = { secret: encodeBase64(secret), usedSteps: [], failures: 0, blockedUntilMs: 0 };
     this.#transaction.write(authenticatorRecord, this.#keyOf(entityId, methodId), first);

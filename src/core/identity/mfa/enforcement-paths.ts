@@ -1,4 +1,4 @@
-// identity/mfa/login-enforcement: which logins need a second factor.
+// identity/mfa/login-enforcement: which logins require MFA.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -83,7 +83,7 @@ function enforcementOf({
   return enforcements.find(({ name }) => name === fields.name);
 }
 
-/** What is not sent stays as it was, as in Vault: whoever adds a group frees nobody from a code. */
+/** As in Vault, omitted fields are kept, so adding a group exempts no user from MFA. */
 async function save(identity: Identity, call: WriteEnforcement): Promise<undefined> {
   const { transaction, request, fields } = call;
   const settings = readMfaSettings(transaction, request.namespace);
@@ -121,7 +121,7 @@ async function save(identity: Identity, call: WriteEnforcement): Promise<undefin
 }
 
 /**
- * A misspelt name would demand codes of nobody. What it names may lie in this namespace or below.
+ * A misspelled name would enforce nothing. Names may refer to this namespace or its descendants.
  * @throws VaultError invalid_request
  */
 async function requireKnown(

@@ -1,4 +1,4 @@
-// Which logins need a second factor, and which methods provide one: one record, since every login reads it.
+// MFA methods and login enforcements, stored as one record because every login reads them.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { CodeSettings } from "#sdk/framework/totp/one-time-code.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -18,11 +18,11 @@ export interface TotpMethod extends CodeSettings {
   readonly keyBytes: number;
   /** 0: no QR code. */
   readonly qrPixels: number;
-  /** Wrong codes in a row after which a person has to wait. */
+  /** Consecutive wrong codes after which a user has to wait. */
   readonly maxAttempts: number;
 }
 
-/** A login that one of the lists names needs one of the methods. */
+/** A login that matches any of the lists must pass one of the methods. */
 export interface Enforcement {
   readonly id: string;
   readonly name: string;
@@ -35,7 +35,7 @@ export interface Enforcement {
 
 export interface FactorSettings {
   readonly methods: readonly TotpMethod[];
-  /** Earlier releases lack them, and refuse the login for an enforcement that names one. */
+  /** Earlier releases lack them, and deny a login whose enforcement names one. */
   readonly serviceMethods: readonly ServiceMethod[];
   readonly enforcements: readonly Enforcement[];
 }
@@ -52,7 +52,7 @@ export function readMfaSettings(transaction: Transaction, namespace: string): Fa
   return transaction.read(settingsRecord, keyOf(namespace)) ?? NONE;
 }
 
-/** What concerns logins in the namespace at `path`: its own settings and those of all namespaces above it. */
+/** The settings that apply to logins in the namespace at `path`: its own and its ancestors'. */
 export function mfaSettingsFor(transaction: Transaction, path: string | undefined): FactorSettings {
   const all = namespacesDownTo(transaction, path).map(({ namespace }) =>
     readMfaSettings(transaction, namespace),
@@ -74,12 +74,11 @@ export function writeMfaSettings(
 
 export type MfaMethodRecord = TotpMethod | ServiceMethod;
 
-/** Whether another service, such as Duo, checks the factor. */
+/** Whether an external service, such as Duo, verifies the method. */
 export function isOfService(method: MfaMethodRecord): method is ServiceMethod {
   return "type" in method;
 }
 
-/** Methods of both kinds. */
 export function allMethods({ methods, serviceMethods }: FactorSettings): readonly MfaMethodRecord[] {
   return [...methods, ...serviceMethods];
 }

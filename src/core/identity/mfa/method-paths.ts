@@ -1,4 +1,4 @@
-// identity/mfa/method: MFA methods, and the authenticator apps that people have registered with them.
+// identity/mfa/method: MFA methods and the users' TOTP enrollments.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";

@@ -1,5 +1,5 @@
-// Decides whether a login still needs a second factor. The rules apply to the entity behind the login, so
-// another spelling of a name, another mount or another node does not get around them.
+// Decides whether a login still requires MFA. Enforcements apply to the entity behind the login, so another
+// spelling of a name, another mount or another node does not bypass them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -30,7 +30,7 @@ export interface FactorSources {
   /** Wall-clock time, which TOTP codes depend on. */
   wallMs(): number;
   readonly services: MfaServices;
-  /** For the names of people at other services. */
+  /** For user names at external services. */
   templatesOf(entityId: string): TemplateContext | undefined;
 }
 
@@ -84,13 +84,13 @@ function requirementOf(
       uses_passcode: !isOfService(method) || (method.type === "duo" && method.usesPasscode),
       name: method.name,
     }));
-    // One of a namespace above may have the same name.
+    // An enforcement in an ancestor namespace may have the same name.
     return [names.indexOf(name) === at ? name : `${name} (${ruleId})`, { any }] as const;
   });
   return { mfa_request_id: id, mfa_constraints: Object.fromEntries(constraints) };
 }
 
-/** Used codes, missing authenticators and wrong codes get the same answer, so that it reveals nothing. */
+/** Used codes, missing authenticators and wrong codes get the same error, so that it reveals nothing. */
 const BAD_CODE = "MFA credentials not supplied or incorrect";
 
 interface CheckOptions extends FactorSources {
@@ -99,7 +99,7 @@ interface CheckOptions extends FactorSources {
   readonly person: TokenIdentity;
 }
 
-/** The factors of one login. A method of several enforcements is checked once: its code is good once. */
+/** The MFA checks of one login. A method shared by enforcements is checked once, as a code is valid once. */
 class FactorCheck {
   readonly #options: CheckOptions;
   readonly #passed = new Set<string>();
@@ -120,7 +120,7 @@ class FactorCheck {
     return undefined;
   }
 
-  /** `undefined`: one of its methods has let the person pass. */
+  /** `undefined`: the user passed one of the enforcement's methods. */
   async #faultOf(
     { methodIds }: Enforcement,
     settings: FactorSettings,

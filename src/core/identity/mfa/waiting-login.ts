@@ -1,4 +1,4 @@
-// A login that still lacks its second factor, stored for five minutes, so that a new leader continues it.
+// A login that is waiting for MFA. It is stored for five minutes, so that a new leader can continue it.
 import { utf8 } from "#lib/base/bytes.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
@@ -56,7 +56,7 @@ export function endWaiting(transaction: Transaction, namespace: string, id: stri
   transaction.delete(keyOf(namespace, nameOf(id)));
 }
 
-/** Removes logins whose second factor never came. */
+/** Removes logins that never completed MFA. */
 export const expiredWaitingLogins: ExpiryHandler = {
   kind: "login",
   expire(transaction, due) {

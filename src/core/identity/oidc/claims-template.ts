@@ -17,7 +17,7 @@ export interface ClaimsSubject {
 type Value = string | number | readonly string[] | Metadata;
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** Claims that the server makes. */
+/** Claims that the server sets. */
 const RESERVED = ["iat", "aud", "exp", "iss", "sub", "namespace", "nonce", "auth_time", "at_hash", "c_hash"];
 /** It also matches an unclosed expression, which would otherwise be scanned again from each `{{`. */
 const EXPRESSION = /\{\{(.*?)(\}\}|$)/gs;

@@ -8,7 +8,7 @@ export function isIssuer(address: string): boolean {
   return ISSUER.test(address);
 }
 
-/** Lets clients verify many tokens with one cached answer. */
+/** Lets clients verify many tokens with one cached response. */
 export function mayKeep(seconds: number): Record<string, string> {
   return { "Cache-Control": `max-age=${Math.min(seconds, LONGEST_SECONDS)}` };
 }

@@ -38,7 +38,7 @@ export function signJwt({ id, ...key }: JwtKey, claims: JsonObject): Promise<str
   return signCompact(key, utf8(JSON.stringify(claims)), { kid: id });
 }
 
-/** The claims at_hash and c_hash: half of a text's digest (OpenID Connect Core 1.0 §3.1.3.6). */
+/** The claims at_hash and c_hash: half of a string's digest (OpenID Connect Core 1.0 §3.1.3.6). */
 export function halfHash(algorithm: AlgorithmName, text: string): string {
   const hash = algorithm.endsWith("256") ? "sha2-256" : algorithm.endsWith("384") ? "sha2-384" : "sha2-512";
   const digest = digestOf(hash, utf8(text));
@@ -52,7 +52,7 @@ export interface ReadJwt {
   isSignedBy(key: JwtKey): Promise<boolean>;
 }
 
-/** `undefined`: it is no JWT. */
+/** `undefined`: not a JWT. */
 export function readJwt(text: string): ReadJwt | undefined {
   const [header = "", payload = "", , ...more] = text.split(".");
   const [head, claims] = [objectOf(header), objectOf(payload)];

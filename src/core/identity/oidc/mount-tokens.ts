@@ -1,6 +1,5 @@
-// Tokens with which a mount authenticates at another service, such as a cloud. That verifies them with the
-// public keys below `identity/oidc/plugins/`, so the mount stores no credentials (workload identity
-// federation).
+// Workload identity federation: tokens with which a mount authenticates to an external system without stored
+// credentials. That system verifies them with the public keys below `identity/oidc/plugins/`.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -103,7 +103,7 @@ export interface AdoptedPair {
   readonly secret: AsymmetricKey;
 }
 
-/** Key pairs of another server, for a key of the same name. */
+/** Imported key pairs for a key of the same name. */
 export interface AdoptedKeys {
   readonly current: AdoptedPair;
   /** Absent: keep this cluster's next key. */
@@ -112,7 +112,7 @@ export interface AdoptedKeys {
   readonly rotatesAtMs: number;
 }
 
-/** Replaces the key pairs by another server's, so that its tokens and cached key sets stay valid. */
+/** Replaces the key pairs with imported ones, so that their tokens and cached key sets stay valid. */
 export function adoptKeys(storage: StorageView, key: SigningKey, adopted: AdoptedKeys): void {
   const { algorithm } = key;
   const take = (pair: AdoptedPair, replaced: PublicKey): PublicKey => {
@@ -188,7 +188,7 @@ export function findPublished(keys: readonly SigningKey[], keyId: string, nowMs:
   return found && { id: keyId, algorithm: found.algorithm, key: AsymmetricKey.ofPublicJwk(found.jwk) };
 }
 
-/** Rotates one key a step, when its time has come. @returns the key's name; `undefined`: there is no other */
+/** Visits the next key and rotates it if due. @returns the key's name; `undefined`: no more keys */
 export async function rotateNextDue(maker: KeyMaker, after: string | undefined): Promise<string | undefined> {
   const [name] = await maker.storage.list(KEYS, { limit: 1, after });
   const key = name === undefined ? undefined : readKey(maker.storage, name);

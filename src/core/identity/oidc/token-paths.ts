@@ -38,7 +38,7 @@ export interface OidcOptions {
   apiAddress(): string;
 }
 
-/** Path of the issuer of mounts' tokens, below the issuer of people's tokens. */
+/** The issuer path for mounts' tokens, below the issuer of users' tokens. */
 export const PLUGIN_ISSUER = "plugins";
 
 export function tokenPaths(options: OidcOptions): AnyPath<unknown>[] {
@@ -91,7 +91,7 @@ function verificationPaths(options: OidcOptions): AnyPath<unknown>[] {
   ];
 }
 
-/** Discovery and keys. @param issuer its path below `oidc`, with a leading slash; "": people's tokens */
+/** Discovery and keys. @param issuer its path below `oidc`, with a leading slash; "": users' tokens */
 function publicPaths(options: OidcOptions, issuer: string): AnyPath<unknown>[] {
   return [
     systemPath({

@@ -1,4 +1,4 @@
-// identity/entity: people and programs, by id and by name.
+// identity/entity: entities by ID and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -49,7 +49,7 @@ const MERGE_FIELDS = {
   ),
   force: boolean("Accepted for compatibility: entities have no secrets that could conflict."),
 };
-/** The name in the path says which entity it is: policies have judged that name alone. */
+/** The name in the path selects the entity, since only that name was authorized. */
 const NAMED = {
   ...FIELDS,
   id: { ...text("Has no effect: the path names the entity."), isIgnored: true as const },
@@ -120,7 +120,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       return entity && { data: describeEntity(identity, call, entity) };
     }),
     update: systemWrites((call: WriteEntity) => {
-      // Refuses when the policies deny the name as it is stored.
+      // Throws if the policies deny the name as it is stored.
       find(call);
       return write(identity, call);
     }),
@@ -161,7 +161,7 @@ function remove(entities: IdentityRecords["entities"], entity: Entity | undefine
   if (entity) entities.save(entity, undefined);
 }
 
-/** Answers with the new entity; a change has no answer. */
+/** Returns a new entity; an update has no response body. */
 function write(identity: Identity, call: WriteEntity): Response | undefined {
   const records = recordsOf(identity, call);
   const before = toChange(records, call.fields);

@@ -43,7 +43,7 @@ const FIELDS = {
   cas: integer("Check-and-set: the current modify_index of the group. 0: the group must not exist yet."),
   scim_client_id: ignored("For SCIM, which Coffer does not support"),
 };
-/** The name in the path says which group it is: policies have judged that name alone. */
+/** The name in the path selects the group, since only that name was authorized. */
 const NAMED = {
   ...FIELDS,
   id: { ...text("Has no effect: the path names the group."), isIgnored: true as const },
@@ -67,7 +67,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
       return group && { data: await describeGroup(identity, call, group) };
     }),
     update: systemWrites((call: WriteGroup) => {
-      // Refuses when the policies deny the name as it is stored.
+      // Throws if the policies deny the name as it is stored.
       find(call);
       return write(identity, call);
     }),
@@ -111,7 +111,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
   ];
 }
 
-/** Answers with the new group; a change has no answer. */
+/** Returns a new group; an update has no response body. */
 async function write(identity: Identity, call: WriteGroup): Promise<Response | undefined> {
   const { fields, nowMs } = call;
   const records = recordsOf(identity, call);
@@ -204,7 +204,7 @@ function indexOf({ modifyIndex = 1 }: Group): number {
   return modifyIndex;
 }
 
-/** Clients compare with what Vault answers for no ids. */
+/** Vault returns null for an empty list, and clients compare with that. */
 function orNull(ids: readonly string[]): readonly string[] | null {
   return ids.length > 0 ? ids : null;
 }

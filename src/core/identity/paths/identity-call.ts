@@ -1,4 +1,4 @@
-// Shared by the handlers below `identity/`: records of the request's namespace, and answers about mounts.
+// Shared by the handlers below `identity/`: records of the request's namespace, and mount descriptions.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { ListedItem } from "#sdk/logical/path.ts";

@@ -1,4 +1,4 @@
-// Parses the text of a policy into rules. Anything unknown is refused, because a misread rule might grant
+// Parses the text of a policy into rules. Anything unknown is rejected, because a misread rule might grant
 // what it should deny.
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";

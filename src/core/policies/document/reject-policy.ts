@@ -6,7 +6,7 @@ export function rejectPolicy(reason: string, line: number): VaultError {
   return new VaultError("invalid_request", `failed to parse policy: ${reason} on line ${line}`);
 }
 
-/** Runs `read`, and turns the HCL reader's error into a refusal that names `subject`. @throws VaultError */
+/** Runs `read`, and turns an HCL error into a rejection that names `subject`. @throws VaultError */
 export function rejecting<T>(subject: string, read: () => T): T {
   try {
     return read();

@@ -10,7 +10,7 @@ export type ParameterValue =
   | readonly ParameterValue[]
   | { readonly [name: string]: ParameterValue };
 
-/** Accepted or refused values by lower-case parameter name. An empty list means any value. */
+/** Allowed or denied values by lower-case parameter name. An empty list means any value. */
 export type ParameterValues = ReadonlyMap<string, readonly ParameterValue[]>;
 
 /** Requirements of a rule in addition to the capability. */
@@ -25,12 +25,12 @@ export interface Constraints {
 }
 
 export interface Rule {
-  /** Of its policy's text. */
+  /** Line in the policy's text. */
   readonly line: number;
   readonly pattern: PathPattern;
   readonly capabilities: CapabilitySet;
   /** `undefined`: none. A deny has none. */
   readonly constraints: Constraints | undefined;
-  /** Event types that `subscribe` grants; `*` matches any text. Absent: none. */
+  /** Event types that `subscribe` grants; `*` matches any string. Absent: none. */
   readonly eventTypes?: readonly string[];
 }

@@ -1,5 +1,5 @@
 // The compiled rules of a caller's policies. One rule applies to a path: the exact one, or the wildcard rule
-// of highest priority. `allows` takes no memory, unless it also tries a list without its slash.
+// of highest priority. `allows` does not allocate, unless it also tries a list without its slash.
 import { matchesGlob } from "#lib/base/glob.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -37,7 +37,7 @@ export class CompiledAcl implements Acl {
   readonly isRoot = false;
   readonly rules: AclRules;
   readonly #wildcards: WildcardIndex;
-  /** Of deny rules with `+` and no final `*`. They also deny lists, whose path ends in a slash. */
+  /** The grants of deny rules with `+` and no final `*`. They also deny lists, whose path ends in a slash. */
   readonly #segmentDenies: ReadonlySet<Grant>;
   /** Sorted exact paths that grant something; built when first needed. */
   #openPaths: readonly string[] | undefined;
@@ -90,7 +90,7 @@ export class CompiledAcl implements Acl {
     return grant.eventTypes.some((type) => matchesGlob(type, eventType));
   }
 
-  /** Matched like a list request, so that the answer for a folder does not depend on its trailing slash. */
+  /** Matched like a list request, so that the result for a prefix does not depend on its trailing slash. */
   capabilities(path: string): Capability[] {
     let start = 0;
     while (path[start] === "/") start++;
@@ -121,7 +121,7 @@ export class CompiledAcl implements Acl {
     const requested = path.replace(/^\/+/, "");
     const grant = this.#isDeniedByTemplate(requested) ? undefined : this.#forList(requested);
     if (!grant) return undefined;
-    // Each rule path has a grant of its own.
+    // Each rule path has its own grant object.
     const wildcard = this.rules.wildcards.find((rule) => rule.grant === grant);
     if (wildcard) return { text: wildcard.text, isPrefix: wildcard.isPrefix };
     for (const [text, own] of this.rules.exact) if (own === grant) return { text, isPrefix: false };
@@ -145,7 +145,7 @@ export class CompiledAcl implements Acl {
     return this.rules.exact.get(path) ?? this.#wildcards.find(path);
   }
 
-  /** The path with its slash comes first, so that no deny rule for a folder is missed (CVE-2026-12624). */
+  /** The path with its slash comes first, so that no deny rule for a prefix is missed (CVE-2026-12624). */
   #forList(path: string): Grant | undefined {
     const exact = this.rules.exact.get(path);
     if (exact || !path.endsWith("/")) return exact ?? this.#wildcards.find(path);
@@ -172,13 +172,13 @@ function openPathsOf(exact: ReadonlyMap<string, Grant>): readonly string[] {
     .sort();
 }
 
-/** The literal beginnings of granting rules, up to their first wildcard. */
+/** The literal prefixes of granting rules, up to their first wildcard. */
 function pathPrefixesOf({ exact, wildcards }: AclRules): string[] {
   const open = wildcards.filter(({ grant }) => grantsSomething(grant.capabilities));
   return outermost([...openPathsOf(exact), ...open.map(({ stem }) => stem)]);
 }
 
-/** Sorted, without those that begin like another. */
+/** Sorted, without stems that extend another. */
 export function outermost(stems: readonly string[]): string[] {
   let last: string | undefined;
   return stems.toSorted().filter((stem) => {
@@ -220,8 +220,8 @@ interface Rules {
 }
 
 /**
- * `path` with its last segment in each other letter case for which a rule of its own applies, unless that
- * rule is less specific than the one for `path`.
+ * The other spellings of a case-insensitive last segment, such as a header name, that have their own rule.
+ * Rules less specific than the one for `path` are ignored.
  */
 function otherCases(acl: Rules, path: string): string[] {
   const start = path.lastIndexOf("/") + 1;

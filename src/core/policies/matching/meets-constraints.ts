@@ -164,7 +164,7 @@ function meaningOfNull({ parameter, field, isPatch }: GivenParameter): JsonValue
   return field.parse(parameter) as JsonValue | undefined;
 }
 
-/** The ways to split a value into items. Without a declared field, a text may be a comma-separated list. */
+/** The ways to split a value into items. Without a declared field, a string may be a comma-separated list. */
 function formsOf(
   whole: JsonValue,
   read: JsonValue | undefined,
@@ -178,7 +178,7 @@ function formsOf(
   return field ? [[value]] : [[value], itemsIn(value)];
 }
 
-/** All texts that the value may be interpreted as. */
+/** All strings that the value may be interpreted as. */
 function textsIn(value: JsonValue | undefined): string[] {
   if (Array.isArray(value)) return value.flatMap((item) => plainText(item) ?? []);
   const text = plainText(value);

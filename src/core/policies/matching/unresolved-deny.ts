@@ -4,7 +4,7 @@ import { matchesGlob } from "#lib/base/glob.ts";
 import type { PathPattern } from "../document/path-pattern.ts";
 import type { TemplatePart } from "../document/path-template.ts";
 
-/** The literal texts of one path segment around its templates. A segment without template has one text. */
+/** The literal parts of one path segment around its templates. Without a template there is one part. */
 type Segment = readonly [string, ...string[]];
 
 export class UnresolvedDeny {

@@ -7,7 +7,7 @@ const SLASH = "/";
 export interface WildcardRule {
   /** Text before the first wildcard. A matching path begins with it. */
   readonly stem: string;
-  /** The texts after each `+`, in order; each begins with a slash or is empty. */
+  /** The literal after each `+`, in order; each begins with a slash or is empty. */
   readonly pieces: readonly string[];
   /** Ends in `*`. */
   readonly isPrefix: boolean;

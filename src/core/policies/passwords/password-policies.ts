@@ -10,7 +10,7 @@ import type { StateCache } from "../../state/state-cache.ts";
 interface PasswordPolicyRecord {
   /** HCL or JSON as its author wrote it, decoded from base64. */
   text: string;
-  /** As it was written. Absent: it was not. */
+  /** As submitted. Absent: not set. */
   entropySource?: string;
 }
 

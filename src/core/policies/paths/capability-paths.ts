@@ -133,7 +133,7 @@ type ResponseFor = (
   missing: string,
 ) => Promise<Response>;
 
-/** What the holder may do, as the namespace of the request sees it. */
+/** The subject's capabilities, relative to the request's namespace. */
 async function responseFor(
   policies: Policies,
   ...[holder, { fields, request }, missing]: Parameters<ResponseFor>
@@ -213,7 +213,8 @@ export interface TokenLookup {
     transaction: Transaction,
   ): MaybePromise<PolicySubject | undefined>;
   /**
-   * @param policies of the token, beside the entity's @returns `undefined`: the entity is gone or disabled
+   * @param policies the token's, in addition to the entity's
+   * @returns `undefined`: the entity is deleted or disabled
    */
   ofEntity(
     place: Pick<Request, "namespace" | "namespacePath">,

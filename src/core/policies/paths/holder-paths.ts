@@ -21,7 +21,7 @@ import { policySourcesOf } from "./policy-sources.ts";
 
 export interface KnownHolder {
   readonly kind: "entity" | "group" | "login";
-  /** Name to display. `*`: everybody who logs in there. */
+  /** Name to display. `*`: every user who logs in there. */
   readonly name: string;
   /** Its API path. */
   readonly path: string;
@@ -134,7 +134,7 @@ async function findHolders(
   return { data: { holders, is_complete: isComplete } };
 }
 
-/** Policies of the path's namespace and of those above can allow it. @param path as the root sees it */
+/** Policies of the path's namespace and its ancestors can allow it. @param path relative to the root */
 async function* holdersOver(
   source: HolderSource,
   { transaction, requests }: Pick<SystemReadCall, "transaction" | "requests">,

@@ -60,7 +60,7 @@ function newPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
       operations: {
         read: systemReads((call) => handlers.read(call, ROUTE)),
         update: systemWrites((call) => handlers.write(call, ROUTE, replacePolicy)),
-        // As in OpenBao, a merge patch is always answered with a body.
+        // As in OpenBao, the response to a merge patch always has a body.
         patch: systemWrites(async (call) => (await handlers.write(call, ROUTE, patchPolicy)) ?? {}),
         delete: systemWrites((call) => handlers.remove(call, ROUTE)),
         list,
@@ -120,7 +120,6 @@ function withKeys(keys: readonly string[]): { data: { keys: readonly string[] } 
   return keys.length > 0 ? { data: { keys } } : undefined;
 }
 
-/** All policy paths below `sys/`. */
 export function policyPaths(policies: Policies, needs: { tokens: TokenLookup }): AnyPath<unknown>[] {
   return [...aclPolicyPaths(policies), ...capabilityPaths(policies, needs.tokens), resultantAclPath()];
 }
@@ -213,7 +212,7 @@ class PolicyHandlers {
     });
   }
 
-  /** Names below the folder in the path. Without a folder all names, with `root` at the end. */
+  /** Names below the prefix in the path. Without a prefix, all names, with `root` last. */
   async names(call: SystemReadCall, stem: string): Promise<string[]> {
     const { namespace } = call.request;
     const folder = policyFolderOf(call, stem, nameIn(call));

@@ -10,7 +10,7 @@ import { AclWithGrants } from "../matching/acl-with-grants.ts";
 import { CompiledAcl } from "../matching/compiled-acl.ts";
 import type { Grant } from "../matching/grant.ts";
 
-/** The order in this path's answer, which differs from sys/capabilities. */
+/** The order in this path's response, which differs from sys/capabilities. */
 const ORDER = [
   "create",
   "delete",

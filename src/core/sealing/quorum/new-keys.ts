@@ -61,7 +61,7 @@ export async function installRecoveryKey(
 
 // A backup of new shares in the cluster, encrypted with the PGP keys of their holders, and by the barrier.
 export interface KeyBackup {
-  /** Nonce of the operation that made them. */
+  /** Nonce of the operation that generated them. */
   nonce: string;
   /** PGP messages in hexadecimal, by the fingerprint of the key that they are encrypted to. */
   keys: Readonly<Record<string, readonly string[]>>;

@@ -1,4 +1,4 @@
-// The two forms of quorum operations: the classic one with bare answers, and the newer one with Vault's
+// The two forms of quorum operations: the classic one with bare responses, and the newer one with Vault's
 // envelope. Both need a token, unless the listener allows the classic form without one, as Vault long did.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";

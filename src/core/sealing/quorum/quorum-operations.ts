@@ -28,7 +28,7 @@ export class QuorumOperations {
     this.rekeys.recovery.cancel();
   }
 
-  /** For an operation that takes all keys at once. @throws VaultError invalid_request */
+  /** For an operation that takes all keys in one request. @throws VaultError invalid_request */
   async requireKeys(keys: readonly string[]): Promise<void> {
     const { authority } = this.#dependencies;
     const { required } = authority;

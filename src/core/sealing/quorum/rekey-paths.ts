@@ -11,7 +11,7 @@ import { GIVEN_KEY, givenKey, type QuorumForm, responseIn } from "./quorum-form.
 import type { QuorumPort } from "./quorum-methods.ts";
 import type { RekeyResult, RekeyStatus, RekeyTarget, VerificationStatus } from "./rekey-request.ts";
 
-// The answers of a rekey. The classic form always has all members, the enveloped form only those that apply.
+// The rekey status. The classic form always has all members, the enveloped form only those that apply.
 export function statusBody(status: RekeyStatus, form: QuorumForm): JsonObject {
   const { started, shares: n, threshold: t, required } = status;
   const always = { started, n, t, required };

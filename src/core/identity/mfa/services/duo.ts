@@ -24,7 +24,7 @@ export async function verifyDuo(
     path: "/auth/v2/preauth",
     parameters: person,
   });
-  // People whom Duo's administrators let pass.
+  // Duo administrators can let users bypass MFA.
   if (result === "allow") return;
   if (result === "enroll") throw rejection(`${reason} ${enrolment ?? ""}`);
   if (result !== "auth") throw rejection(reason);
@@ -83,13 +83,13 @@ async function call(
   throw new EgressError("unusable answer", plainReason(`Duo returned ${result.status}: ${reason}`));
 }
 
-/** `api_hostname` is a name; an address of this machine may say http. */
+/** `api_hostname` is a host name; a loopback address may specify http. */
 export function duoAddress(hostname: string): string {
   const address = /^https?:\/\//.test(hostname) ? hostname : `https://${hostname}`;
   return withoutLastSlashes(address).toLowerCase();
 }
 
-/** In the order of the names, encoded by RFC 3986: Duo signs the same text. */
+/** Sorted by name and encoded per RFC 3986, as Duo signs it. */
 function canonicalQuery(parameters: DuoCall["parameters"]): string {
   const encode = (text: string): string =>
     encodeURIComponent(text).replace(

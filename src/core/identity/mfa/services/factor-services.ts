@@ -1,4 +1,4 @@
-// Asks external MFA services, once for each login.
+// Calls external MFA services, once for each login.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -14,14 +14,14 @@ export type LoginRequest = Pick<Request, "remainingMs">;
 
 export class MfaServices {
   readonly #options: ServiceCallsOptions;
-  /** A request runs again after a conflict, and nobody should have to confirm the same login twice. */
+  /** A request is retried after a conflict, and the user should not have to confirm twice. */
   readonly #responses = new WeakMap<LoginRequest, Map<string, Promise<string | undefined>>>();
 
   constructor(options: ServiceCallsOptions) {
     this.#options = options;
   }
 
-  /** @returns why the person has not passed; `undefined`: they have. @throws VaultError upstream_failed */
+  /** @returns why the user did not pass; `undefined`: passed. @throws VaultError upstream_failed */
   verify(
     request: LoginRequest,
     method: ServiceMethod,

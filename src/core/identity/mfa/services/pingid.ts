@@ -11,7 +11,7 @@ import { MfaRejection, type PingidMethod, type VerificationInput } from "./servi
 
 const DONE = 200;
 
-/** PingID answers once the person has answered. @throws FactorRejection, EgressError */
+/** PingID responds after the user does. @throws MfaRejection, EgressError */
 export async function verifyPingid(
   calls: ServiceCalls,
   method: PingidMethod,

@@ -1,4 +1,4 @@
-// Calls of external MFA services. An answer may take more than a minute, since a person confirms the login.
+// Calls to external MFA services. A response may take over a minute, since the user confirms the login.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -25,7 +25,7 @@ export interface ServiceResponse {
 const APPROVAL_MS = 90_000;
 const PAUSE_MS = 1000;
 
-/** The calls for one login. They end when the client has stopped waiting. */
+/** The calls for one login. They are aborted when the client stops waiting. */
 export class ServiceCalls {
   readonly #options: ServiceCallsOptions;
   readonly #remainingMs: () => number;
@@ -49,7 +49,7 @@ export class ServiceCalls {
     return { status: response.status, text: utf8Text(response.bytes) };
   }
 
-  /** Polls until there is an answer. @throws EgressError when nobody has answered in time */
+  /** Polls until there is a result. @throws EgressError on timeout */
   async until<T>(ask: () => Promise<T | undefined>): Promise<T> {
     for (;;) {
       const found = await ask();

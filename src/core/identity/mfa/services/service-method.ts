@@ -1,10 +1,10 @@
-// Other services' MFA methods: they notify the person's phone, and this server waits for the answer.
+// MFA methods of external services: they notify the user's phone while the server waits.
 
 interface CommonSettings {
   readonly id: string;
   /** "" for none. */
   readonly name: string;
-  /** The person's name at the service, with expressions as in policies. "": the name of the entity. */
+  /** The user name at the service, with policy templates. "": the entity's name. */
   readonly usernameFormat: string;
 }
 
@@ -23,9 +23,9 @@ export interface OktaMethod extends CommonSettings {
   readonly type: "okta";
   readonly orgName: string;
   readonly apiToken: string;
-  /** Such as `okta.com`, below which the organization has its host; or the address of a domain of its own. */
+  /** The parent domain of the organization's host, such as `okta.com`, or the URL of a custom domain. */
   readonly baseUrl: string;
-  /** People are found by their first mail address in place of their login. */
+  /** Look users up by primary email address instead of login. */
   readonly byPrimaryEmail: boolean;
 }
 
@@ -44,14 +44,14 @@ export interface PingidMethod extends CommonSettings {
 export type ServiceMethod = DuoMethod | OktaMethod | PingidMethod;
 export type ServiceType = ServiceMethod["type"];
 
-/** Somebody who logs in, as the service knows them. */
+/** The user who logs in, as the service knows them. */
 export interface VerificationInput {
   readonly username: string;
-  /** Of the client. */
+  /** The client's address. */
   readonly address: string;
-  /** "": the person answers on the phone. */
+  /** "": the user confirms on the phone. */
   readonly code: string;
 }
 
-/** The service denied the login. The message is shown to the person, and contains no secret. */
+/** The service denied the login. The message is shown to the user, and contains no secret. */
 export class MfaRejection extends Error {}

@@ -1,4 +1,4 @@
-// identity/mfa/method/duo, /okta and /pingid: MFA methods of other services.
+// identity/mfa/method/duo, /okta and /pingid: MFA methods of external services.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -149,7 +149,7 @@ async function remove(call: WriteMethod, { id }: ServiceMethod): Promise<void> {
   writeMfaSettings(call.transaction, call.request.namespace, { ...settings, serviceMethods });
 }
 
-/** With a misspelled expression, nobody could log in. */
+/** A misspelled expression would block all logins. */
 function requireFormat(format: string): string {
   const unknown = [...format.matchAll(/\{\{(.*?)\}\}/g)].find(
     ([, expression = ""]) => !parseTemplateExpression(expression.trim()),

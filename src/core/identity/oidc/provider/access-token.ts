@@ -1,5 +1,4 @@
-// The access token with which an application reads a person's claims. Only the userinfo endpoint accepts it,
-// so it gives no access to the rest of the API.
+// The access token with which an application reads a user's claims. Only the userinfo endpoint accepts it.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -24,7 +23,7 @@ export function encodeAccessToken(barrier: Pick<Barrier, "encrypt">, token: Acce
   return PREFIX + encodeBase64Url(barrier.encrypt(PURPOSE, utf8(content)));
 }
 
-/** @returns `undefined` when it is none of this cluster */
+/** @returns `undefined` unless this cluster issued it */
 export function decodeAccessToken(
   barrier: Pick<Barrier, "tryDecrypt">,
   sent: Request["token"],

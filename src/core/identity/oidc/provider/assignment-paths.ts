@@ -1,4 +1,4 @@
-// identity/oidc/assignment: people who may log in to an application.
+// identity/oidc/assignment: the users who may log in to an application.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";

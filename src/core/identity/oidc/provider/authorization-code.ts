@@ -1,5 +1,4 @@
-// An authorization code (RFC 6749 §4.1.2): an application exchanges it for the tokens of a person who has
-// just logged in. Only its digest is stored.
+// An authorization code (RFC 6749 §4.1.2), which an application exchanges for tokens. Stored as a digest.
 import { utf8 } from "#lib/base/bytes.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
@@ -17,7 +16,7 @@ export interface Authorization {
   readonly scopes: readonly string[];
   /** "": none was sent. */
   readonly nonce: string;
-  /** When the person has logged in, if the application wants to know. */
+  /** When the user logged in, if the application requested it. */
   readonly authTimeSeconds?: number;
   readonly challenge?: Challenge;
 }

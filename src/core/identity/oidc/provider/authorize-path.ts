@@ -1,5 +1,5 @@
-// identity/oidc/provider/<name>/authorize: a person logs in to an application. The web UI calls it, and
-// passes the code on to the application (OpenID Connect Core 1.0 §3.1.2).
+// identity/oidc/provider/<name>/authorize: a user logs in to an application. The web UI calls it, and passes
+// the code on to the application (OpenID Connect Core 1.0 §3.1.2).
 
 import { isAllowedRedirect } from "#sdk/framework/redirect-uris.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -78,7 +78,7 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
   });
 }
 
-/** Nobody is sent to an address that the client has not registered, hence first (RFC 6749 §4.1.2.1). */
+/** Checked first, so that no user is redirected to an unregistered address (RFC 6749 §4.1.2.1). */
 function clientOf({ storage, fields }: AuthorizeCall): Client | Rejection {
   const { client_id: clientId = "", redirect_uri: redirectUri = "" } = fields;
   if (clientId === "") return new Rejection("invalid_client_id", "client_id parameter is required");
@@ -122,7 +122,7 @@ function challengeOf(fields: AuthorizeCall["fields"], { secret }: Client): Chall
   return typeof read === "string" ? new Rejection("invalid_request", read) : read;
 }
 
-/** When the person logged in: the creation time of the token, in seconds of the wall clock since 1970. */
+/** When the user logged in: the token's creation time, in Unix seconds. */
 function authTimeOf({ fields, token, nowMs }: AuthorizeCall, wallMs: number): number | Rejection | undefined {
   const { max_age: maxAge } = fields;
   if (maxAge === undefined) return undefined;

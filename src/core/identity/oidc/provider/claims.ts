@@ -1,11 +1,11 @@
-// The claims about a person that an application may read, and whether the person may log in to it.
+// The claims about a user that an application may read, and whether the user may log in to it.
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SystemReadCall } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { type Claims, type ClaimsSubject, claimsBudget, nobody, renderClaims } from "../claims-template.ts";
 import { ALLOW_ALL, assignments, type Client, scopes } from "./provider-records.ts";
 
-/** `undefined`: there is no such entity any more, or it is disabled. */
+/** `undefined`: the entity is deleted or disabled. */
 export function userOf(
   identity: Identity,
   { transaction, request }: Pick<SystemReadCall, "transaction" | "request">,
@@ -17,7 +17,7 @@ export function userOf(
   return { entity, groups: [...direct, ...inherited], nowMs: identity.wallMs() };
 }
 
-/** Whether one of the client's assignments names the person, or a group of theirs. */
+/** Whether one of the client's assignments names the user or one of their groups. */
 export function isAssigned(
   storage: ReadStorageView,
   client: Client,

@@ -1,4 +1,4 @@
-// identity/oidc/client: the applications to which people log in.
+// identity/oidc/client: the applications to which users log in.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -104,7 +104,7 @@ function newClient(type: string): Pick<Client, "clientId" | "secret"> {
   };
 }
 
-/** Schemes that a browser would run as a script of this server's page, or would not open at all. */
+/** Schemes that a browser would run as a script in the web UI's origin, or would not open at all. */
 const NO_PLACES = new Set(["javascript:", "data:", "vbscript:", "blob:", "about:", "file:"]);
 
 function requireAddress(uri: string): string {

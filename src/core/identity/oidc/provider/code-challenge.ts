@@ -1,4 +1,4 @@
-// PKCE (RFC 7636): proves that the program that redeems a code is the one that requested it.
+// PKCE (RFC 7636): proves that the client that redeems a code is the one that requested it.
 import { encodeBase64Url, utf8 } from "#lib/base/bytes.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
@@ -14,7 +14,7 @@ export interface Challenge {
 /** Verifiers have the same form (§4.1). */
 const FORM = /^[A-Za-z0-9._~-]{43,128}$/;
 
-/** @returns what is wrong, as text */
+/** @returns the challenge, or an error message */
 export function readChallenge(text: string, method: string): Challenge | string {
   const known = METHODS.find((one) => one === (method || "plain"));
   if (!known) return "invalid code_challenge_method";

@@ -1,5 +1,5 @@
-// Refusals as OAuth 2.0 and OpenID Connect define them. They are replies, not exceptions, so the writes of
-// the request are still committed: a code that was tried cannot be used again.
+// OAuth 2.0 and OpenID Connect errors. They are responses, not exceptions, so the request's writes are still
+// committed: a code that was tried cannot be used again.
 import type { Response } from "#sdk/logical/response.ts";
 
 type ProtocolErrorCode =
@@ -14,7 +14,7 @@ type ProtocolErrorCode =
   /** OpenID Connect Core 1.0 §3.1.2.6. */
   | "request_not_supported"
   | "request_uri_not_supported"
-  /** Vault's own: the web UI shows them, since the person cannot be sent back or has to log in again. */
+  /** Vault's own: the web UI shows them, since the user cannot be redirected or has to log in again. */
   | "invalid_client_id"
   | "invalid_redirect_uri"
   | "max_age_violation";
@@ -29,7 +29,7 @@ export class Rejection {
   }
 }
 
-/** For the authorization endpoint, whose answers the web UI passes on. */
+/** For the authorization endpoint, whose responses the web UI passes on. */
 export function rejectedAuthorization({ code, description }: Rejection, state: string): Response {
   return { status: 400, bare: true, data: { error: code, error_description: description, state } };
 }

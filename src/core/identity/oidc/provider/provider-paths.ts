@@ -43,7 +43,7 @@ interface NamedProvider {
   readonly namespacePath?: string | undefined;
 }
 
-/** The issuer of a provider's tokens, below which its paths lie. */
+/** The issuer URL of a provider, which is the base of its endpoints. */
 export function issuerOf(
   apiAddress: ApiAddress,
   { issuer, name, namespacePath = "" }: Pick<Provider, "issuer"> & NamedProvider,
@@ -164,7 +164,7 @@ async function keysResponse(storage: ReadStorageView, provider: Provider, nowMs:
   return { data: jwkSet(keys, nowMs), bare: true, headers: mayKeep(seconds) };
 }
 
-/** Members of OpenID Connect Discovery 1.0 §3. People log in through the web UI. */
+/** Members of OpenID Connect Discovery 1.0 §3. Users log in through the web UI. */
 function discovery(apiAddress: ApiAddress, provider: Provider & NamedProvider): JsonObject {
   const issuer = issuerOf(apiAddress, provider);
   const page = `${provider.issuer || apiAddress()}/ui/vault/${provider.namespacePath ?? ""}`;

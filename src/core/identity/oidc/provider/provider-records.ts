@@ -4,28 +4,28 @@ import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
-/** An application to which people log in. */
+/** An application to which users log in. */
 export interface Client {
   readonly clientId: string;
   /** "": a public client, such as a mobile app, which could not keep a secret. */
   readonly secret: string;
   /** Name of the key that signs its identity tokens. */
   readonly key: string;
-  /** Where people may be sent back. */
+  /** Where users may be redirected after login. */
   readonly redirectUris: readonly string[];
-  /** Names of assignments. People in any of them may log in. */
+  /** Names of assignments. Users in any of them may log in. */
   readonly assignments: readonly string[];
   readonly idTokenSeconds: number;
   readonly accessTokenSeconds: number;
 }
 
-/** People who may log in to an application. */
+/** Users who may log in to an application. */
 export interface Assignment {
   readonly entityIds: readonly string[];
   readonly groupIds: readonly string[];
 }
 
-/** Claims that an application may ask for. */
+/** Claims that an application may request. */
 export interface Scope {
   readonly description: string;
   readonly template: string;
@@ -82,7 +82,7 @@ export class NamedRecords<T> {
     });
   }
 
-  /** Names of those that `uses` holds for. */
+  /** Names of the records for which `uses` is true. */
   async namesWhere(storage: ReadStorageView, uses: (value: T) => boolean): Promise<string[]> {
     return (await this.all(storage)).filter(([, value]) => uses(value)).map(([name]) => name);
   }

@@ -1,5 +1,4 @@
-// identity/oidc/provider/<name>/token: an application exchanges a code for the tokens of a person who has
-// logged in (OpenID Connect Core 1.0 §3.1.3).
+// identity/oidc/provider/<name>/token: exchanges a code for a user's tokens (OpenID Connect Core 1.0 §3.1.3).
 import { decodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";

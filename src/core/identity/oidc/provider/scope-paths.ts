@@ -1,4 +1,4 @@
-// identity/oidc/scope: claims about people that an application may ask for.
+// identity/oidc/scope: user claims that an application may request.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -7,7 +7,7 @@ import { readTemplate } from "../claims-template.ts";
 import { listPath } from "./list-path.ts";
 import { providers, requireUnreferenced, scopes } from "./provider-records.ts";
 
-/** Every request asks for it (OpenID Connect Core 1.0 §3.1.2.1), and it adds no claims. */
+/** Required in every request (OpenID Connect Core 1.0 §3.1.2.1); adds no claims. */
 export const OPENID = "openid";
 
 const FIELDS = {

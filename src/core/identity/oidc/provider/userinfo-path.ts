@@ -1,4 +1,4 @@
-// identity/oidc/provider/<name>/userinfo: claims of whoever has logged in (OpenID Connect Core 1.0 §5.3).
+// identity/oidc/provider/<name>/userinfo: the logged-in user's claims (OpenID Connect Core 1.0 §5.3).
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
