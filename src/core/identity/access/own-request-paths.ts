@@ -56,12 +56,8 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
         }),
         update: systemWrites(async (call) => {
           const person = userOf(identity, call);
-          const request = await addRequest(
-            call.storage,
-            call.request.namespace,
-            person,
-            readAccess(call.fields),
-          );
+          const requested = readAccess(call.fields);
+          const request = await addRequest(call.storage, call.request.namespace, person, requested);
           // A repeated request emits no event.
           if (request.askedMs === call.nowMs)
             call.emitEvent("identity/access-asked", { dataPath: `access/request/${request.id}` });
@@ -80,13 +76,13 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
         })),
         delete: systemWrites(
           (call) => {
-            const asked = ownRequest(call);
-            if (asked.request.decision?.isGranted && asked.request.untilMs === 0)
+            const own = ownRequest(call);
+            if (own.request.decision?.isGranted && own.request.untilMs === 0)
               throwInvalidRequest(
                 "permanent access cannot be withdrawn: ask an administrator to remove the policy or group",
               );
-            revokeGrant(identity, call, asked.person, asked.request.id);
-            changeRequest(call.storage, asked, () => undefined);
+            revokeGrant(identity, call, own.person, own.request.id);
+            changeRequest(call.storage, own, () => undefined);
           },
           { summary: "Withdraw the request, or return its temporary grant." },
         ),

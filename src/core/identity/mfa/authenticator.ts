@@ -37,8 +37,8 @@ export class Authenticators {
     this.#namespace = namespace;
   }
 
-  has(person: AuthenticatorOwner, methodId: string): boolean {
-    return this.#find(person, methodId) !== undefined;
+  has(user: AuthenticatorOwner, methodId: string): boolean {
+    return this.#find(user, methodId) !== undefined;
   }
 
   /** @returns the new secret */
@@ -62,8 +62,8 @@ export class Authenticators {
   }
 
   /** Records the outcome, which must be committed even if the login fails. */
-  check(person: AuthenticatorOwner, method: TotpMethod, code: string, nowMs: number): CodeVerdict {
-    const found = this.#find(person, method.id);
+  check(user: AuthenticatorOwner, method: TotpMethod, code: string, nowMs: number): CodeVerdict {
+    const found = this.#find(user, method.id);
     if (!found) return "wrong";
     const { key, authenticator } = found;
     const { secret, usedSteps, failures, blockedUntilMs } = authenticator;

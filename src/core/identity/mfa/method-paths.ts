@@ -120,10 +120,10 @@ function userPath(
         const { methods } = mfaSettingsFor(call.transaction, call.request.namespacePath);
         const method = methods.find(({ id }) => id === call.fields.method_id);
         if (!method) throwInvalidRequest("method_id does not match an MFA method");
-        const person = userOf(identity, call, action === "generate");
+        const user = userOf(identity, call, action === "generate");
         const authenticators = new Authenticators(call.transaction, call.request.namespace);
-        if (action === "admin-destroy") return void authenticators.remove(person, method.id);
-        return enrol(call, authenticators, person, method);
+        if (action === "admin-destroy") return void authenticators.remove(user, method.id);
+        return enrol(call, authenticators, user, method);
       }),
     },
   });
@@ -151,15 +151,15 @@ function userOf(
 function enrol(
   { warn }: Pick<SystemWriteCall, "warn">,
   authenticators: Authenticators,
-  person: AuthenticatorOwner,
+  user: AuthenticatorOwner,
   method: TotpMethod,
 ): Response {
-  if (authenticators.has(person, method.id)) {
+  if (authenticators.has(user, method.id)) {
     warn(`Entity already has a secret for MFA method "${method.name}": admin-destroy removes it`);
     return {};
   }
-  const secret = authenticators.enrol(person, method);
-  const url = formatOtpauthUrl({ ...method, accountName: person.entityId }, secret);
+  const secret = authenticators.enrol(user, method);
+  const url = formatOtpauthUrl({ ...method, accountName: user.entityId }, secret);
   secret.fill(0);
   const png = method.qrPixels === 0 ? undefined : qrPng(url, method.qrPixels);
   return { data: { url, barcode: png instanceof Uint8Array ? encodeBase64(png) : "" } };

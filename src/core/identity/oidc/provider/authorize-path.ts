@@ -57,9 +57,9 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
   if (client instanceof Rejection) return client;
   const wrong = faultOf(fields, provider, client);
   if (wrong) return wrong;
-  const person = userOf(identity, call, call.caller?.entityId ?? "");
-  if (!person) return new Rejection("access_denied", "identity entity must be associated with the request");
-  if (!isAssigned(storage, client, person)) {
+  const user = userOf(identity, call, call.caller?.entityId ?? "");
+  if (!user) return new Rejection("access_denied", "identity entity must be associated with the request");
+  if (!isAssigned(storage, client, user)) {
     return new Rejection("access_denied", "identity entity not authorized by client assignment");
   }
   const challenge = challengeOf(fields, client);
@@ -70,7 +70,7 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
     provider: name,
     clientId: client.clientId,
     redirectUri,
-    entityId: person.entity.id,
+    entityId: user.entity.id,
     scopes: requestedScopes(fields).filter((scope) => provider.scopes.includes(scope)),
     nonce,
     ...(authTimeSeconds !== undefined && { authTimeSeconds }),

@@ -35,13 +35,13 @@ export function isAssigned(
 export function claimsOf(
   storage: ReadStorageView,
   names: readonly string[],
-  person: ClaimsSubject,
+  user: ClaimsSubject,
 ): { readonly claims: Claims } | { readonly conflict: string } {
   const claims: Record<string, unknown> = {};
   const scopeOf = new Map<string, string>();
   const budget = claimsBudget();
   for (const name of new Set(names)) {
-    const found = renderClaims(scopes.read(storage, name)?.template ?? "", person, budget);
+    const found = renderClaims(scopes.read(storage, name)?.template ?? "", user, budget);
     for (const [claim, value] of Object.entries(found)) {
       const other = scopeOf.get(claim);
       if (other !== undefined) return { conflict: conflictText(claim, name, other) };

@@ -135,12 +135,12 @@ async function issue(
   const { storage, nowMs, fields } = call;
   const { client, authorization } = redeemed;
   const { entityId, scopes } = authorization;
-  const person = userOf(options.identity, call, entityId);
-  if (!person) return new Rejection("invalid_request", "identity entity not found, or disabled");
-  if (!isAssigned(storage, client, person)) {
+  const user = userOf(options.identity, call, entityId);
+  if (!user) return new Rejection("invalid_request", "identity entity not found, or disabled");
+  if (!isAssigned(storage, client, user)) {
     return new Rejection("invalid_request", "identity entity not authorized by client assignment");
   }
-  const scopeClaims = claimsOf(storage, scopes, person);
+  const scopeClaims = claimsOf(storage, scopes, user);
   if ("conflict" in scopeClaims) return new Rejection("invalid_request", scopeClaims.conflict);
   const accessToken = encodeAccessToken(options.barrier, {
     provider: authorization.provider,
@@ -152,7 +152,7 @@ async function issue(
   const algorithm = redeemed.key.current.algorithm;
   const claims = {
     ...scopeClaims.claims,
-    ...standardClaims(options, call, redeemed, person),
+    ...standardClaims(options, call, redeemed, user),
     at_hash: halfHash(algorithm, accessToken),
     c_hash: halfHash(algorithm, fields.code ?? ""),
   };

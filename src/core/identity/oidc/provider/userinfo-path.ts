@@ -25,20 +25,20 @@ function read({ barrier, identity }: OidcOptions, call: SystemReadCall<typeof FI
   const { storage, request, nowMs, fields } = call;
   const token = decodeAccessToken(barrier, request.token);
   const isValid = token && token.endsAtMs > nowMs && token.provider === fields.name;
-  const person = isValid ? userOf(identity, call, token.entityId) : undefined;
-  if (!token || !person) return unauthorized("access token is malformed, invalid or expired");
+  const user = isValid ? userOf(identity, call, token.entityId) : undefined;
+  if (!token || !user) return unauthorized("access token is malformed, invalid or expired");
   const provider = providers.read(storage, token.provider);
   const client = clientById(storage, token.clientId);
   if (!client) return rejected(403, "access_denied", "client not found");
   if (!provider || !allowsClient(provider, client.clientId)) {
     return rejected(403, "access_denied", "client is not authorized to use the provider");
   }
-  if (!isAssigned(storage, client, person)) {
+  if (!isAssigned(storage, client, user)) {
     return rejected(403, "access_denied", "identity entity not authorized by client assignment");
   }
-  const found = claimsOf(storage, token.scopes, person);
+  const found = claimsOf(storage, token.scopes, user);
   if ("conflict" in found) return rejected(400, "invalid_request", found.conflict);
-  return { bare: true, data: { ...(found.claims as JsonObject), sub: person.entity.id } };
+  return { bare: true, data: { ...(found.claims as JsonObject), sub: user.entity.id } };
 }
 
 /** RFC 6750 §3. */
