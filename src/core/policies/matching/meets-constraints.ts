@@ -61,7 +61,7 @@ function meetsParameters(constraints: Constraints, question: AclQuestion): boole
   return true;
 }
 
-/** Handlers read parameters by their exact name, so another spelling does not satisfy `required_parameters`. */
+/** Handlers read parameters by exact name, so another spelling does not satisfy `required_parameters`. */
 function hasRequired({ required }: Constraints, parameters: AclQuestion["parameters"]): boolean {
   for (const name of required) if (!parameters.has(name)) return false;
   return true;
